@@ -25,13 +25,17 @@ use hubbub_protocol::{
     permissions::Permissions,
     time::Timestamp,
 };
-use hubbub_storage::metadata::{Member, Policy};
+use hubbub_storage::{
+    jobs::Job,
+    metadata::{Member, Policy},
+};
 use serde::{Deserialize, Serialize};
 
 pub use self::{
     repeats::Repeats,
     rule::{Candidate, CompiledRule, check_pattern_total},
 };
+use crate::env::Env;
 
 /// Members with this right could switch the rules off, so the rules do not apply to them.
 pub const EXEMPTING_PERMISSION: Permissions = Permissions::MANAGE_COMMUNITY;
@@ -123,7 +127,7 @@ pub struct Violation {
     pub community: CommunityId,
     /// The author.
     pub user: UserId,
-    /// The room.
+    /// The room; the community's log for a nickname or a profile.
     pub room: RoomId,
     /// The message, if it is stored.
     pub seq: Option<Seq>,
@@ -138,10 +142,22 @@ pub struct Violation {
 }
 
 impl Violation {
+    /// The job for its report and timeout, unless the rule only blocks.
+    pub(crate) fn into_job(self, env: &Env) -> Option<Job> {
+        let Self { room, user, seq, action, .. } = self;
+        // A flood from one member makes one job for each room.
+        let key = format!("{room} {user} {} {action:?}", seq.unwrap_or_default());
+        (action != AutomodAction::Block).then(|| {
+            let enforcement =
+                Enforcement { violation: self, report: EntryId::from_raw(env.next_id()), at: env.now() };
+            Job { key, user: Some(user), ..env.jobs.job(&enforcement) }
+        })
+    }
+
     /// The answer to the author, unless the message is accepted.
     #[must_use]
     pub fn refusal(&self) -> Option<Refusal> {
-        let message = format!("this community's rule `{}` does not allow this text", self.rule);
+        let message = format!("this community's rule “{}” does not allow this text", self.rule);
         (self.action != AutomodAction::Alert).then(|| Refusal::new(ErrorCode::BlockedByAutomod, message))
     }
 }

@@ -1,9 +1,11 @@
 //! Users and communities in the short form that clients get.
 
-use hubbub_protocol::{permissions::Permissions, rest, sync::CommunityDetails};
-use hubbub_storage::metadata::{Community, User};
+use std::collections::BTreeMap;
 
-/// An account as others see it.
+use hubbub_protocol::{permissions::Permissions, rest, sync::CommunityDetails};
+use hubbub_storage::metadata::{Community, Profile, User};
+
+/// An account as anyone sees it. The metadata cache adds the nicknames that a caller may know.
 #[must_use]
 pub fn user_brief(user: &User) -> rest::User {
     rest::User {
@@ -13,14 +15,30 @@ pub fn user_brief(user: &User) -> rest::User {
         avatar: user.avatar.clone(),
         created_at: user.created_at,
         bot: user.bot,
+        imported: user.imported,
+        nicknames: BTreeMap::new(),
+        bio: None,
+        pronouns: None,
+        time_zone: None,
     }
 }
 
-/// An account as its owner sees it.
+/// Adds the profile of `user` to their `brief`.
+#[must_use]
+pub fn with_profile(brief: rest::User, user: &User) -> rest::User {
+    // A node of an earlier release erases an account without its profile.
+    if user.is_erased() {
+        return brief;
+    }
+    let Profile { bio, pronouns, time_zone } = user.profile.clone();
+    rest::User { bio, pronouns, time_zone, ..brief }
+}
+
+/// An account as its owner sees it, without the nicknames.
 #[must_use]
 pub fn own_account(user: &User) -> rest::Me {
     rest::Me {
-        user: user_brief(user),
+        user: with_profile(user_brief(user), user),
         email: user.email.clone(),
         owner: user.owner,
         unnamed_on_web: user.unnamed_on_web,

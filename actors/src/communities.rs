@@ -24,6 +24,7 @@ mod file_rules;
 mod integrations;
 mod members;
 mod moderation;
+mod moves;
 mod owner;
 mod removal;
 mod retention;
@@ -57,6 +58,7 @@ pub use self::{
     integrations::{Integrations, SignOutBot},
     members::Members,
     moderation::Moderation,
+    moves::MessageMoves,
     retention::Retention,
     roles::Roles,
     rooms::RoomManager,

@@ -148,6 +148,7 @@ impl Hub {
         self.personal().register_jobs(runner);
         self.retention().register_jobs(runner);
         runner.queue(&self.moderation(), Moderation::enforce_automod);
+        runner.queue(&self.moves(), |moves, job| async { moves.run(job).await.map(drop) });
         runner.queue(&self.moderation(), |moderation, job| async { moderation.purge(job).await.map(drop) });
         runner.queue(&self.personal_data(), |data, job| async move { data.remove_messages(job).await.map(drop) });
     }

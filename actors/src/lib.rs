@@ -30,6 +30,7 @@ pub mod people;
 pub mod permissions;
 pub mod permit;
 pub mod personal;
+pub mod profiles;
 pub mod registry;
 pub mod relay;
 pub mod room;

@@ -45,6 +45,14 @@ impl ListsOfRoom {
     }
 }
 
+impl MetadataChange {
+    /// A member's nickname has changed. It reuses a variant, because nodes of earlier releases reject a new one.
+    #[must_use]
+    pub fn nickname(community: CommunityId, user: UserId) -> Self {
+        Self::RoomsOfMember { rooms: vec![community.log()], user }
+    }
+}
+
 /// A session that watches the members of a room.
 #[derive(Debug)]
 struct Watcher {
@@ -58,6 +66,8 @@ struct Watched {
     watchers: HashMap<MemberList, BTreeMap<SessionId, Watcher>>,
     /// Who has come or gone and was not told of yet.
     changed: HashMap<MemberList, BTreeSet<UserId>>,
+    /// Whose nickname has changed, likewise.
+    renamed: HashMap<MemberList, BTreeSet<UserId>>,
 }
 
 /// The lists that sessions here watch.
@@ -132,6 +142,9 @@ impl MemberLists {
                 MetadataChange::RoomsOfMember { rooms, user } if rooms.is_empty() => self.rosters.note(None, *user),
                 MetadataChange::RoomMember { room, user } => self.note(MemberList::Room(*room), *user),
                 MetadataChange::RoomsOfMember { rooms, user } => {
+                    if let [log] = rooms[..] {
+                        self.note_renamed(MemberList::Community(log.as_community()), *user);
+                    }
                     rooms.iter().for_each(|room| self.note(MemberList::Room(*room), *user));
                 }
                 MetadataChange::Room { .. }
@@ -146,6 +159,14 @@ impl MemberLists {
         let mut watched = self.watched.lock();
         if watched.watchers.contains_key(&list) {
             watched.changed.entry(list).or_default().insert(user);
+            self.news.notify_one();
+        }
+    }
+
+    fn note_renamed(&self, list: MemberList, user: UserId) {
+        let mut watched = self.watched.lock();
+        if watched.watchers.contains_key(&list) {
+            watched.renamed.entry(list).or_default().insert(user);
             self.news.notify_one();
         }
     }

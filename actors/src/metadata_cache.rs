@@ -16,6 +16,7 @@ mod forgetting;
 mod members;
 mod memberships;
 mod names;
+mod nicknames;
 mod of_user;
 
 use std::{

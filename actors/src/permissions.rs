@@ -12,6 +12,7 @@
 //! 7. The lock of a thread.
 //!
 //! A role that needs a second factor grants nothing, in steps 1 and 4, to a member who has none.
+//! A self-assignable role cannot allow, in step 4, what an assigned role denies.
 //!
 //! `explain` takes the same steps and records which one decided; `hierarchy` says who may manage whom.
 
@@ -70,6 +71,11 @@ impl MemberContext {
         of_roles(&self.policy.roles, self.role_ids(), |role| role.id.raw())
     }
 
+    /// The member's roles that are not self-assignable. Only they show that somebody trusts the member.
+    pub fn assigned_roles(&self) -> impl Iterator<Item = &Role> {
+        self.roles().filter(|role| !role.self_assignable)
+    }
+
     /// All roles of the community by id, which puts that of everyone first.
     #[must_use]
     pub fn all_roles(&self) -> Vec<Role> {
@@ -90,6 +96,7 @@ impl MemberContext {
             listed_separately: false,
             mentionable: false,
             needs_second_factor: false,
+            self_assignable: false,
         }
     }
 
@@ -107,9 +114,17 @@ impl MemberContext {
     /// The overwrites of a room for these roles.
     fn role_overwrites<'a>(&'a self, room: &'a Room) -> impl Iterator<Item = Overwrite> {
         of_roles(&room.overwrites, self.role_ids(), |overwrite| overwrite.id.raw()).map(|overwrite| {
-            let role = self.policy.role(RoleId::from_raw(overwrite.id.raw()));
-            let is_suspended = role.is_some_and(|role| self.is_suspended(role));
-            Overwrite { allow: if is_suspended { Permissions::NONE } else { overwrite.allow }, ..*overwrite }
+            let allow = match self.policy.role(RoleId::from_raw(overwrite.id.raw())) {
+                Some(role) if self.is_suspended(role) => Permissions::NONE,
+                Some(role) if role.self_assignable => {
+                    let assigned =
+                        self.assigned_roles().filter_map(|role| Overwrite::find(&room.overwrites, role.id));
+                    assigned
+                        .fold(overwrite.allow.within(Permissions::MEMBER), |allow, other| allow.without(other.deny))
+                }
+                _ => overwrite.allow,
+            };
+            Overwrite { allow, ..*overwrite }
         })
     }
 
@@ -136,7 +151,8 @@ impl MemberContext {
     fn newcomer_until(&self) -> Option<Timestamp> {
         let until = self.policy.raid_mode_until(self.now)?;
         let member = self.member.as_ref()?;
-        (member.roles.is_empty() && Some(member.joined_at) > self.policy.raid_mode.joined_after).then_some(until)
+        let is_new = Some(member.joined_at) > self.policy.raid_mode.joined_after;
+        (is_new && self.assigned_roles().next().is_none()).then_some(until)
     }
 
     /// Until when the member may only read. At that time the permissions change although no metadata does.

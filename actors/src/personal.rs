@@ -1,9 +1,10 @@
-//! What users keep for themselves: favourite rooms and marks as unread (here), `saved` messages with reminders, and
-//! `scheduled` messages.
+//! What users keep for themselves: favourite rooms and marks as unread (here), `saved` messages with reminders,
+//! `scheduled` messages and `drafts`.
 //!
 //! A change is stored first, and then a `user` push tells the user's devices to read the list again. What is due at a
 //! time is carried out by whichever node leases it.
 
+mod drafts;
 mod saved;
 mod scheduled;
 

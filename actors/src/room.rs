@@ -6,10 +6,12 @@
 //! * [`core`] the rules: pure, no async, no clock, no randomness; [`change`] the rules for changing a message;
 //!   [`keys`] the remembered message keys.
 //! * `extras` polls, forwards and replies that also go to the room; [`poll`] the rules for votes.
+//! * `bulk` moves and deletes several messages, by the rules in [`moving`]; `message_requests` are from strangers.
 //! * [`mentions`] how events change who is mentioned; [`side_effects`] the other effects of events.
 //! * [`reads`] history and similar reads, which query the store instead of the actor.
 
 pub mod actor;
+mod bulk;
 pub mod change;
 pub mod core;
 mod dependencies;
@@ -20,6 +22,8 @@ pub mod json;
 pub mod keys;
 pub mod mentions;
 pub mod message;
+mod message_requests;
+pub mod moving;
 pub mod poll;
 pub mod reads;
 pub mod request;

@@ -5,7 +5,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::FileId;
+use crate::{
+    error::Refusal,
+    ids::FileId,
+    limits::{VOICE_MS_MAX, WAVEFORM_MAX},
+};
 
 /// A file that is attached to a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
@@ -41,6 +45,39 @@ pub struct Attachment {
     /// Why it cannot be read yet; absent once it can.
     #[serde(default, skip_serializing_if = "FileState::is_ready")]
     pub state: FileState,
+    /// Present if it is a voice message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub voice: Option<Voice>,
+}
+
+/// What a player shows of a voice message before it loads the audio, as the recording client measured it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Voice {
+    /// Its length, at most 20 minutes.
+    pub duration_ms: u32,
+    /// Its loudness over time: at most 64 values from 0 to 255.
+    #[serde(default)]
+    #[schema(required)]
+    pub waveform: Vec<u8>,
+}
+
+impl Voice {
+    /// The same, if it is within the limits.
+    ///
+    /// # Errors
+    /// `bad_request`.
+    pub fn checked(self) -> Result<Self, Refusal> {
+        if !(1..=VOICE_MS_MAX).contains(&self.duration_ms) {
+            let message =
+                format!("`duration_ms` must be from 1 to {VOICE_MS_MAX}: send a longer recording as a file");
+            return Err(Refusal::field("voice.duration_ms", message));
+        }
+        if self.waveform.len() > WAVEFORM_MAX {
+            return Err(Refusal::field("voice.waveform", format!("`waveform` has at most {WAVEFORM_MAX} values")));
+        }
+        Ok(self)
+    }
 }
 
 impl Attachment {
@@ -58,6 +95,7 @@ impl Attachment {
             placeholder: None,
             animated: false,
             state: FileState::Ready,
+            voice: None,
         }
     }
 
@@ -65,6 +103,14 @@ impl Attachment {
     #[must_use]
     pub fn is_picture(&self) -> bool {
         self.width.is_some() && self.media_type.starts_with("image/")
+    }
+
+    /// The same without `voice`, unless its content is audio. Browsers record in containers that count as video.
+    #[must_use]
+    pub fn with_voice_only_if_audio(self) -> Self {
+        let is_audio =
+            self.media_type.starts_with("audio/") || matches!(&*self.media_type, "video/webm" | "video/mp4");
+        Self { voice: self.voice.filter(|_| is_audio), ..self }
     }
 
     /// Its name and description.

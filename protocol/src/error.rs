@@ -92,6 +92,8 @@ codes! {
     TooManyReactions = "too_many_reactions", 409, false;
     /// The room has as many pins as it may have.
     TooManyPins = "too_many_pins", 409, false;
+    /// More people could read the messages after the move; repeat it with `confirm`.
+    WiderAudience = "wider_audience", 409, false;
     /// The password is good once: replace it by one of one's own.
     PasswordChangeRequired = "password_change_required", 403, false;
     /// The change needs a sign-in or a confirmed password within the last ten minutes.

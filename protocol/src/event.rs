@@ -24,7 +24,7 @@ pub use self::error::EventError;
 pub use self::{
     body::{EventBody, EventKind},
     class::EventClass,
-    content::{Forwarded, Imported, MessageContent},
+    content::{Forwarded, Imported, MessageContent, Moved, MovedMessage},
     head::Head,
 };
 use crate::{
@@ -153,7 +153,7 @@ mod tests {
         let bodies = [
             EventBody::MessageCreated(Box::default()),
             EventBody::MessageEdited { target, text: "b\n\"".into(), mentions: Mentions::default() },
-            EventBody::MessageDeleted { target, reason: Some("spam".into()) },
+            EventBody::MessageDeleted { target, reason: Some("spam".into()), moved_to: None },
             EventBody::MessagesPurged { user: Some(user), from: Seq(1), to: Seq(2) },
             EventBody::ReactionAdded { target, emoji: emoji.clone(), count: Some(3) },
             EventBody::ReactionRemoved { target, emoji },

@@ -46,6 +46,16 @@ pub const REASON_CHARS_MAX: usize = 512;
 pub const NAME_CHARS_MAX: usize = 100;
 /// Longest topic of a room or description of a community, in characters.
 pub const TOPIC_CHARS_MAX: usize = 1_024;
+/// Longest bio, in characters.
+pub const BIO_CHARS_MAX: usize = 300;
+/// Longest pronouns, in characters.
+pub const PRONOUNS_CHARS_MAX: usize = 40;
+/// Longest note or warning of a moderator, in characters.
+pub const NOTE_CHARS_MAX: usize = 1_000;
+/// Notes and warnings about one person in one community.
+pub const NOTES_MAX: usize = 200;
+/// Members that one request acts on.
+pub const SELECTED_MEMBERS_MAX: usize = 100;
 /// Longest presence text, in characters.
 pub const STATUS_CHARS_MAX: usize = 128;
 /// Mentioned users that one message may notify.
@@ -97,6 +107,14 @@ pub const SAVED_MAX: u64 = 1_000;
 
 /// Scheduled messages of a user.
 pub const SCHEDULED_MAX: usize = 100;
+/// Drafts of a user.
+pub const DRAFTS_MAX: usize = 200;
+/// Messages that one request moves or deletes.
+pub const SELECTED_MESSAGES_MAX: usize = 100;
+/// The length of a voice message: 20 minutes.
+pub const VOICE_MS_MAX: u32 = 20 * 60_000;
+/// Values in the waveform of a voice message.
+pub const WAVEFORM_MAX: usize = 64;
 
 /// Custom emoji of a community.
 pub const CUSTOM_EMOJI_MAX: usize = 500;

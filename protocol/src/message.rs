@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     attachment::Attachment,
     emoji::Emoji,
-    event::{Event, EventBody, Forwarded, Imported, MessageContent, redaction::clear_words},
+    event::{Event, EventBody, Forwarded, Imported, MessageContent, Moved, MovedMessage, redaction::clear_words},
     ids::{MessageKey, RoomId, Seq, UserId},
     poll::{PollResults, PollState},
     text::Mentions,
@@ -62,6 +62,10 @@ pub struct MessageState {
     pub forwarded: Option<Forwarded>,
     /// Whether a copy appears in its thread's parent room.
     pub also_to_room: bool,
+    /// Where it was before, if it was moved here.
+    pub moved: Option<Moved>,
+    /// Where it is now, if it was deleted by a move.
+    pub moved_to: Option<MovedMessage>,
 }
 
 /// One emoji on a message.
@@ -82,7 +86,7 @@ impl MessageState {
         let EventBody::MessageCreated(created) = &event.body else {
             return None;
         };
-        let MessageContent { text, reply_to, files, mentions, imported, poll, forwarded, also_to_room } =
+        let MessageContent { text, reply_to, files, mentions, imported, poll, forwarded, also_to_room, moved } =
             (**created).clone();
         let mut begun = Self {
             room: event.room,
@@ -91,7 +95,7 @@ impl MessageState {
             by: event.by,
             key: event.key,
             text,
-            edited_at: None,
+            edited_at: moved.and_then(|moved| moved.edited_at),
             deleted: imported.as_ref().is_some_and(|from| from.kind.as_deref() == Some("deleted")),
             reply_to,
             files,
@@ -106,6 +110,8 @@ impl MessageState {
             poll: poll.map(PollState::new).map(Box::new),
             forwarded,
             also_to_room,
+            moved,
+            moved_to: None,
         };
         begun.mention(mentions, event.seq);
         Some(begun)
@@ -129,7 +135,10 @@ impl MessageState {
                 self.mention(mentions.clone(), event.seq);
                 self.edited_at = Some(event.ts);
             }
-            EventBody::MessageDeleted { .. } => self.delete(),
+            EventBody::MessageDeleted { moved_to, .. } => {
+                self.moved_to = self.moved_to.or(*moved_to);
+                self.delete();
+            }
             EventBody::ReactionAdded { emoji, count, .. } => self.react(emoji, event.by, *count),
             EventBody::ReactionRemoved { emoji, .. } => self.unreact(emoji, event.by),
             EventBody::FileUpdated { file, state, size, .. } => {
@@ -161,10 +170,10 @@ impl MessageState {
         self.named_thread || self.thread.as_ref().is_some_and(|(_, title)| is_taken(title))
     }
 
-    /// When it was written: the date in its archive if it was imported, else `ts`.
+    /// When it was written: the original date if it was imported or moved, else `ts`.
     #[must_use]
     pub fn written_at(&self) -> Timestamp {
-        self.imported.as_ref().and_then(Imported::time).unwrap_or(self.ts)
+        self.imported.as_ref().and_then(Imported::time).or(self.moved.map(|moved| moved.ts)).unwrap_or(self.ts)
     }
 
     /// The form of `emoji` already used in this message's reactions, or else `emoji` itself.
@@ -306,13 +315,21 @@ pub struct Message {
     /// In a thread: whether a copy appears in the thread's parent room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub also_to_room: bool,
+    /// Where it was before, if it was moved here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub moved: Option<Moved>,
+    /// Where it is now, if it was deleted by a move.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub moved_to: Option<MovedMessage>,
 }
 
 impl Message {
-    /// When it was written: the date in its archive if it was imported, else `ts`.
+    /// When it was written: the original date if it was imported or moved, else `ts`.
     #[must_use]
     pub fn written_at(&self) -> Timestamp {
-        self.imported.as_ref().and_then(Imported::time).unwrap_or(self.ts)
+        self.imported.as_ref().and_then(Imported::time).or(self.moved.map(|moved| moved.ts)).unwrap_or(self.ts)
     }
 }
 
@@ -344,6 +361,8 @@ impl MessageState {
             poll: self.poll.map(|poll| poll.seen_by(me)),
             forwarded: self.forwarded,
             also_to_room: self.also_to_room,
+            moved: self.moved,
+            moved_to: self.moved_to,
             imported: self.imported,
         }
     }

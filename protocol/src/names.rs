@@ -34,6 +34,20 @@ pub fn checked(field: &str, name: String) -> Result<String, Refusal> {
     Ok(name)
 }
 
+/// Refuses a name that reads like `@everyone` or `@here` when it is mentioned, signs around it aside.
+///
+/// # Errors
+/// `bad_request` for `field`.
+pub fn check_not_reserved(field: &str, name: &str) -> Result<(), Refusal> {
+    let name = folded(name);
+    match name.trim_matches(['@', '.', '_', '-']) {
+        word @ ("everyone" | "here") => {
+            Err(Refusal::field(field, format!("@{word} mentions everyone in a room: choose another name")))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Whether a name has no character that can be seen.
 #[must_use]
 pub fn shows_nothing(name: &str) -> bool {

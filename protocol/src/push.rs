@@ -123,8 +123,14 @@ pub enum Push {
     Typing { room: RoomId, users: Vec<UserId>, more: u64 },
     /// Presence of watched people changed.
     Presence { users: Vec<Presence> },
-    /// People joined or left a watched room's member list.
-    Members { room: RoomId, joined: Vec<UserId>, left: Vec<UserId> },
+    /// People joined or left a watched room's member list, or `changed` their nickname.
+    Members {
+        room: RoomId,
+        joined: Vec<UserId>,
+        left: Vec<UserId>,
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        changed: Vec<UserId>,
+    },
     /// A room followed in `unread` mode has new events.
     Unread { room: RoomId, head: Seq, mentions: u64 },
     /// The user's read marker moved on another device.
@@ -156,6 +162,8 @@ pub enum Push {
     Thread { room: RoomId, seq: Seq },
     /// The time has come to remind the user of a saved message.
     Reminder { room: RoomId, seq: Seq },
+    /// One of the user's devices has saved a draft, or removed it if `text` is empty.
+    Draft { room: RoomId, text: String, updated_at: Timestamp },
     /// A file that the user has uploaded has reached another state.
     File { file: Box<crate::rest::File> },
     /// For a bot: somebody has used one of its slash commands.

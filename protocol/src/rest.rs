@@ -10,15 +10,18 @@ use crate::{
 };
 
 mod accounts;
+mod bulk_messages;
 mod claims;
 mod communities;
 mod directory;
+mod drafts;
 mod files;
 mod integrations;
 mod link_previews;
 mod mail;
 mod masked;
 mod member_lists;
+mod members;
 mod messages;
 mod moderation;
 mod notifications;
@@ -35,14 +38,17 @@ mod web_push;
 mod welcome;
 
 pub use accounts::*;
+pub use bulk_messages::*;
 pub use claims::*;
 pub use communities::*;
 pub use directory::*;
+pub use drafts::*;
 pub use files::*;
 pub use integrations::*;
 pub use link_previews::*;
 pub use mail::*;
 pub use member_lists::*;
+pub use members::*;
 pub use messages::*;
 pub use moderation::*;
 pub use notifications::*;

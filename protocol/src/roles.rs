@@ -32,6 +32,9 @@ pub struct Role {
     /// Whether it grants its rights only to members with a second factor.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_second_factor: bool,
+    /// Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub self_assignable: bool,
 }
 
 /// What the subject of an overwrite is.

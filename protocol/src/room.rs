@@ -121,6 +121,10 @@ pub struct Room {
     /// Whether this thread's question has been answered.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub solved: bool,
+    /// The reply that was accepted as the answer to this thread's question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub answer: Option<Seq>,
     /// Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when
     /// absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -130,6 +134,12 @@ pub struct Room {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub retention_days: Option<u32>,
+    /// Whether a stranger began this conversation, and the user has not accepted it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub request: bool,
+    /// Whether the user has declined that request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub declined: bool,
 }
 
 /// A room and how far the user has read it, as a client is told when it connects.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     ids::{CommunityId, RoomId, Seq, UserId},
     permissions::Permissions,
-    rest::{Me, NotificationSettings, RoomNotificationLevel, RoomPreference},
+    rest::{Draft, Me, NotificationSettings, RoomNotificationLevel, RoomPreference},
     roles::{Category, Role},
     room::{RoomKind, RoomState},
     time::Timestamp,
@@ -69,6 +69,13 @@ pub struct Preferences {
     pub room_preferences: Option<Vec<RoomPreference>>,
     /// The 25 followed threads that were active last, by id.
     pub followed_threads: Vec<RoomId>,
+    /// The drafts; null if there are 25 or more, or their texts exceed 16 KiB.
+    #[serde(default)]
+    #[schema(required)]
+    pub drafts: Option<Vec<Draft>>,
+    /// Whether `GET /v1/users/@me/warnings` has any.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_warnings: bool,
 }
 
 /// What a user has left to read in a room. On the wire it is `[head, read, mentions]`.
@@ -218,6 +225,12 @@ pub struct ListedRoom {
     /// Everyone in a conversation, the user included.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub people: Vec<UserId>,
+    /// Whether a stranger began this conversation, and the user has not accepted it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub request: bool,
+    /// Whether the user has declined that request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub declined: bool,
 }
 
 #[cfg(test)]

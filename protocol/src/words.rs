@@ -32,7 +32,17 @@ impl MessageContent {
     #[must_use]
     pub fn words(&self) -> Cow<'_, str> {
         // Naming every field makes whoever adds one decide whether it has words.
-        let Self { text, poll, files, reply_to: _, mentions: _, imported: _, forwarded: _, also_to_room: _ } = self;
+        let Self {
+            text,
+            poll,
+            files,
+            reply_to: _,
+            mentions: _,
+            imported: _,
+            forwarded: _,
+            also_to_room: _,
+            moved: _,
+        } = self;
         shown(text, poll.as_ref().map_or(&[][..], |poll| &poll.answers), files)
     }
 }

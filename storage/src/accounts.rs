@@ -61,6 +61,9 @@ pub trait AccountStore: Send + Sync + Debug {
     async fn rewrite_events(&self, events: &[Event]) -> Result<(), StoreError>;
 
     /// Removes the reasons that `user` gave in reports, sanctions and audit logs, and what reports quote of the user.
-    /// It reads those tables whole.
+    /// The notes and warnings that the user wrote go too. It reads those tables whole.
     async fn erase_reasons(&self, user: UserId) -> Result<(), StoreError>;
+
+    /// Removes a user's profile and nicknames, also from audit logs and reports, and the notes and warnings about them.
+    async fn erase_profile(&self, user: UserId) -> Result<(), StoreError>;
 }

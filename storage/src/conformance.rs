@@ -34,6 +34,7 @@ pub mod newest;
 pub mod notifications;
 pub mod open_communities;
 pub mod personal;
+pub mod profiles;
 pub mod race;
 pub mod random;
 pub mod retention;
@@ -121,6 +122,7 @@ macro_rules! conformance_tests {
                 a_message_before_a_thousand_of_another_is_not_looked_for,
                 imported_messages_are_never_the_newest,
                 a_room_is_dated_by_when_its_messages_were_written,
+                a_moved_message_is_no_news_and_its_old_place_points_to_it,
             ;
             threads:
                 a_new_title_replaces_the_old_one_in_room_and_log,
@@ -243,10 +245,19 @@ macro_rules! conformance_tests {
                 threads_are_listed_by_activity_filtered_and_followed,
                 a_reminder_is_due_until_it_is_given_and_again_when_it_is_moved,
                 a_scheduled_message_is_replaced_by_its_key,
+                drafts_are_limited_and_go_with_their_age_their_room_and_their_user,
+                message_requests_change_only_from_the_state_that_was_read,
             ;
             member_search:
                 members_are_found_by_prefix_in_a_community_of_any_size,
                 grants_are_paged_and_rules_are_accepted,
+                every_order_and_filter_pages_through_the_matching_members,
+            ;
+            profiles:
+                a_profile_changes_by_field_and_outlasts_writes_of_the_account,
+                a_nickname_is_found_and_ends_with_the_membership,
+                notes_outlast_the_membership_and_warnings_wait_for_a_member,
+                an_erasure_takes_the_profile_nicknames_and_notes_of_one_person,
             ;
             notifications:
                 a_level_is_set_replaced_paged_and_reset,
@@ -304,6 +315,7 @@ mod tests {
         ("credentials", include_str!("conformance/credentials.rs")),
         ("integrations", include_str!("conformance/integrations.rs")),
         ("member_search", include_str!("conformance/member_search.rs")),
+        ("profiles", include_str!("conformance/profiles.rs")),
         ("feed", include_str!("conformance/feed.rs")),
         ("moderation", include_str!("conformance/moderation.rs")),
         ("notifications", include_str!("conformance/notifications.rs")),

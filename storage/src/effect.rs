@@ -18,7 +18,7 @@ use crate::{
     files::FileEffect,
     integrations::Integration,
     jobs::Job,
-    metadata::{Community, Invite, Member, Room, User},
+    metadata::{Community, Invite, Member, Profile, Room, User},
     moderation::ModerationEffect,
 };
 
@@ -27,15 +27,18 @@ use crate::{
 pub enum Effect {
     /// Creates or replaces an account's public part (see [`User`]); a new name must not be taken.
     PutUser(Box<User>),
+    /// Sets the fields of a profile that are given, and clears those that are empty. An erased account stays as it is.
+    UpdateProfile(UserId, Box<Profile>),
     /// Creates or replaces a community.
     PutCommunity(Box<Community>),
     /// Deletes a community with its rooms, members, invites, roles and moderation. Logs are kept.
     DeleteCommunity(CommunityId),
-    /// Creates or replaces a room. A room that exists keeps its overwrites.
+    /// Creates or replaces a room. A room that exists keeps its overwrites and message requests.
     PutRoom(Box<Room>),
     /// Deletes a room and its memberships. Its log is kept.
     DeleteRoom(RoomId),
-    /// Makes a user a member of a community, or replaces the membership. Roles already held are kept.
+    /// Makes a user a member of a community, or replaces the membership. Roles already held are kept, and so is
+    /// the nickname unless another is given.
     PutMember(Member),
     /// Removes a user from a community and from those of its rooms that have their own membership.
     RemoveMember {
@@ -69,6 +72,8 @@ pub enum Effect {
         /// The name.
         name: String,
     },
+    /// Removes a thread's accepted answer, and marks it as not solved. Only the thread's own actor uses it.
+    ClearAnswer(RoomId),
     /// Replaces a thread title that was taken from the parent message. Updates the thread's room and the
     /// `thread.created` event, each only if its title is still `from`.
     RetitleThread {

@@ -2,12 +2,18 @@
 //!
 //! They are written by [`Effect`](crate::Effect)s, together with the events that report the change.
 
-use std::{collections::BTreeMap, fmt::Debug};
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+    fmt::Debug,
+};
 
 use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{CommunityId, RoleId, RoomId, UserId},
     permissions::Permissions,
+    rest::MemberSort,
+    time::Timestamp,
 };
 
 use crate::{
@@ -32,6 +38,54 @@ impl Grants {
     }
 }
 
+/// Which members to list, and in which order. A field that is set must match.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct MemberFilter {
+    /// The order; by user id without one, and among equals.
+    pub sort: Option<MemberSort>,
+    /// The start of the name, display name or nickname, ignoring ASCII case.
+    pub prefix: Option<String>,
+    /// The only users to consider.
+    pub users: Option<BTreeSet<UserId>>,
+    /// A role that they have.
+    pub role: Option<RoleId>,
+    /// A time after which they joined.
+    pub joined_after: Option<Timestamp>,
+    /// A time at which they are in a timeout.
+    pub timed_out_at: Option<Timestamp>,
+    /// Whether they are imported people.
+    pub imported: Option<bool>,
+}
+
+/// A position in a list of members. It stays valid when that member leaves.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MemberCursor {
+    /// The member.
+    pub user: UserId,
+    /// When they joined; used by the orders by time.
+    pub joined_at: Timestamp,
+    /// Their nickname or else display name, in ASCII lower case; used by the order by name.
+    pub name: String,
+}
+
+impl MemberCursor {
+    /// The position of a member.
+    #[must_use]
+    pub fn of((member, user): &(Member, User)) -> Self {
+        let name = member.nickname.as_ref().unwrap_or(&user.display).to_ascii_lowercase();
+        Self { user: user.id, joined_at: member.joined_at, name }
+    }
+
+    pub(crate) fn compare(&self, other: &Self, sort: Option<MemberSort>) -> Ordering {
+        match sort {
+            None => self.user.cmp(&other.user),
+            Some(MemberSort::Oldest) => (self.joined_at, self.user).cmp(&(other.joined_at, other.user)),
+            Some(MemberSort::Newest) => (other.joined_at, other.user).cmp(&(self.joined_at, self.user)),
+            Some(MemberSort::Name) => (&self.name, self.user).cmp(&(&other.name, other.user)),
+        }
+    }
+}
+
 /// A user's account, and everything that the user is a member of.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Person {
@@ -50,14 +104,22 @@ pub trait MemberStore: Send + Sync + Debug {
     async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError>;
     /// A membership.
     async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError>;
-    /// Members by user id after `after`, at most `limit`; with `prefix`, only those whose name or display name starts
-    /// with it, ignoring ASCII case.
+    /// Members by user id after `after`, at most `limit`; with `prefix`, only those whose name, display name or
+    /// nickname starts with it, ignoring ASCII case.
     async fn members(
         &self,
         community: CommunityId,
         after: Option<UserId>,
         limit: usize,
         prefix: Option<&str>,
+    ) -> Result<Vec<(Member, User)>, StoreError>;
+    /// The members who match `filter`, in its order after `after`, at most `limit`.
+    async fn find_members(
+        &self,
+        community: CommunityId,
+        filter: &MemberFilter,
+        after: Option<&MemberCursor>,
+        limit: usize,
     ) -> Result<Vec<(Member, User)>, StoreError>;
     /// The number of members of a community.
     async fn member_count(&self, community: CommunityId) -> Result<u64, StoreError> {
@@ -96,8 +158,8 @@ pub trait MemberStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<(UserId, Grants)>, StoreError>;
 
-    /// Up to `limit` members whose name starts with `prefix` and as many whose display name does, ignoring ASCII case:
-    /// the first by that name. A member may come twice.
+    /// Up to `limit` members whose name starts with `prefix` and as many each by display name and nickname,
+    /// ignoring ASCII case: the first by that name. A member may come more than once.
     async fn members_by_name(
         &self,
         community: CommunityId,

@@ -4,17 +4,17 @@
 //! `Room { private: true, ..Room::new(…) }`, so that a new field changes only this file and the stores.
 
 mod moderation;
+mod room;
 
 use hubbub_protocol::{
-    ids::{CommunityId, DeviceId, RoleId, RoomId, SessionId, UserId},
+    ids::{CommunityId, DeviceId, RoleId, SessionId, UserId},
     permissions::Permissions,
-    roles::Overwrite,
-    room::{Parent, RoomKind},
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::moderation::{Policy, Report, Sanction, SanctionKind};
+pub use self::moderation::{Note, Policy, Report, Sanction, SanctionKind};
+pub use self::room::{RequestState, Requests, Room};
 
 /// An account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +48,9 @@ pub struct User {
     /// change it.
     #[serde(default)]
     pub claimed_by: Option<UserId>,
+    /// What the person says about themselves. Only [`crate::Effect::UpdateProfile`] and an erasure change it.
+    #[serde(skip)]
+    pub profile: Profile,
     /// When it was created.
     pub created_at: Timestamp,
 }
@@ -82,9 +85,21 @@ impl User {
             invisible: false,
             bot: false,
             claimed_by: None,
+            profile: Profile::default(),
             created_at,
         }
     }
+}
+
+/// What a person says about themselves.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Profile {
+    /// A few lines of text.
+    pub bio: Option<String>,
+    /// Their pronouns.
+    pub pronouns: Option<String>,
+    /// Their IANA time zone.
+    pub time_zone: Option<String>,
 }
 
 /// One signed-in device.
@@ -206,6 +221,9 @@ pub struct Member {
     /// Whether the community had rules when the user joined, which the user has not accepted yet.
     #[serde(default)]
     pub rules_pending: bool,
+    /// The member's name in this community.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nickname: Option<String>,
     /// Whether the account has a second factor. It follows from its credentials, and is ignored when a member is written.
     #[serde(skip)]
     pub has_second_factor: bool,
@@ -224,113 +242,9 @@ impl Member {
             roles: Vec::new(),
             invite: None,
             rules_pending: false,
+            nickname: None,
             has_second_factor: false,
         }
-    }
-}
-
-/// A room.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Room {
-    /// Its id.
-    pub id: RoomId,
-    /// The community it belongs to; none for conversations.
-    pub community: Option<CommunityId>,
-    /// What it is for.
-    pub kind: RoomKind,
-    /// Its name.
-    pub name: String,
-    /// Its topic.
-    pub topic: String,
-    /// Whether only its own members see it.
-    pub private: bool,
-    /// For a thread, the message it was started from.
-    pub parent: Option<Parent>,
-    /// The category it is listed under.
-    pub category: Option<String>,
-    /// Its place in the list.
-    pub position: i64,
-    /// Seconds between two sends of one member; 0 for none.
-    pub slow_mode_s: u32,
-    /// Whether it is closed to new messages.
-    pub archived: bool,
-    /// Whether its community's owner lets anyone read it on the web.
-    #[serde(default)]
-    pub published: bool,
-    /// Its overwrites, sorted by id. A thread has none and uses its parent's.
-    #[serde(default)]
-    pub overwrites: Vec<Overwrite>,
-    /// Of a forum, the tags that it offers; of a post, those that it has.
-    #[serde(default)]
-    pub tags: Vec<String>,
-    /// Whether a forum's posts need a tag.
-    #[serde(default)]
-    pub require_tag: bool,
-    /// Whether only those who manage threads may write in this thread.
-    #[serde(default)]
-    pub locked: bool,
-    /// Whether this thread's question has been answered.
-    #[serde(default)]
-    pub solved: bool,
-    /// Seconds without a message after which its threads are listed as archived; 0 for never.
-    #[serde(default)]
-    pub auto_archive_s: Option<u32>,
-    /// Days after which its messages are removed, 0 for never; `None` for as in its community.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub retention_days: Option<u32>,
-    /// Whether links in its messages, and in those of its threads, get previews.
-    #[serde(default)]
-    pub link_previews: bool,
-    /// When it was created.
-    pub created_at: Timestamp,
-}
-
-impl Room {
-    /// Whether an overwrite hides it from members without a role.
-    #[must_use]
-    pub fn is_restricted(&self) -> bool {
-        let of_everyone = self.community.and_then(|id| Overwrite::find(&self.overwrites, id.everyone()));
-        of_everyone.is_some_and(|overwrite| overwrite.deny.has(Permissions::VIEW))
-    }
-
-    /// A room with default settings, which all members of its community can see.
-    #[must_use]
-    pub fn new(
-        id: RoomId,
-        community: Option<CommunityId>,
-        kind: RoomKind,
-        name: impl Into<String>,
-        created_at: Timestamp,
-    ) -> Self {
-        Self {
-            id,
-            community,
-            kind,
-            name: name.into(),
-            topic: String::new(),
-            private: false,
-            parent: None,
-            category: None,
-            position: 0,
-            slow_mode_s: 0,
-            archived: false,
-            published: false,
-            overwrites: Vec::new(),
-            tags: Vec::new(),
-            require_tag: false,
-            locked: false,
-            solved: false,
-            auto_archive_s: None,
-            retention_days: None,
-            link_previews: false,
-            created_at,
-        }
-    }
-
-    /// Whether the room has members of its own, rather than those of its community.
-    #[must_use]
-    pub const fn own_membership(&self) -> bool {
-        self.private || matches!(self.kind, RoomKind::Dm | RoomKind::Group)
     }
 }
 

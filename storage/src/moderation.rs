@@ -14,16 +14,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     error::StoreError,
-    metadata::{Policy, Report, Sanction, SanctionKind},
+    metadata::{Note, Policy, Report, Sanction, SanctionKind},
 };
 
 /// How much of a report's earlier reasons is kept when another is appended.
 pub(crate) const EARLIER_REASONS_CHARS_MAX: usize = 1_500;
 
+/// The action of the audit entries that quote a nickname, which an erasure clears.
+pub const RENAME_ACTION: &str = "member.rename";
+
 /// One change to the roles or the moderation of a community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ModerationEffect {
-    /// Replaces the community's policy.
+    /// Replaces the community's policy, except for which roles are self-assignable.
     PutPolicy(Policy),
     /// Replaces the overwrites of these rooms.
     PutOverwrites(Vec<RoomId>, Vec<Overwrite>),
@@ -47,6 +50,14 @@ pub enum ModerationEffect {
     AddReport(Report),
     /// Removes a report.
     DeleteReport(EntryId),
+    /// Sets whether members may take a role themselves.
+    SetSelfAssignable(RoleId, bool),
+    /// Sets or clears a member's nickname.
+    PutNickname(UserId, Option<String>),
+    /// Adds a note or a warning, unless one with its id is stored.
+    AddNote(Note),
+    /// Removes a note or a warning.
+    DeleteNote(EntryId),
 }
 
 /// Which entries of an audit log to read. A field that is set must match.
@@ -98,6 +109,22 @@ pub trait ModerationStore: Send + Sync + Debug {
         community: CommunityId,
         except: Option<UserId>,
         after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<Report>, StoreError>;
+    /// Entries of the audit log about `user` with one of `actions`, paged like [`ModerationStore::audit_entries`].
+    async fn audit_entries_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        actions: &[String],
+        before: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<AuditEntry>, StoreError>;
+    /// The oldest reports about `user`, at most `limit`.
+    async fn reports_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
         limit: usize,
     ) -> Result<Vec<Report>, StoreError>;
     /// One report.

@@ -6,7 +6,7 @@ use std::{collections::HashMap, fmt::Debug};
 use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
-    rest::{NotificationSettings, RoomPreference},
+    rest::{Draft, NotificationSettings, RoomPreference},
     time::Timestamp,
 };
 
@@ -25,6 +25,10 @@ pub struct StoredPreferences {
     pub rooms: Vec<RoomPreference>,
     /// The followed threads that were active last.
     pub followed_threads: Vec<RoomId>,
+    /// The drafts.
+    pub drafts: Vec<Draft>,
+    /// Whether one of the user's communities has a warning that the user has not acknowledged.
+    pub has_warnings: bool,
 }
 
 /// How long the lists of [`StoredPreferences`] get at most.
@@ -32,7 +36,7 @@ pub struct StoredPreferences {
 pub struct PreferenceLimits {
     /// Blocks, levels and rooms, each.
     pub entries: usize,
-    /// Followed threads.
+    /// Followed threads and drafts, each.
     pub threads: usize,
 }
 

@@ -7,7 +7,10 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
 
-use crate::{error::StoreError, metadata::Room};
+use crate::{
+    error::StoreError,
+    metadata::{Requests, Room},
+};
 
 /// Rooms, threads and conversations, without their logs.
 #[async_trait]
@@ -27,4 +30,6 @@ pub trait RoomStore: Send + Sync + Debug {
     -> Result<Vec<Room>, StoreError>;
     /// Rooms that are marked as published, by id after `after`, at most `limit`. Their communities may be closed.
     async fn published_rooms(&self, after: Option<RoomId>, limit: usize) -> Result<Vec<Room>, StoreError>;
+    /// Replaces a conversation's message requests if they are still `old`. Returns whether it did.
+    async fn swap_requests(&self, room: RoomId, old: &Requests, new: &Requests) -> Result<bool, StoreError>;
 }

@@ -1,10 +1,10 @@
 //! All subjects combined: everything a node needs from its database.
 
 use crate::{
-    ClaimStore, CredentialStore, InboxStore, IntegrationStore, JobStore, LockStore, MailStore, PreferenceStore,
-    PushStore, SavedStore, ScheduledStore, SecurityLogStore, ThreadStore, accounts::AccountStore,
-    blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore, imports::ImportStore,
-    invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
+    ClaimStore, CredentialStore, DraftStore, InboxStore, IntegrationStore, JobStore, LockStore, MailStore,
+    NoteStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, SecurityLogStore, ThreadStore,
+    accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore,
+    imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
     notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, retention::RetentionStore,
     rooms::RoomStore, secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
 };
@@ -31,11 +31,13 @@ pub trait Store:
     + MailStore
     + MemberStore
     + ModerationStore
+    + NoteStore
     + NotificationStore
     + PreferenceStore
     + ThreadStore
     + SavedStore
     + ScheduledStore
+    + DraftStore
     + PushStore
     + InboxStore
     + ReadStateStore
@@ -66,11 +68,13 @@ impl<T> Store for T where
         + MailStore
         + MemberStore
         + ModerationStore
+        + NoteStore
         + NotificationStore
         + PreferenceStore
         + ThreadStore
         + SavedStore
         + ScheduledStore
+        + DraftStore
         + PushStore
         + InboxStore
         + ReadStateStore

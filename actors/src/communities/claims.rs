@@ -130,7 +130,11 @@ impl ImportedPeople {
             effects.push(Effect::PutClaim(Box::new(claim.clone())));
             Ok(Some(decision(state, &claim, "claim.made", effects)))
         };
-        self.shared.audited_change(action, person, &decide).await.map(drop)
+        let state = self.shared.audited_change(action, person, &decide).await?;
+        if state.subject.member.is_some_and(|person| person.nickname.is_some()) {
+            self.shared.push_nicknames(user).await;
+        }
+        Ok(())
     }
 
     /// Undoes a claim. The claimant keeps what they wrote themselves, and loses what the claim gave them.
@@ -167,6 +171,9 @@ impl ImportedPeople {
             Ok(Some(decision(state, &claim, UNDONE, effects)))
         };
         let state = self.shared.audited_change(action, person, &decide).await?;
+        if claim.person.nickname.is_some() {
+            self.shared.push_nicknames(claim.user).await;
+        }
         for room in rooms.iter().filter(|room| room.community.is_none() && lost.contains(&room.id)) {
             self.shared.invalidator.recheck(Scope::Room(room.id), Some(claim.user)).await;
         }

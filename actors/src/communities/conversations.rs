@@ -15,7 +15,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, metadata};
 
 use super::{
-    rooms::{RoomManager, rest_room_with},
+    rooms::{RoomManager, rest_room_with, with_request},
     shared::Shared,
 };
 use crate::{answer::OrUnavailable as _, caller::Caller, metadata_cache::Access, peers::MetadataChange};
@@ -75,7 +75,14 @@ impl Conversations {
         {
             return RoomManager::new(&self.shared).room(caller, room.id).await;
         }
+        let mut requests = metadata::Requests::new();
+        for user in &others {
+            if self.shared.rooms.is_stranger(caller.user, *user).await? {
+                requests.insert(*user, metadata::RequestState::Open);
+            }
+        }
         let room = metadata::Room {
+            requests,
             private: true,
             ..metadata::Room::new(
                 RoomId::from_raw(self.shared.env.next_id()),
@@ -113,7 +120,8 @@ impl Conversations {
         for room in own {
             match metadata_cache.access(caller.user, room.id).await {
                 Ok(Access { room, permissions, .. }) => {
-                    shown.push(rest_room_with(&room, Seq(0), room.archived, Some(permissions)));
+                    let listed = rest_room_with(&room, Seq(0), room.archived, Some(permissions));
+                    shown.push(with_request(listed, &room, caller.user));
                 }
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 // The caller has just left it.

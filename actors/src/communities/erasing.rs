@@ -11,7 +11,7 @@ use hubbub_protocol::{
     ids::{CommunityId, EntryId, Seq, UserId},
     rest,
 };
-use hubbub_storage::{Effect, claims::Claim, effect::ImportKind, metadata};
+use hubbub_storage::{Effect, effect::ImportKind, metadata};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, json};
 
@@ -112,6 +112,12 @@ impl PersonalData {
         }
         let mut effects = vec![];
         if what.name {
+            // First, because no job would finish this after a crash.
+            self.shared.env.store.erase_profile(person).await.or_unavailable()?;
+            self.shared
+                .invalidator
+                .metadata_changed(vec![MetadataChange::nickname(action.community, person)])
+                .await;
             effects = without_name(action.community, name, user);
             effects.push(Effect::DeleteClaim(person));
         }
@@ -160,7 +166,11 @@ impl PersonalData {
         let (store, user) = (&self.shared.env.store, account.id);
         self.check_owns_none(user).await?;
         let (mut people, mut effects) = (vec![user], vec![Effect::PutUser(Box::new(nameless(account)))]);
-        for Claim { person, .. } in store.claims_of(user).await.or_unavailable()? {
+        for mut claim in store.claims_of(user).await.or_unavailable()? {
+            if claim.person.nickname.take().is_some() {
+                effects.push(Effect::PutClaim(Box::new(claim.clone())));
+            }
+            let person = claim.person;
             let (name, account) =
                 ImportedPeople::new(&self.shared).imported_person(person.community, person.user).await?;
             effects.extend(without_name(person.community, name, account));
@@ -168,6 +178,9 @@ impl PersonalData {
             people.push(person.user);
         }
         store.apply(&effects).await.or_unavailable()?;
+        for person in &people {
+            store.erase_profile(*person).await.or_unavailable()?;
+        }
         self.shared.invalidator.metadata_changed(people.iter().copied().map(MetadataChange::User).collect()).await;
         // Leaving comes before the search, since no room takes another message afterwards.
         for community in store.communities_of(user).await.or_unavailable()? {

@@ -2,6 +2,7 @@
 
 mod invites;
 pub(super) mod joining;
+mod profiles;
 mod room_members;
 mod viewers;
 
@@ -13,15 +14,17 @@ use hubbub_protocol::{
     ids::{CommunityId, UserId},
     permissions::Permissions,
     rest,
-    time::Timestamp,
 };
-use hubbub_storage::metadata;
+use hubbub_storage::{
+    members::{MemberCursor, MemberFilter},
+    metadata,
+};
 
 use super::shared::{
     Action, Shared,
     audited_change::{Audience, Decision, State},
 };
-use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller};
+use crate::{answer::OrUnavailable as _, caller::Caller};
 
 /// Who belongs to communities and private rooms, and how they get there.
 #[derive(Debug, Clone)]
@@ -48,11 +51,28 @@ impl Members {
     ) -> Result<Vec<rest::Member>, Refusal> {
         let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
         let read = self.shared.env.store.members(id, after, limit, prefix).await;
-        let members = read.or_unavailable()?;
-        Ok(members
-            .iter()
-            .map(|(member, user)| rest_member(Some(member), user, &context.policy, context.now))
-            .collect())
+        self.rest_members(caller, &read.or_unavailable()?, &context.policy).await
+    }
+
+    /// Up to `limit` members who match `filter`, and the cursor of the next page if there is one.
+    ///
+    /// # Errors
+    /// `not_found`, `forbidden`, `unavailable`.
+    pub async fn find_members(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        mut filter: MemberFilter,
+        after: Option<&MemberCursor>,
+        limit: usize,
+    ) -> Result<(Vec<rest::Member>, Option<MemberCursor>), Refusal> {
+        let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
+        filter.role.take_if(|role| *role == id.everyone());
+        let mut found = self.shared.env.store.find_members(id, &filter, after, limit + 1).await.or_unavailable()?;
+        let has_more = found.len() > limit;
+        found.truncate(limit);
+        let next = found.last().filter(|_| has_more).map(MemberCursor::of);
+        Ok((self.rest_members(caller, &found, &context.policy).await?, next))
     }
 
     /// One member.
@@ -64,7 +84,7 @@ impl Members {
         let member =
             self.shared.metadata_cache.member(id, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
         let user = self.shared.metadata_cache.user(user).await?.ok_or_else(|| Refusal::not_found("member"))?;
-        Ok(rest_member(Some(&member), &user, &context.policy, context.now))
+        self.rest_member(caller, Some(&member), &user, &context.policy).await
     }
 
     /// Removes a member: either the caller or someone with a lower role.
@@ -96,23 +116,42 @@ impl Members {
         };
         self.shared.audited_change(&action, user, &decide).await.map(drop)
     }
-}
 
-/// A user in a list of members; participants of conversations have no `member`.
-pub(crate) fn rest_member(
-    member: Option<&metadata::Member>,
-    user: &metadata::User,
-    policy: &metadata::Policy,
-    now: Timestamp,
-) -> rest::Member {
-    // A cached member may still name a deleted role.
-    let roles = member.iter().flat_map(|member| &member.roles).filter(|role| policy.role(**role).is_some());
-    rest::Member {
-        user: user_brief(user),
-        joined_at: member.map(|member| member.joined_at),
-        roles: roles.map(ToString::to_string).collect(),
-        personal_permissions: member.map(|member| member.extra_permissions).filter(|own| *own != Permissions::NONE),
-        timed_out_until: member.and_then(|member| member.timed_out_until).filter(|until| *until > now),
-        imported: user.imported,
+    async fn rest_members(
+        &self,
+        caller: Caller,
+        members: &[(metadata::Member, metadata::User)],
+        policy: &metadata::Policy,
+    ) -> Result<Vec<rest::Member>, Refusal> {
+        self.shared.metadata_cache.read_ahead(&members.iter().map(|(_, user)| user.id).collect::<Vec<_>>()).await;
+        let mut shown = Vec::with_capacity(members.len());
+        for (member, user) in members {
+            shown.push(self.rest_member(caller, Some(member), user, policy).await?);
+        }
+        Ok(shown)
+    }
+
+    /// A user in a list of members; participants of conversations have no `member`.
+    async fn rest_member(
+        &self,
+        caller: Caller,
+        member: Option<&metadata::Member>,
+        user: &metadata::User,
+        policy: &metadata::Policy,
+    ) -> Result<rest::Member, Refusal> {
+        let (brief, now) = (self.shared.metadata_cache.user_brief(caller.user, user).await?, self.shared.env.now());
+        // A cached member may still name a deleted role.
+        let roles = member.iter().flat_map(|member| &member.roles).filter(|role| policy.role(**role).is_some());
+        Ok(rest::Member {
+            user: brief,
+            nickname: member.and_then(|member| member.nickname.clone()),
+            joined_at: member.map(|member| member.joined_at),
+            roles: roles.map(ToString::to_string).collect(),
+            personal_permissions: member
+                .map(|member| member.extra_permissions)
+                .filter(|own| *own != Permissions::NONE),
+            timed_out_until: member.and_then(|member| member.timed_out_until).filter(|until| *until > now),
+            imported: user.imported,
+        })
     }
 }

@@ -201,6 +201,7 @@ impl Retention {
         for limited in limited(store.rooms_of(community.id, true).await.or_unavailable()?, days_of) {
             let before = self.before(limited.days);
             let slack = if is_routine { DAY_MS.min(i64::from(limited.days) * DAY_MS / 24) } else { 0 };
+            store.delete_old_drafts(limited.room, before).await.or_unavailable()?;
             self.apply_to_room(community, &limited, before, before.plus_ms(-slack)).await?;
         }
         Ok(())

@@ -2,6 +2,7 @@
 
 mod explaining;
 pub(super) mod overwrites;
+mod self_assignable;
 mod sign_in;
 
 use std::sync::Arc;
@@ -50,13 +51,33 @@ impl Roles {
         Ok(self.shared.require(caller, id, Permissions::NONE, "see the roles").await?.all_roles())
     }
 
+    /// How many members each role has, in the order of [`Self::roles`].
+    ///
+    /// # Errors
+    /// `forbidden`, `not_found`, `unavailable`.
+    pub async fn role_counts(&self, caller: Caller, id: CommunityId) -> Result<Vec<rest::RoleCount>, Refusal> {
+        let (roles, rosters) = (self.roles(caller, id).await?, &self.shared.member_lists.rosters);
+        let (mut counts, all) = rosters.with(id, |roster| (roster.role_counts(), roster.len() as u64)).await?;
+        counts.insert(id.everyone(), all);
+        let count = |role: &Role| rest::RoleCount { role: role.id, members: counts.remove(&role.id).unwrap_or(0) };
+        Ok(roles.iter().map(count).collect())
+    }
+
     /// Creates a role.
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
     pub async fn create_role(&self, action: &Action, wanted: rest::CreateRole) -> Result<Role, Refusal> {
         let id = RoleId::from_raw(self.shared.env.next_id());
-        let rest::CreateRole { name, permissions, colour, position, listed_separately, mentionable } = wanted;
+        let rest::CreateRole {
+            name,
+            permissions,
+            colour,
+            position,
+            listed_separately,
+            mentionable,
+            self_assignable,
+        } = wanted;
         let change = rest::UpdateRole {
             name: Some(name),
             permissions: Some(permissions),
@@ -65,6 +86,7 @@ impl Roles {
             listed_separately,
             mentionable,
             needs_second_factor: None,
+            self_assignable,
         };
         let blank = Role {
             id,
@@ -75,6 +97,7 @@ impl Roles {
             listed_separately: false,
             mentionable: false,
             needs_second_factor: false,
+            self_assignable: false,
         };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
@@ -85,16 +108,16 @@ impl Roles {
             }
             if position.is_none() {
                 // Once the others have moved up, any role is above the new one.
-                state.actor.check_above(u32::from(state.actor.roles().next().is_none()))?;
+                state.actor.check_above(u32::from(state.actor.assigned_roles().next().is_none()))?;
                 free_lowest_position(&mut policy.roles);
             }
             let audit = state.audit("role.created").about(&id, &role.name).with_values(&json!(role));
+            let mut effects = Vec::from_iter(self_assignable::effect(state, &blank, &role));
             policy.roles.push(role);
             policy.roles.sort_by_key(|role| role.id);
-            let (body, effects) =
-                (EventBody::RoleUpdated { role: id, deleted: false }, vec![state.put_policy(policy)?]);
+            effects.push(state.put_policy(policy)?);
             Ok(Some(Decision {
-                body,
+                body: EventBody::RoleUpdated { role: id, deleted: false },
                 audit: Some(audit),
                 effects,
                 audience: Audience::Members { may_hide: false },
@@ -123,6 +146,7 @@ impl Roles {
                 state.audit("role.updated").about(&id, &after.name).with_changes(&json!(before), &json!(after));
             let may_hide = before.permissions.without(after.permissions).within(SHOWING) != Permissions::NONE;
             let may_hide = may_hide || after.needs_second_factor && !before.needs_second_factor;
+            let may_hide = may_hide || after.self_assignable != before.self_assignable;
             let effect = if id == state.id().everyone() {
                 let community = (*state.actor.community).clone();
                 Effect::PutCommunity(Box::new(metadata::Community {
@@ -138,7 +162,7 @@ impl Roles {
             Ok(Some(Decision {
                 body,
                 audit: Some(audit),
-                effects: vec![effect],
+                effects: [effect].into_iter().chain(self_assignable::effect(state, &before, &after)).collect(),
                 audience: Audience::Members { may_hide },
             }))
         };
@@ -165,6 +189,8 @@ impl Roles {
                 )
             });
             let changes = rooms.chain([ModerationEffect::PutPolicy(policy), ModerationEffect::ClearRole(id)]);
+            let changes =
+                changes.chain(role.self_assignable.then_some(ModerationEffect::SetSelfAssignable(id, false)));
             Ok(Some(Decision {
                 body: EventBody::RoleUpdated { role: id, deleted: true },
                 audit: Some(
@@ -188,6 +214,10 @@ impl Roles {
         id: RoleId,
         holds: bool,
     ) -> Result<(), Refusal> {
+        let actor = self.shared.context(action.by, action.community).await?;
+        if let Some(role) = actor.policy.role(id).filter(|role| role.self_assignable && user == action.by) {
+            return self.choose_role(&actor, role, holds).await;
+        }
         let decide = |state: &State| {
             let role = assignable(state, id)?;
             state.actor.check_not_below(state.member()?)?;
@@ -316,6 +346,7 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
         role.position = position;
     }
     role.listed_separately = change.listed_separately.unwrap_or(role.listed_separately);
+    role.self_assignable = change.self_assignable.unwrap_or(role.self_assignable);
     role.mentionable = change.mentionable.unwrap_or(role.mentionable);
     role.needs_second_factor = change.needs_second_factor.unwrap_or(role.needs_second_factor);
     if role.needs_second_factor != before.needs_second_factor && !state.actor.is_owner() {
@@ -324,6 +355,7 @@ fn changed(state: &State, before: &Role, change: &rest::UpdateRole) -> Result<Ro
     if before.position == 0 && role != (Role { permissions: role.permissions, ..before.clone() }) {
         return Err(Refusal::field("role", "only the permissions of the role of everyone can be changed"));
     }
+    self_assignable::check_change(state, before, &role)?;
     Ok(role)
 }
 

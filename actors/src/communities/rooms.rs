@@ -75,9 +75,17 @@ pub(crate) fn rest_room_with(
         link_previews: room.link_previews,
         locked: room.locked,
         solved: room.solved,
+        answer: room.answer,
         auto_archive_s: room.auto_archive_s,
         retention_days: room.retention_days,
+        request: false,
+        declined: false,
     }
+}
+
+/// `shown` with the state of the message request to `user`, if there is one.
+pub(crate) fn with_request(shown: Room, room: &metadata::Room, user: UserId) -> Room {
+    Room { request: room.is_request_to(user), declined: room.is_declined_by(user), ..shown }
 }
 
 /// Those of a community's `rooms` that a user sees, without their heads. `own` are the user's private rooms, sorted.
@@ -210,7 +218,7 @@ impl RoomManager {
     /// `not_found`, `not_member`, `unavailable`.
     pub async fn room(&self, caller: Caller, room: RoomId) -> Result<Room, Refusal> {
         let (metadata, permissions) = self.shared.room_metadata(caller, room).await?;
-        self.rest_room(&metadata, permissions).await
+        Ok(with_request(self.rest_room(&metadata, permissions).await?, &metadata, caller.user))
     }
 
     /// Changes a room's settings.

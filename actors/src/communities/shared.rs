@@ -90,6 +90,12 @@ impl Shared {
             .ok_or_else(|| Refusal::not_found("community"))
     }
 
+    /// The context of another user, member or not, at the same moment as that of `actor`.
+    pub(crate) async fn subject(&self, actor: &MemberContext, user: UserId) -> Result<MemberContext, Refusal> {
+        let member = self.metadata_cache.member(actor.community.id, user).await?;
+        Ok(MemberContext { user, member, ..actor.clone() })
+    }
+
     pub(crate) async fn permissions(&self, caller: Caller, id: CommunityId) -> Result<Permissions, Refusal> {
         Ok(self.context(caller.user, id).await?.in_community())
     }

@@ -2,8 +2,8 @@
 
 use super::Hub;
 use crate::communities::{
-    Communities, Conversations, ImportedPeople, Integrations, Members, Moderation, PersonalData, Retention, Roles,
-    RoomManager,
+    Communities, Conversations, ImportedPeople, Integrations, Members, MessageMoves, Moderation, PersonalData,
+    Retention, Roles, RoomManager,
 };
 
 impl Hub {
@@ -35,6 +35,12 @@ impl Hub {
     #[must_use]
     pub fn conversations(&self) -> Conversations {
         Conversations::new(&self.communities)
+    }
+
+    /// Moves messages between rooms.
+    #[must_use]
+    pub fn moves(&self) -> MessageMoves {
+        MessageMoves::new(&self.communities)
     }
 
     /// The removal of old messages.

@@ -1,4 +1,4 @@
-//! Tells those who watch a list of members who has come and gone.
+//! Tells those who watch a list of members who has come, gone or changed their nickname.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -30,6 +30,10 @@ impl MemberLists {
                     self.publish(list, users).await;
                 }
             }
+            let renamed = std::mem::take(&mut self.watched.lock().renamed);
+            for (list, users) in renamed {
+                Vec::from_iter(users).chunks(WATCH_USERS_MAX).for_each(|users| self.publish_renamed(list, users));
+            }
             tokio::time::sleep(TOGETHER).await;
         }
     }
@@ -48,10 +52,23 @@ impl MemberLists {
         for room in self.watched_rooms(list) {
             // It may have turned private, or open, since it is watched.
             if self.of_room(room).await.is_ok_and(|lists| lists.current == list) {
-                let push = Push::Members { room, joined: joined.clone(), left: left.clone() };
+                let push = Push::Members { room, joined: joined.clone(), left: left.clone(), changed: Vec::new() };
                 frames.insert(room, Arc::new(Frame::of(&push)));
             }
         }
+        self.send(list, &frames);
+    }
+
+    /// Those who watch a private room are told too: every member of a community may know its nicknames.
+    fn publish_renamed(&self, list: MemberList, users: &[UserId]) {
+        let frame = |room| {
+            let push = Push::Members { room, joined: Vec::new(), left: Vec::new(), changed: users.to_vec() };
+            (room, Arc::new(Frame::of(&push)))
+        };
+        self.send(list, &self.watched_rooms(list).into_iter().map(frame).collect());
+    }
+
+    fn send(&self, list: MemberList, frames: &HashMap<RoomId, Arc<Frame>>) {
         let watched = self.watched.lock();
         for Watcher { room, connection } in watched.watchers.get(&list).into_iter().flat_map(BTreeMap::values) {
             frames.get(room).into_iter().for_each(|frame| connection.ephemeral(frame));

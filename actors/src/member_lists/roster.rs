@@ -38,7 +38,7 @@ pub(crate) struct RosterWindow {
 }
 
 impl Roster {
-    pub(super) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.members.len()
     }
 
@@ -62,6 +62,17 @@ impl Roster {
 
     fn place_of(&self, user: UserId) -> Result<usize, usize> {
         self.members.binary_search_by_key(&user, |(member, _)| *member)
+    }
+
+    /// How many members each role has, without that of everyone.
+    pub(crate) fn role_counts(&self) -> HashMap<RoleId, u64> {
+        let mut sizes = vec![0; self.classes.len()];
+        self.members.iter().for_each(|(_, class)| sizes[*class] += 1);
+        let mut counts = HashMap::new();
+        for (class, size) in self.classes.iter().zip(sizes) {
+            class.roles.iter().for_each(|role| *counts.entry(*role).or_default() += size);
+        }
+        counts
     }
 
     /// The members who have one of `roles`.

@@ -154,7 +154,7 @@ impl<'a> Batch<'a> {
         about: &About,
         mut candidates: Vec<(UserId, Cause)>,
     ) -> Result<Vec<(UserId, Cause)>, Refusal> {
-        candidates.retain(|(user, _)| *user != about.by);
+        candidates.retain(|(user, _)| *user != about.by && !about.room.is_request_to(*user));
         candidates.sort_unstable_by_key(|(user, cause)| (*cause, *user));
         let mut shown = Vec::new();
         for chunk in candidates.chunks(CHUNK) {

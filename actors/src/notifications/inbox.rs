@@ -28,7 +28,12 @@ impl Notifications {
         for member in store.memberships(&[user]).await.or_unavailable()? {
             joined_at.insert(UserId::from_raw(member.community.raw()), member.joined_at);
         }
-        for room in metadata_cache.own_rooms(user).await?.iter().filter(|room| room.community.is_none()) {
+        for room in metadata_cache
+            .own_rooms(user)
+            .await?
+            .iter()
+            .filter(|room| room.community.is_none() && !room.is_request_to(user))
+        {
             joined_at.insert(UserId::from_raw(room.id.raw()), Timestamp(i64::MIN));
         }
         let recipients: Vec<UserId> = joined_at.keys().copied().collect();
@@ -48,13 +53,10 @@ impl Notifications {
         }
         let mut items = Vec::with_capacity(found.len());
         for one in found.iter().filter(|one| !blocked.contains(&one.by)) {
-            let message = unless_refused(self.deps.rooms.message(caller, one.room, one.seq).await)?;
-            let (Some(message), Some(room)) =
-                (message.filter(|message| !message.deleted), metadata_cache.room(one.room).await?)
-            else {
-                continue;
-            };
-            let unread = markers.get(&one.room) < Some(&one.event_seq);
+            let message = unless_refused(self.deps.rooms.message_after_moves(caller, one.room, one.seq).await)?;
+            let Some(message) = message.filter(|message| !message.deleted) else { continue };
+            let Some(room) = metadata_cache.room(message.room).await? else { continue };
+            let unread = message.room == one.room && markers.get(&one.room) < Some(&one.event_seq);
             items.push(InboxItem {
                 reason: one.cause,
                 ts: one.ts,

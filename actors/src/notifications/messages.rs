@@ -7,7 +7,7 @@ use std::{
 
 use hubbub_protocol::{
     error::Refusal,
-    event::{Event, EventBody, EventKind, Imported, MessageContent},
+    event::{Event, EventBody, EventKind, MessageContent},
     ids::{RoomId, Seq, UserId},
     message::MessageState,
     notification::Cause,
@@ -66,7 +66,7 @@ impl Batch<'_> {
             if stored.kind == EventKind::MessageCreated && room.parent.is_some() {
                 self.decisions.activity.insert(room.id, stored.ts);
             }
-            if stored.kind == EventKind::MessageCreated && Imported::is_in(&stored.push) {
+            if stored.kind == EventKind::MessageCreated && MessageContent::is_backdated_in(&stored.push) {
                 continue;
             }
             let Ok(event) = Event::decode(&stored.push) else { continue };
@@ -78,8 +78,10 @@ impl Batch<'_> {
                 EventBody::MessageEdited { text, mentions, .. } => {
                     Box::pin(self.edited(&mut run, about, text, mentions)).await?
                 }
-                EventBody::MessageDeleted { .. } => {
-                    self.withdraw(&about, (seq, seq), |_| true).await?;
+                EventBody::MessageDeleted { moved_to, .. } => {
+                    // The inbox keeps a moved message, unless its notification also holds a badge of the old room.
+                    self.withdraw(&about, (seq, seq), |one| moved_to.is_none() || one.cause.adds_to_badge())
+                        .await?;
                     self.mirror(&about, false).await?;
                 }
                 // Its notifications are deleted with its events.

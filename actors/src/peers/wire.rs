@@ -357,6 +357,7 @@ pub enum MetadataChange {
     /// A membership of a room.
     RoomMember { room: RoomId, user: UserId },
     /// A user's memberships of the rooms of a community that was left. Without rooms: the user's roles or timeout.
+    /// With only a community's log: the user's nickname there.
     RoomsOfMember { rooms: Vec<RoomId>, user: UserId },
 }
 

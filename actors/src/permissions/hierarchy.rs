@@ -13,13 +13,18 @@ fn forbidden(message: &str) -> Result<(), Refusal> {
 }
 
 impl MemberContext {
-    /// The position of the highest role. The owner is above all roles, and so is a personal administrator.
+    /// The position of the highest assigned role. The owner is above all roles, and so is a personal administrator.
     fn rank(&self) -> u32 {
         let is_personal_administrator = |permissions: Permissions| permissions.has(Permissions::ADMINISTRATOR);
         match &self.member {
             _ if self.is_owner() => u32::MAX,
             Some(member) if is_personal_administrator(member.extra_permissions) => u32::MAX - 1,
-            _ => self.granting_roles().map(|role| role.position).max().unwrap_or(0),
+            _ => self
+                .granting_roles()
+                .filter(|role| !role.self_assignable)
+                .map(|role| role.position)
+                .max()
+                .unwrap_or(0),
         }
     }
 

@@ -31,6 +31,7 @@ fn role(id: RoleId, name: &str, permissions: Permissions) -> Role {
         listed_separately: false,
         mentionable: false,
         needs_second_factor: false,
+        self_assignable: false,
     }
 }
 

@@ -43,7 +43,7 @@ impl Personal {
         all.sort_by_key(|saved| Reverse(place(saved)));
         let mut page = Vec::new();
         for Saved { room, seq, saved_at, remind_at, .. } in all.into_iter().take(limit) {
-            let message = unless_refused(self.rooms.message(caller, room, seq).await)?;
+            let message = unless_refused(self.rooms.message_after_moves(caller, room, seq).await)?;
             page.push(SavedMessage { room, seq, saved_at, remind_at, message });
         }
         Ok(page)

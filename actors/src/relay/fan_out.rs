@@ -1,7 +1,7 @@
 //! From the room's owner to the followers: events in order, without a hole.
 
 use hubbub_protocol::{
-    event::{EventKind, Head, Imported},
+    event::{EventKind, Head, MessageContent},
     frame::Format,
     ids::Seq,
 };
@@ -112,7 +112,7 @@ impl RelayState {
             self.remove_user(user);
         }
         if let Some(Head { kind: EventKind::MessageCreated, seq, by }) = delivery.head {
-            if Imported::is_in(delivery.frame.payload()) {
+            if MessageContent::is_backdated_in(delivery.frame.payload()) {
                 self.news.discount(seq);
             } else {
                 self.news.add(seq, by);

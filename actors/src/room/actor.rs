@@ -11,9 +11,11 @@
 //! successor, which loads once all earlier appends have settled. Retries carry the same keys, so nothing is posted
 //! twice.
 
+mod accepted_answer;
 mod loader;
 mod loading;
 mod messages;
+mod moves;
 mod nodes;
 mod posting;
 mod reading;
@@ -50,6 +52,7 @@ use super::{
 use crate::{
     answer::{Answer, unavailable},
     automod::Repeats,
+    caller::Caller,
     claims::Claims,
     hot::CostCounter,
     meter::Stamp,
@@ -129,6 +132,8 @@ pub struct RoomState {
     messages: HashMap<Seq, MessageState>,
     /// For those of them that imported people wrote, who has claimed the people in them.
     claims: HashMap<Seq, Claims>,
+    /// Of a thread, its accepted answer and the author of that.
+    accepted_answer: Option<(Seq, UserId)>,
     /// Repeated texts, for automod.
     repeats: Repeats,
     relay: Option<ActorRef<RelayMessage>>,
@@ -178,6 +183,7 @@ impl Actor for RoomActor {
             waiting_for_message: HashMap::new(),
             messages: HashMap::new(),
             claims: HashMap::new(),
+            accepted_answer: None,
             repeats: Repeats::default(),
             relay,
             subscriber_nodes,
@@ -245,15 +251,19 @@ impl RoomState {
             core.set_rules(rules);
         }
         match &pending.request {
-            RoomRequest::Post { caller, .. } => match self.waiting_posts.get_mut(&caller.user) {
-                Some(queue) => queue.push_back((permit, pending)),
-                None => self.post((permit, pending), false),
-            },
-            RoomRequest::Change { seq, .. } | RoomRequest::Thread { seq, .. } => {
+            RoomRequest::Post { caller: Caller { user: author, .. }, .. } | RoomRequest::MoveIn { author, .. } => {
+                match self.waiting_posts.get_mut(author) {
+                    Some(queue) => queue.push_back((permit, pending)),
+                    None => self.post((permit, pending), false),
+                }
+            }
+            RoomRequest::Change { seq, .. }
+            | RoomRequest::Thread { seq, .. }
+            | RoomRequest::MoveOut { seq, .. } => {
                 self.about_message(*seq, (permit, pending));
             }
             RoomRequest::Record { .. } | RoomRequest::Import { .. } | RoomRequest::ImportNext(_) => {
-                self.record(*pending);
+                self.record((permit, pending));
             }
             RoomRequest::PostWith { .. } => pending.refuse(unavailable()),
         }

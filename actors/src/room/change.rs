@@ -70,7 +70,7 @@ pub fn decide(
         }
         Change::Delete(reason) => {
             may()?;
-            EventBody::MessageDeleted { target, reason: reason.clone() }
+            EventBody::MessageDeleted { target, reason: reason.clone(), moved_to: None }
         }
         Change::React(emoji) if message.has_reacted(message.as_reacted(emoji), user) => return Ok(Verdict::Repeat),
         Change::React(emoji) => {

@@ -113,6 +113,12 @@ impl RoomCore {
         self.pins.as_ref().map_or(0, BTreeSet::len)
     }
 
+    /// What the room remembers of a key.
+    #[must_use]
+    pub fn find_key(&self, author: UserId, key: MessageKey, now: Timestamp) -> Seen {
+        self.keys.find(author, key, now)
+    }
+
     /// Judges `post` of `author`. `searched` says that the log holds no such key.
     ///
     /// # Errors
@@ -207,7 +213,7 @@ impl RoomCore {
             self.keys.insert_at(event.by, key, event.seq, event.ts, now);
         }
         match &event.body {
-            EventBody::MessageCreated(created) if self.rules.slow_mode_s > 0 && created.imported.is_none() => {
+            EventBody::MessageCreated(created) if self.rules.slow_mode_s > 0 && !created.is_backdated() => {
                 self.note_send(event.by, now);
             }
             EventBody::MessagesPurged { .. } => self.pins = None,

@@ -24,12 +24,15 @@ use crate::{answer::OrUnavailable, caller::Caller, metadata_cache::Access};
 const COPY_SKEW_MS: i64 = 120_000;
 
 impl Rooms {
-    /// Checks a post's extras and looks its files up.
+    /// Checks a post's extras and looks its files up. Replying to a message request accepts it.
     pub(super) async fn prepared(&self, user: UserId, access: &Access, post: NewPost) -> Result<NewPost, Refusal> {
         if access.room.require_tag && !access.room.tags.is_empty() {
             return Err(Refusal::field("room", "posts in this forum need a title and a tag: start a post instead"));
         }
         self.check_extras(user, access, &post).await?;
+        if access.room.is_request_to(user) && access.permissions.has(Permissions::SEND) {
+            Box::pin(self.set_request(user, access.room.id, None)).await?;
+        }
         self.with_files(user, access, post).await
     }
 
@@ -166,7 +169,7 @@ impl Rooms {
             return Ok(());
         }
         let (by, body) = if reply.deleted {
-            (by, EventBody::MessageDeleted { target, reason: None })
+            (by, EventBody::MessageDeleted { target, reason: None, moved_to: None })
         } else {
             (reply.by, EventBody::MessageEdited { target, text: reply.text, mentions: Mentions::default() })
         };

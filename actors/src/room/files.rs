@@ -90,7 +90,7 @@ impl Rooms {
                     return Err(Refusal::not_found("file"));
                 }
             }
-            found.push(file.attachment);
+            found.push(file.attachment.with_voice_only_if_audio());
         }
         if let Some(community) = access.room.community {
             let policy = self.metadata_cache().policy(community).await?;

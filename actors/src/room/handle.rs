@@ -129,7 +129,10 @@ impl Rooms {
     pub async fn post_in_order(&self, caller: Caller, room: RoomId, post: NewPost, answer: Answer<RoomReply>) {
         match self.access(caller, room).await {
             Ok(access) => {
-                let is_plain = post.extras.is_none() && post.files.is_empty() && !access.room.require_tag;
+                let is_plain = post.extras.is_none()
+                    && post.files.is_empty()
+                    && !access.room.require_tag
+                    && !access.room.is_request_to(caller.user);
                 let prepared =
                     if is_plain { Ok(post) } else { Box::pin(self.prepared(caller.user, &access, post)).await };
                 let post = match prepared {

@@ -5,6 +5,8 @@ use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_storage::Effect;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use super::moving::MessageCopy;
+
 /// A value that is JSON between nodes. It is read only where it is needed, so that a request which this release cannot
 /// read is refused by itself.
 #[derive(Debug, Clone)]
@@ -83,4 +85,4 @@ macro_rules! by_serde {
     };
 }
 
-by_serde!(Vec<Effect>, Refusal);
+by_serde!(Vec<Effect>, Refusal, Box<MessageCopy>);

@@ -29,8 +29,8 @@ impl MentionChange {
     #[must_use]
     pub fn of(event: &Event, message: Option<&MessageState>) -> Option<Self> {
         let (by, before, after) = match (&event.body, message) {
-            // Whoever was mentioned in an archive has read it elsewhere.
-            (EventBody::MessageCreated(created), _) if created.imported.is_none() => {
+            // Whoever was mentioned in an imported or moved message has been told before.
+            (EventBody::MessageCreated(created), _) if !created.is_backdated() => {
                 let users = created.mentions.users.iter().map(|user| Some(*user));
                 let all = users.chain(created.mentions.has_all_members().then_some(None));
                 (event.by, Vec::new(), all.map(|whom| (whom, event.seq)).collect())
@@ -147,7 +147,7 @@ mod tests {
         assert_eq!((other.newly_named(), other.concerns_all()), (vec![EVE], true));
         assert_eq!(other.of_user(BOB), [vec![Seq(1)], vec![]]);
         assert_eq!(other.effects().count(), 2);
-        let gone = event(4, EVE, EventBody::MessageDeleted { target: Seq(1), reason: None });
+        let gone = event(4, EVE, EventBody::MessageDeleted { target: Seq(1), reason: None, moved_to: None });
         assert_eq!(
             MentionChange::of(&gone, Some(&message)).expect("a change").of_user(BOB),
             [vec![Seq(1)], vec![]]

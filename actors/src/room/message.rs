@@ -123,6 +123,8 @@ pub struct Loaded {
     pub(super) last: Option<StoredEvent>,
     pub(super) keys: KeyWindow,
     pub(super) rules: Rules,
+    /// Of a thread, its accepted answer and the author of that.
+    pub(super) accepted_answer: Option<(Seq, UserId)>,
 }
 
 /// One activation of a room, for those that only report to it.

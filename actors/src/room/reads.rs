@@ -1,12 +1,12 @@
 //! What is read of a room: history and its kin. These ask the store, not the room's actor; what was
 //! answered as sent is in the store.
 
+mod replies;
 mod shown;
 
 use std::collections::HashSet;
 
 use bytes::Bytes;
-use futures_util::future::join_all;
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -20,7 +20,7 @@ use hubbub_protocol::{
 use hubbub_storage::{MessagePage, Window};
 
 use super::Rooms;
-use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller, claims::Claims, tails};
+use crate::{answer::OrUnavailable as _, caller::Caller, claims::Claims, tails};
 
 /// Reads of a page after which one that moved meanwhile is taken as it is.
 const STEADY_TRIES: u32 = 3;
@@ -63,18 +63,18 @@ impl Rooms {
             None => self.page_at_a_head(room, window, limit).await?,
         };
         let messages = self.seen_by(caller.user, page.messages).await?;
-        let users = self.people_of(&messages).await;
+        let users = self.people_of(caller.user, &messages).await;
         Ok(History { messages, more_before: page.more_before, more_after: page.more_after, head, users })
     }
 
     /// Who wrote these messages, and then who is mentioned in them. Who cannot be read now is left out.
-    async fn people_of(&self, messages: &[Message]) -> Vec<User> {
+    async fn people_of(&self, viewer: UserId, messages: &[Message]) -> Vec<User> {
         let authors = messages.iter().map(|message| message.by);
         let mentioned = messages.iter().flat_map(|message| message.mentions.users.iter().copied());
         let mut seen = HashSet::new();
         let people = authors.chain(mentioned).filter(|user| seen.insert(*user)).take(USERS_MAX);
-        let found = join_all(people.map(|user| self.metadata_cache().user(user))).await;
-        found.into_iter().filter_map(|user| Some(user_brief(&*user.ok()??))).collect()
+        let people: Vec<UserId> = people.collect();
+        self.metadata_cache().readable_user_briefs(viewer, &people).await
     }
 
     /// The newest page at the head that the store has, made of the room's hot tail; `None` when that does not help.
@@ -172,6 +172,24 @@ impl Rooms {
         let emoji = state.as_reacted(emoji).clone();
         let reacted = state.reactions.into_iter().find(|reacted| reacted.emoji == emoji);
         Ok(reacted.map(|reacted| reacted.users).unwrap_or_default())
+    }
+
+    /// Who chose an answer of a poll, by id.
+    ///
+    /// # Errors
+    /// The refusals of `history`; `not_found`.
+    pub async fn voters(
+        &self,
+        caller: Caller,
+        room: RoomId,
+        seq: Seq,
+        answer: u32,
+    ) -> Result<Vec<UserId>, Refusal> {
+        let state = self.state(caller, room, seq).await?.poll.ok_or_else(|| Refusal::not_found("poll"))?;
+        if answer as usize >= state.poll.answers.len() {
+            return Err(Refusal::not_found("answer"));
+        }
+        Ok(state.votes().filter(|(_, answers)| answers.contains(&answer)).map(|(user, _)| user).collect())
     }
 
     /// Up to `limit` events after `after`, as pushes, and where to go on if there may be more.

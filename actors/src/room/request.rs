@@ -14,7 +14,7 @@ use hubbub_protocol::{
     audit::AuditEntry,
     emoji::Emoji,
     error::Refusal,
-    event::{Event, EventBody, Forwarded},
+    event::{Event, EventBody, Forwarded, MovedMessage},
     frame::Frame,
     ids::{MessageKey, RoomId, Seq, UserId},
     poll::NewPoll,
@@ -24,7 +24,10 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, jobs::Job, metadata};
 use serde::{Deserialize, Serialize};
 
-use super::json::{AsJson, Json};
+use super::{
+    json::{AsJson, Json},
+    moving::{Fingerprint, MessageCopy},
+};
 use crate::{answer::unavailable, caller::Caller};
 
 /// A request to a room. The reply is sent once the change is on disk.
@@ -43,6 +46,10 @@ pub enum RoomRequest {
     Import { first: Seq, events: Vec<Json<ImportedEvent>>, effects: Json<Vec<Effect>> },
     /// The wire form of a post with [`PostExtras`], which are given as JSON.
     PostWith { caller: Caller, post: NewPost, extras: String },
+    /// Store the copy of a moved message, once for each author and key.
+    MoveIn { author: UserId, key: MessageKey, copy: Json<Box<MessageCopy>> },
+    /// Delete a message in favour of its copy. Does nothing if it has changed since it was copied.
+    MoveOut { by: UserId, seq: Seq, to: MovedMessage, copied: Fingerprint },
     /// Store archive events that are built from the first event's seq. Sent as `Import` once that seq is known.
     #[serde(skip)]
     ImportNext(ImportBuilder),
@@ -234,6 +241,7 @@ impl RoomRequest {
             }
             Self::Thread { by, .. } => Some(*by),
             Self::Record { .. } | Self::Import { .. } | Self::ImportNext(_) => None,
+            Self::MoveIn { .. } | Self::MoveOut { .. } => None,
         }
     }
 
@@ -257,7 +265,10 @@ impl RoomRequest {
                 Some(extras) => Self::PostWith { caller, post, extras: serde_json::json!(extras).to_string() },
                 None => Self::Post { caller, post },
             },
-            plain @ (Self::PostWith { .. } | Self::Change { .. } | Self::ImportNext(_)) => plain,
+            Self::MoveIn { author, key, copy } => Self::MoveIn { author, key, copy: copy.encoded() },
+            plain @ (Self::PostWith { .. } | Self::MoveOut { .. } | Self::Change { .. } | Self::ImportNext(_)) => {
+                plain
+            }
         }
     }
 
@@ -278,7 +289,8 @@ impl RoomRequest {
             }
             Self::PostWith { post, extras, .. } => post.text.len() + extras.len(),
             Self::Change { change: Change::Edit(text), .. } => text.len(),
-            Self::Change { .. } => 64,
+            Self::Change { .. } | Self::MoveOut { .. } => 64,
+            Self::MoveIn { copy, .. } => copy.len(),
             Self::Thread { thread, .. } => thread.len(),
             Self::Record { record, effects } => record.len() + effects.len(),
             Self::Import { events, effects, .. } => {

@@ -3,7 +3,7 @@
 use hubbub_protocol::{
     attachment::Attachment,
     event::{Event, EventBody},
-    ids::{RoomId, UserId},
+    ids::{RoomId, Seq, UserId},
     markdown::Named,
     message::MessageState,
     room::{Parent, THREAD_NAME},
@@ -21,6 +21,8 @@ pub struct SideEffects {
     pub mention_change: Option<MentionChange>,
     /// The thread whose title changes with its message.
     pub renamed_thread: Option<RenamedThread>,
+    /// The thread that no longer has an accepted answer.
+    pub unanswered_thread: Option<RoomId>,
     /// Who begins to read here.
     pub joined: Option<UserId>,
 }
@@ -44,6 +46,7 @@ impl SideEffects {
         Self {
             mention_change: MentionChange::of(event, message),
             renamed_thread: message.and_then(|message| RenamedThread::of(event, message, &name)),
+            unanswered_thread: (answer_set_by(&event.body) == Some(None)).then_some(event.room),
             joined,
         }
     }
@@ -51,13 +54,17 @@ impl SideEffects {
     /// The metadata that is stored with the event.
     pub fn to_store(&self) -> impl Iterator<Item = Effect> {
         let renamed = self.renamed_thread.iter().flat_map(|renamed| renamed.effects.iter().cloned());
-        self.mention_change.iter().flat_map(MentionChange::effects).chain(renamed)
+        let unanswered = self.unanswered_thread.map(Effect::ClearAnswer);
+        self.mention_change.iter().flat_map(MentionChange::effects).chain(renamed).chain(unanswered)
     }
 
     /// Whether nothing follows.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.mention_change.is_none() && self.renamed_thread.is_none() && self.joined.is_none()
+        self.mention_change.is_none()
+            && self.renamed_thread.is_none()
+            && self.unanswered_thread.is_none()
+            && self.joined.is_none()
     }
 }
 
@@ -83,6 +90,12 @@ impl RenamedThread {
         let effects: Vec<Effect> = old.into_iter().filter_map(retitle).collect();
         (!effects.is_empty()).then_some(Self { thread, title, effects })
     }
+}
+
+/// A thread's accepted answer from this event on, if the event changes it.
+pub(super) fn answer_set_by(body: &EventBody) -> Option<Option<Seq>> {
+    let EventBody::RoomUpdated { changed } = body else { return None };
+    changed.get("answer").map(|answer| answer.as_u64().map(Seq))
 }
 
 /// How an event changes which files are in which messages.

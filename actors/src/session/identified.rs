@@ -93,9 +93,11 @@ mod tests {
         room::RoomKind,
         time::Timestamp,
     };
+    use hubbub_storage::metadata;
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::briefs::user_brief;
 
     fn room(raw: u64, community: Option<CommunityId>, kind: RoomKind, name: &str) -> Arc<Room> {
         Arc::new(Room::new(RoomId::from_raw(raw), community, kind, name, Timestamp(0)))
@@ -107,14 +109,7 @@ mod tests {
             member_permissions: Permissions::NONE,
             ..Community::new(CommunityId::from_raw(7), "\"Ünder\\ground\"", UserId::from_raw(1), Timestamp(0))
         };
-        let user = User {
-            bot: false,
-            id: UserId::from_raw(1),
-            name: "ada".to_owned(),
-            display: "Ada".to_owned(),
-            avatar: None,
-            created_at: Timestamp(0),
-        };
+        let user = user_brief(&metadata::User::new(UserId::from_raw(1), "ada", Timestamp(0)));
         let communities = vec![(Arc::new(community), Permissions::SEND)];
         let identified =
             Identified { session: "token".to_owned(), user, communities, rooms, markers, threads: Vec::new() };

@@ -11,12 +11,16 @@ use hubbub_storage::{
     preferences::{PreferenceLimits, StoredPreferences},
 };
 
-use crate::{answer::OrUnavailable as _, briefs::own_account, env::Env, sync::cursor_of};
+use crate::{
+    answer::OrUnavailable as _, briefs::own_account, env::Env, metadata_cache::MetadataCache, sync::cursor_of,
+};
 
 /// A longer list is left out, and the client reads it page by page.
 const LIST_MAX: usize = 1_000;
 /// The followed threads that are listed, the most recently active.
 const THREADS_MAX: usize = 25;
+/// Drafts are left out if their texts are longer than this together, or if the store may have cut their list.
+const DRAFT_BYTES_MAX: usize = 16 * 1024;
 
 /// See the module.
 #[derive(Debug)]
@@ -27,8 +31,19 @@ impl PreferenceLoader {
         Self(BatchLoader::patient(move |users| read(env.clone(), users).boxed()))
     }
 
-    pub(super) async fn get(&self, user: UserId) -> Result<Arc<Preferences>, Refusal> {
-        self.0.get(user).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("user"))
+    pub(super) async fn get(
+        &self,
+        user: UserId,
+        metadata_cache: &MetadataCache,
+    ) -> Result<Arc<Preferences>, Refusal> {
+        let stored = self.0.get(user).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("user"))?;
+        let nicknames = metadata_cache.nicknames(user, user).await?;
+        if nicknames.is_empty() {
+            return Ok(stored);
+        }
+        let mut preferences = Arc::unwrap_or_clone(stored);
+        preferences.me.user.nicknames = nicknames;
+        Ok(Arc::new(with_cursor(preferences)))
     }
 }
 
@@ -42,7 +57,8 @@ async fn read(env: Arc<Env>, users: Vec<UserId>) -> Result<Vec<(UserId, Arc<Pref
 
 fn preferences(user: &User, stored: StoredPreferences) -> Preferences {
     let level = |ChosenLevel { room, level, until, .. }| RoomNotificationLevel { room, level, until };
-    let unnamed = Preferences {
+    let draft_bytes: usize = stored.drafts.iter().map(|draft| draft.text.len()).sum();
+    with_cursor(Preferences {
         cursor: String::new(),
         me: own_account(user),
         blocks: unless_too_long(stored.blocks),
@@ -50,7 +66,12 @@ fn preferences(user: &User, stored: StoredPreferences) -> Preferences {
         notification_settings: stored.notification_settings,
         room_preferences: unless_too_long(stored.rooms),
         followed_threads: stored.followed_threads,
-    };
+        drafts: Some(stored.drafts).filter(|drafts| drafts.len() < THREADS_MAX && draft_bytes <= DRAFT_BYTES_MAX),
+        has_warnings: stored.has_warnings,
+    })
+}
+
+fn with_cursor(unnamed: Preferences) -> Preferences {
     let json = serde_json::to_string(&unnamed).expect("wire types have string keys and no failing parts");
     Preferences { cursor: cursor_of([json.as_str()]), ..unnamed }
 }

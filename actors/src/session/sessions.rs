@@ -22,7 +22,6 @@ use super::{
     threads,
 };
 use crate::{
-    briefs::user_brief,
     caller::Caller,
     connection::Connection,
     env::Counters,
@@ -207,7 +206,8 @@ impl Sessions {
             rooms = visible.into_iter().zip(activity.iter().map(|room| room.head)).collect();
         }
         let session = self.deps.env.ports.tokens.mint(session, caller.user);
-        Ok(Identified { session, user: user_brief(&user), communities, rooms, markers, threads })
+        let user = metadata_cache.user_brief(caller.user, &user).await?;
+        Ok(Identified { session, user, communities, rooms, markers, threads })
     }
 
     /// Ends every session of a signed-in device, on every node, and closes its connections with 4010.

@@ -95,7 +95,9 @@ impl Views {
             views.push(self.view(&catalog, permissions));
             expires_at = expires_at.into_iter().chain(context.restricted_until()).min();
         }
-        views.push(self.conversations(own.into_iter().filter(|room| room.community.is_none()).collect()).await?);
+        views.push(
+            self.conversations(user, own.into_iter().filter(|room| room.community.is_none()).collect()).await?,
+        );
         Ok(UserViews { views, expires_at })
     }
 
@@ -120,7 +122,7 @@ impl Views {
         let build = |permissions: &Vec<Permissions>| {
             let seen = catalog.rooms.iter().zip(permissions).filter(|(_, own)| own.has(Permissions::VIEW));
             let rooms = seen.map(|(room, own)| {
-                (room.id, encoded.entry((room.id, *own)).or_insert_with(|| listed(room, *own, &[])).clone())
+                (room.id, encoded.entry((room.id, *own)).or_insert_with(|| json(&listed(room, *own, &[]))).clone())
             });
             let parts = catalog.parts(permissions.last().copied().unwrap_or_default());
             let view = Arc::new(View::new(Some(parts), rooms.collect()));
@@ -130,7 +132,7 @@ impl Views {
         views.entry(permissions).or_insert_with_key(build).clone()
     }
 
-    async fn conversations(&self, rooms: Vec<Arc<Room>>) -> Result<Arc<View>, Refusal> {
+    async fn conversations(&self, user: UserId, rooms: Vec<Arc<Room>>) -> Result<Arc<View>, Refusal> {
         if rooms.is_empty() {
             return Ok(self.no_conversations.clone());
         }
@@ -140,7 +142,9 @@ impl Views {
             futures_util::future::join_all(rooms.iter().map(|room| self.metadata_cache.is_blocked(room))).await;
         let mut encoded = Vec::with_capacity(rooms.len());
         for ((room, people), is_blocked) in rooms.iter().zip(people).zip(blocked) {
-            encoded.push((room.id, listed(room, in_conversation(true, is_blocked?), &people)));
+            let shown = listed(room, in_conversation(true, is_blocked?), &people);
+            let (request, declined) = (room.is_request_to(user), room.is_declined_by(user));
+            encoded.push((room.id, json(&ListedRoom { request, declined, ..shown })));
         }
         Ok(Arc::new(View::new(None, encoded)))
     }
@@ -159,8 +163,8 @@ impl Catalog {
     }
 }
 
-fn listed(room: &Room, permissions: Permissions, people: &[UserId]) -> Json {
-    json(&ListedRoom {
+fn listed(room: &Room, permissions: Permissions, people: &[UserId]) -> ListedRoom {
+    ListedRoom {
         id: room.id,
         kind: room.kind,
         name: room.name.clone(),
@@ -180,5 +184,7 @@ fn listed(room: &Room, permissions: Permissions, people: &[UserId]) -> Json {
         auto_archive_s: room.auto_archive_s,
         retention_days: room.retention_days,
         people: people.to_vec(),
-    })
+        request: false,
+        declined: false,
+    }
 }

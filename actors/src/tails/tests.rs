@@ -265,7 +265,7 @@ mod folding {
             Happens::Edited(back) => {
                 EventBody::MessageEdited { target: at(back), text: "edited".into(), mentions: Mentions::default() }
             }
-            Happens::Deleted(back) => EventBody::MessageDeleted { target: at(back), reason: None },
+            Happens::Deleted(back) => EventBody::MessageDeleted { target: at(back), reason: None, moved_to: None },
             Happens::Reacted(back) => EventBody::ReactionAdded { target: at(back), emoji: emoji(), count: None },
             Happens::Unreacted(back) => EventBody::ReactionRemoved { target: at(back), emoji: emoji() },
             Happens::Purged(one, other) => {

@@ -5,6 +5,8 @@ mod cluster;
 mod dice;
 mod hot;
 mod joins;
+mod members;
+mod message_moves;
 mod moves;
 mod notifications;
 mod opening;

@@ -29,6 +29,7 @@ fn metadata(roles: u64, step: usize, overwrites: u64) -> (MemberContext, Room) {
         listed_separately: false,
         mentionable: false,
         needs_second_factor: false,
+        self_assignable: false,
     };
     let overwrite = |raw| Overwrite {
         id: SubjectId::from_raw(raw),

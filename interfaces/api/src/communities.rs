@@ -4,6 +4,7 @@ pub mod directory;
 pub mod emoji;
 pub mod invites;
 pub mod member_lists;
+mod members;
 mod params;
 pub mod roles;
 pub mod welcome;
@@ -12,19 +13,19 @@ use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
-    rest::{self, limit_of},
+    rest,
 };
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-pub use self::params::ReasonQuery;
 pub(crate) use self::params::user_of;
+pub use self::{members::MemberQuery, params::ReasonQuery};
 use crate::{
     error::ApiResult,
     extract::{
         body::ApiJson,
         path::ApiPath,
-        query::{ApiQuery, PageQuery, page, paginate},
+        query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
     messages::events::{EventPage, EventQuery, read_events},
@@ -34,8 +35,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(mine))
         .routes(routes!(get))
-        .routes(routes!(members))
-        .routes(routes!(member))
         .routes(routes!(join_or_own, remove_member))
         .routes(routes!(create))
         .routes(routes!(update, delete))
@@ -45,26 +44,9 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .merge(emoji::routes())
         .merge(invites::routes())
         .merge(member_lists::routes())
+        .merge(members::routes())
         .merge(roles::routes())
         .merge(welcome::routes())
-}
-
-/// The query of a list of members.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
-pub struct MemberQuery {
-    /// A prefix of the name or display name.
-    pub q: Option<String>,
-    /// How many items, 1 to 100; 50 when absent.
-    pub limit: Option<i64>,
-    /// Where to continue: `next` from the previous page.
-    pub cursor: Option<String>,
-}
-
-impl MemberQuery {
-    pub(crate) fn after(&self) -> Result<Option<UserId>, hubbub_protocol::error::Refusal> {
-        PageQuery { limit: self.limit, cursor: self.cursor.clone() }.after()
-    }
 }
 
 /// Creates a community with a text room named `general`.
@@ -181,29 +163,6 @@ async fn hand_over(
     Ok(Json(app.hub.communities().hand_over(caller, id, next.user).await?))
 }
 
-/// Members of a community, by id.
-#[utoipa::path(
-    get, path = "/v1/communities/{c}/members", tag = "communities",
-    operation_id = "list_community_members",
-    params(("c" = CommunityId, Path), MemberQuery),
-    responses(
-        (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
-)]
-async fn members(
-    State(app): State<App>,
-    SignedIn(caller): SignedIn,
-    ApiPath(id): ApiPath<CommunityId>,
-    ApiQuery(query): ApiQuery<MemberQuery>,
-) -> ApiResult<Json<rest::Page<rest::Member>>> {
-    let limit = limit_of(query.limit)?;
-    let after = query.after()?;
-    let members = app.hub.members().members(caller, id, after, limit + 1, query.q.as_deref()).await?;
-    Ok(Json(page(members, limit, |member| member.user.id)))
-}
-
 /// Joins a public community (`@me`).
 #[utoipa::path(
     put, path = "/v1/communities/{c}/members/{user}", tag = "communities",
@@ -223,24 +182,6 @@ async fn join_or_own(
         return Err(hubbub_protocol::error::Refusal::forbidden("make others members; send them an invite").into());
     }
     Ok(Json(app.hub.members().join(caller, id).await?))
-}
-
-/// One member.
-#[utoipa::path(
-    get, path = "/v1/communities/{c}/members/{user}", tag = "communities",
-    params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The member", body = rest::Member),
-        (status = 404, description = "`not_found`"),
-    )
-)]
-async fn member(
-    State(app): State<App>,
-    SignedIn(caller): SignedIn,
-    ApiPath((id, user)): ApiPath<(CommunityId, String)>,
-) -> ApiResult<Json<rest::Member>> {
-    let user = user_of(&user, caller.user)?;
-    Ok(Json(app.hub.members().member(caller, id, user).await?))
 }
 
 /// The query of leaving a community.

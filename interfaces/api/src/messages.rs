@@ -1,5 +1,6 @@
 //! Messages: history, sending, changing, reactions, pins, threads.
 
+mod bulk;
 pub mod events;
 pub mod forwards;
 mod key;
@@ -46,6 +47,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(pins))
         .routes(routes!(pin, unpin))
         .routes(routes!(thread))
+        .merge(bulk::routes())
         .merge(events::routes())
         .merge(forwards::routes())
         .merge(link_previews::routes())
@@ -265,12 +267,7 @@ async fn reactors(
 ) -> ApiResult<Json<rest::Page<rest::User>>> {
     let users = app.hub.rooms().reactors(caller, room, Seq(seq), &Emoji::parse(&emoji)?).await?;
     let rest::Page { items: users, next } = paginate_by_arrival(users, &query, |user| *user)?;
-    let mut items = Vec::with_capacity(users.len());
-    for user in users {
-        items.extend(
-            app.hub.metadata_cache().user(user).await?.map(|user| hubbub_actors::briefs::user_brief(&user)),
-        );
-    }
+    let items = app.hub.metadata_cache().user_briefs(caller.user, &users).await?;
     Ok(Json(rest::Page { items, next }))
 }
 

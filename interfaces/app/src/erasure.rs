@@ -23,7 +23,8 @@ const REMAINS: [&str; 5] = [
     "the security log, with the account's id and IP addresses, until `auth.log_kept` has passed",
     "earlier backups and exports, and copies of the store from before an upgrade",
 ];
-const WORDS_REMAIN: &str = "the person's messages with their files, reactions, titles and reasons, without a name";
+const WORDS_REMAIN: &str =
+    "the person's messages with their files, reactions, titles, reasons and notes, without a name";
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct EraseAccount {

@@ -36,6 +36,8 @@ use crate::web::Asset;
 
 /// The size of the cache: about 500 pages.
 const BYTES_MAX: u64 = 32 << 20;
+/// What a page counts for at least: a redirect has no text, but has its dependencies.
+const PAGE_BYTES_MIN: u64 = 4 << 10;
 /// How long a page may lack new activity: a busy room's pages are rendered four times a second.
 const MOMENT_MS: u64 = 250;
 /// The maximum age of a page, after which its counts, such as thread replies, are refreshed.
@@ -80,7 +82,7 @@ pub(super) struct Cache {
 
 impl Default for Cache {
     fn default() -> Self {
-        let size = |made: &Arc<Made>| made.asset.size() as u64;
+        let size = |made: &Arc<Made>| (made.asset.size() as u64).max(PAGE_BYTES_MIN);
         Self {
             made: BoundedCache::weighted(BYTES_MAX, size),
             shared: Shared::default(),

@@ -1,14 +1,15 @@
 //! Locates a day's messages in a room's log.
 //!
 //! Times in a log never decrease, so a day is found by bisection. But a message imported into an active room takes
-//! the time of the preceding event, although it belongs to an earlier day: it is *displaced*. A [`Calendar`] lists
-//! such messages. It is built by reading the log once, in steps, and kept in memory.
+//! the time of the preceding event, although it belongs to an earlier day: it is *displaced*. So is one that
+//! was moved here on a later day. A [`Calendar`] lists such messages.
+//! It is built by reading the log once, in steps, and kept in memory.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use hubbub_actors::bounded_cache::BoundedCache;
 use hubbub_protocol::{
-    event::{Event, EventKind},
+    event::{Event, EventKind, MessageContent},
     ids::{RoomId, Seq},
     message::MessageState,
     time::Timestamp,
@@ -48,8 +49,13 @@ impl Calendar {
         if event.kind != EventKind::MessageCreated {
             return;
         }
-        // A displaced message repeats a time, so most events need not be decoded.
-        let day = if is_later { None } else { displaced_to(event) };
+        // A displaced message repeats a time or was moved, so most events need not be decoded.
+        let [_, moved] = MessageContent::BACKDATED_MARKS;
+        let day = if is_later && !event.push.windows(moved.len()).any(|window| window == moved) {
+            None
+        } else {
+            displaced_to(event)
+        };
         let before = std::mem::replace(&mut self.last_day, day);
         let Some(day) = day else { return };
         let here = Span { first: event.seq, last: event.seq };

@@ -23,6 +23,7 @@ pub(super) struct Facts {
     rooms: BTreeMap<RoomId, Option<Arc<Room>>>,
     lists: BTreeMap<CommunityId, Rooms>,
     users: BTreeMap<UserId, Option<Arc<User>>>,
+    nicknames: BTreeMap<(CommunityId, UserId), Option<String>>,
 }
 
 impl Facts {
@@ -68,6 +69,25 @@ impl Facts {
         Ok(found)
     }
 
+    /// The same, with each one's nickname in `community` as their display name.
+    pub(super) async fn users_in(
+        &mut self,
+        metadata_cache: &MetadataCache,
+        community: CommunityId,
+        ids: &[UserId],
+    ) -> Result<Vec<Option<Arc<User>>>, Refusal> {
+        let mut users = self.users(metadata_cache, ids).await?;
+        let nicknames = try_join_all(ids.iter().map(|id| nickname(metadata_cache, community, *id))).await?;
+        for (user, nickname) in users.iter_mut().zip(nicknames) {
+            let Some(user) = user else { continue };
+            self.nicknames.insert((community, user.id), nickname.clone());
+            if let Some(nickname) = nickname {
+                Arc::make_mut(user).display = nickname;
+            }
+        }
+        Ok(users)
+    }
+
     /// Whether all the facts are unchanged.
     pub(super) async fn are_current(&self, metadata_cache: &MetadataCache) -> Result<bool, Refusal> {
         for (id, known) in &self.communities {
@@ -90,8 +110,21 @@ impl Facts {
                 return Ok(false);
             }
         }
+        for ((community, user), known) in &self.nicknames {
+            if nickname(metadata_cache, *community, *user).await? != *known {
+                return Ok(false);
+            }
+        }
         Ok(true)
     }
+}
+
+async fn nickname(
+    metadata_cache: &MetadataCache,
+    community: CommunityId,
+    user: UserId,
+) -> Result<Option<String>, Refusal> {
+    Ok(metadata_cache.member(community, user).await?.and_then(|member| member.nickname.clone()))
 }
 
 pub(super) fn read<T>(read: Result<T, StoreError>) -> Result<T, Refusal> {

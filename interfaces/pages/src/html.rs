@@ -36,6 +36,13 @@ impl Html {
         self
     }
 
+    /// Appends structured data for search engines. Without `<`, no text in it can end the element or begin a comment.
+    pub(super) fn json_ld(&mut self, data: &serde_json::Value) -> &mut Self {
+        self.markup("<script type=\"application/ld+json\">");
+        self.0.push_str(&data.to_string().replace('<', "\\u003c"));
+        self.markup("</script>")
+    }
+
     /// Appends a number.
     pub(super) fn number(&mut self, number: u64) -> &mut Self {
         let _ = write!(self.0, "{number}");

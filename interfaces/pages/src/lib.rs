@@ -2,7 +2,8 @@
 //!
 //! `address` parses what is requested; `cache` decides whether a cached page is still valid; `source` reads what a
 //! page needs, with `paging`, `calendar`, `people` and `titles`; `by_name` finds rooms by name alone; `room`,
-//! `lists` and `feed` render the page, using `document`, `message`, `shorten` and `markup`.
+//! `lists` and `feed` render the page, using `document`, `message`, `question`, `shorten` and `markup`; `moved`
+//! follows a message to its new room.
 //!
 //! # Invariants
 //!
@@ -24,10 +25,12 @@ mod html;
 mod lists;
 mod markup;
 mod message;
+mod moved;
 mod namesakes;
 pub mod offline;
 mod paging;
 mod people;
+mod question;
 mod room;
 mod shorten;
 mod showing;

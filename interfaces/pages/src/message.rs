@@ -24,7 +24,7 @@ const GROUP_MS: u64 = 7 * 60_000;
 #[derive(Debug)]
 pub(super) struct Said {
     pub(super) seq: Seq,
-    /// When it was written: for a message of an archive, its time there.
+    /// When it was written: for an imported or moved message, its original time.
     pub(super) ts: Timestamp,
     pub(super) edited_at: Option<Timestamp>,
     pub(super) by: UserId,
@@ -107,7 +107,7 @@ pub(super) fn is_shown(state: &MessageState) -> bool {
 }
 
 /// Writes messages, with a heading for each day where `by_day` says so.
-pub(super) fn write(html: &mut Html, said: &[Said], names: &Names, by_day: bool) {
+pub(super) fn write<'a>(html: &mut Html, said: impl IntoIterator<Item = &'a Said>, names: &Names, by_day: bool) {
     let medium = Medium::Page { first_heading: if by_day { 3 } else { 2 } };
     let mut before: Option<&Said> = None;
     for one in said {
@@ -120,6 +120,15 @@ pub(super) fn write(html: &mut Html, said: &[Said], names: &Names, by_day: bool)
         write_one(html, one, before.is_some_and(|before| one.continues(before)), names, medium);
         before = Some(one);
     }
+}
+
+/// Writes a thread's accepted answer in a box of its own.
+pub(super) fn write_accepted(html: &mut Html, answer: &Said, names: &Names) {
+    let day = Day::of(answer.ts);
+    html.markup("<section class='answer' id='answer'><h2>Accepted answer <time datetime='").text(&day.to_string());
+    html.markup("'>").text(&day.words()).markup("</time></h2>");
+    write_one(html, answer, false, names, Medium::Page { first_heading: 3 });
+    html.markup("</section>");
 }
 
 fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, medium: Medium) {

@@ -1,4 +1,4 @@
-//! Finds the display names that several members of a community share.
+//! Finds the nicknames and display names that several members of a community share.
 
 use std::sync::Arc;
 
@@ -30,7 +30,8 @@ impl Source<'_> {
         let (mut all, mut after) = (Vec::new(), None);
         for _ in 0..BATCHES_MAX {
             let members = read(self.app.store().members(community, after, BATCH, None).await)?;
-            all.extend(members.iter().filter(|(_, user)| is_named(user)).map(|(_, user)| folded(&user.display)));
+            let named = members.iter().filter(|(_, user)| is_named(user));
+            all.extend(named.map(|(member, user)| folded(member.nickname.as_ref().unwrap_or(&user.display))));
             after = members.last().map(|(_, user)| user.id);
             if members.len() < BATCH {
                 break;

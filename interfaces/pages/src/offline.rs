@@ -57,13 +57,21 @@ fn read<T>(result: Result<T, StoreError>) -> Result<T, Refusal> {
 }
 
 impl Writer<'_> {
-    async fn load_people(&mut self, messages: &mut [MessageState]) -> Result<(), Refusal> {
+    async fn load_people(&mut self, room: &Room, messages: &mut [MessageState]) -> Result<(), Refusal> {
         let claims = Claims::in_messages(self.hub.metadata_cache(), messages).await;
         messages.iter_mut().for_each(|message| claims.apply(message));
         let mentioned = messages.iter().flat_map(|message| named_in(&message.text));
         let mentioned = mentioned.filter_map(|named| if let Named::User(user) = named { Some(user) } else { None });
         let people: BTreeSet<UserId> = messages.iter().map(|message| message.by).chain(mentioned).collect();
-        let users = read(self.hub.store().users(&people.into_iter().collect::<Vec<_>>()).await)?;
+        let mut users = read(self.hub.store().users(&people.into_iter().collect::<Vec<_>>()).await)?;
+        for user in &mut users {
+            if let Some(community) = room.community
+                && let Some(member) = self.hub.metadata_cache().member(community, user.id).await?
+                && let Some(nickname) = &member.nickname
+            {
+                user.display.clone_from(nickname);
+            }
+        }
         self.names.people = users
             .into_iter()
             .map(|user| (user.id, Person { name: user.display, initials: String::new(), hue: None }))
@@ -71,7 +79,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    async fn write_message(&self, html: &mut Html, message: &MessageState) -> Result<(), Refusal> {
+    async fn write_message(&self, html: &mut Html, room: &Room, message: &MessageState) -> Result<(), Refusal> {
         let (kind, time) =
             (message.imported.as_ref().and_then(|from| from.kind.as_deref()), message.written_at().to_string());
         html.markup(if matches!(kind, Some("join" | "system")) {
@@ -89,7 +97,8 @@ impl Writer<'_> {
             .markup(" UTC</time>");
         let is_edited = message.edited_at.is_some() || message.imported.as_ref().is_some_and(|from| from.edited);
         for (_, mark) in [
-            (message.deleted, "deleted"),
+            (message.deleted, if message.moved_to.is_some() { "moved" } else { "deleted" }),
+            (room.answer == Some(message.seq), "accepted answer"),
             (is_edited, "edited"),
             (message.pinned, "pinned"),
             (message.reply_to.is_some(), "a reply"),
@@ -144,7 +153,7 @@ impl Writer<'_> {
         let (mut after, mut pages) = (Seq(0), Vec::new());
         for number in 1.. {
             let mut page = read(self.hub.store().messages(room.id, Window::After(after), PAGE).await)?;
-            self.load_people(&mut page.messages).await?;
+            self.load_people(room, &mut page.messages).await?;
             let (mut html, mut links) = (begin(title, "../"), Html::default());
             write_link(links.markup("<nav>"), "../index.html", "All rooms");
             let parent = room.parent.and_then(|parent| self.names.rooms.get(&parent.room));
@@ -157,7 +166,7 @@ impl Writer<'_> {
             }
             html.markup("<p dir='auto'>").text(&room.topic).markup("</p>").html(links.markup("</nav>"));
             for message in &page.messages {
-                self.write_message(&mut html, message).await?;
+                self.write_message(&mut html, room, message).await?;
             }
             html.html(&links);
             let name = format!("pages/{}", page_name(room.id, number));

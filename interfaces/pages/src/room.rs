@@ -4,6 +4,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{RoomId, Seq},
     message::MessageState,
+    room::RoomKind,
 };
 
 use super::{
@@ -16,6 +17,7 @@ use super::{
     markup::{Names, plain},
     message::{self, Said, write_replies},
     paging::{Following, MESSAGES_MAX},
+    question::Discussion,
     source::{LONG_BYTES, Place, Source, Written},
     span::Span,
     titles::ThreadLink,
@@ -154,7 +156,7 @@ impl Source<'_> {
         Ok(steps)
     }
 
-    /// A thread's page: the message that started it, and the replies after a seq.
+    /// A thread's page: the message that started it, its accepted answer, and the replies after a seq.
     pub(super) async fn thread(
         &mut self,
         place: &Place,
@@ -174,6 +176,13 @@ impl Source<'_> {
             Some(parent) if after == Seq(0) => self.first_of(place, parent.seq).await?,
             _ => Vec::new(),
         };
+        let answer_at = said.len();
+        if let Some(seq) = thread.answer.filter(|_| after == Seq(0)) {
+            let answer = read(self.app.store().message(thread.id, seq).await)?;
+            self.shows(thread.id, seen, seq, Some(seq));
+            said.extend(self.said(Vec::from_iter(answer), usize::MAX, &path).await?);
+        }
+        let replies_at = said.len();
         let replies = self.said(states, LONG_BYTES, &path).await?;
         let is_answered = !replies.is_empty();
         said.extend(replies);
@@ -182,7 +191,19 @@ impl Source<'_> {
         let mut html = Html::default();
         html.markup("<h1 dir='auto'>").text(&title).markup("</h1><p>a thread in <a href='").text(&place.path);
         html.markup("'>#").text(&place.room.name).markup("</a></p>");
-        message::write(&mut html, &said, &names, true);
+        let discussion = Discussion {
+            question: said[..answer_at].first(),
+            accepted: said[answer_at..replies_at].first(),
+            replies: &said[replies_at..],
+            names: &names,
+        };
+        discussion.write(&mut html);
+        if (place.room.kind == RoomKind::Forum || discussion.accepted.is_some())
+            && let Some(count) = self.replies(&[thread.id]).await?.pop()
+            && let Some(data) = discussion.data(&title, self.origin, &path, count)
+        {
+            html.json_ld(&data);
+        }
         if !is_answered && more.is_none() {
             html.markup("<p>There are no replies.</p>");
         }
@@ -191,7 +212,10 @@ impl Source<'_> {
         }
         let title = format!("{title} · {}", place.community.name);
         let url = if after > Seq(0) { format!("{path}?after={after}") } else { path };
-        let (about, is_listed) = (about(&said, &names), is_answered && is_worth_finding(&said));
+        let (about, is_listed) = match discussion.accepted {
+            Some(_) => (about(&said[..replies_at], &names), true),
+            None => (about(&said, &names), is_answered && is_worth_finding(&said)),
+        };
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
@@ -221,8 +245,13 @@ impl Source<'_> {
             None => (place.room.id, place.path.clone()),
         };
         let seen = self.head(log).await?;
-        let Some(state) = read(self.app.store().message(log, seq).await)?.filter(message::is_shown) else {
-            return Ok(None);
+        let state = match read(self.app.store().message(log, seq).await)? {
+            Some(state) if message::is_shown(&state) => state,
+            gone => {
+                // A page with another path than the requested one is a redirect.
+                let redirect = |path| Written { path, kind: HTML, text: String::new(), is_listed: false };
+                return Ok(self.path_after_moves(gone).await?.map(redirect));
+            }
         };
         let day = Day::of(state.written_at());
         let Following { states, more, .. } = self.following(log, &[Span::after(seq)], None, FOLLOWING_MAX).await?;

@@ -58,7 +58,8 @@ impl Source<'_> {
         self.depends_on(log, seen, &elsewhere);
         let mut gone = Vec::new();
         for seq in elsewhere {
-            if !read(self.app.store().message(log, seq).await)?.as_ref().is_some_and(is_shown) {
+            let state = read(self.app.store().message(log, seq).await)?;
+            if !state.as_ref().is_some_and(is_shown) && self.path_after_moves(state).await?.is_none() {
                 gone.push(seq);
             }
         }
@@ -92,7 +93,7 @@ impl Source<'_> {
         };
         let shown_as: Vec<(UserId, UserId)> = people.iter().zip(&written).map(shown_as).collect();
         let people = distinct(shown_as.iter().map(|(_, shown)| *shown).collect());
-        let accounts = self.facts.users(self.metadata_cache(), &people).await?;
+        let accounts = self.facts.users_in(self.metadata_cache(), place.community.id, &people).await?;
         let shared = self.shared_names(place.community.id).await?;
         let shown = named(&people, &accounts, &shared);
         let people =

@@ -1,5 +1,7 @@
 //! What the web is shown of rooms, and what it is not.
 
+mod answers;
+mod moved;
 mod reading;
 mod taken_back;
 
@@ -105,6 +107,13 @@ impl Sea {
     async fn delete(&self, room: &str, seq: u64) {
         let path = format!("/v1/rooms/{room}/messages/{seq}");
         assert!(self.world.request("DELETE", &path).by(&self.ada).send().await.status.is_success());
+    }
+
+    /// A request by ada that must succeed.
+    async fn done(&self, method: &str, path: &str, body: Value) -> Answer {
+        let answer = self.world.request(method, path).by(&self.ada).json(&body).await;
+        assert!(answer.status.is_success(), "{path}: {}", answer.body);
+        answer
     }
 
     /// The text of a page below the room's.

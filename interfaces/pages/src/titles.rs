@@ -68,7 +68,9 @@ impl Source<'_> {
         first: Option<&MessageState>,
     ) -> Result<ThreadLink, Refusal> {
         let title = match first {
-            Some(first) if self.is_taken_from(&thread.name, first).await? => self.beginning_of(&first.text).await?,
+            Some(first) if self.is_taken_from(&thread.name, first).await? => {
+                self.beginning_of(thread, &first.text).await?
+            }
             _ => thread.name.clone(),
         };
         Ok(ThreadLink { path: address::of_thread(room_path, &title, thread.id), title })
@@ -76,12 +78,14 @@ impl Source<'_> {
 
     /// The first line of a text, in its public form. It is the same on every page, since addresses are derived from
     /// it.
-    async fn beginning_of(&mut self, text: &str) -> Result<String, Refusal> {
+    async fn beginning_of(&mut self, thread: &Room, text: &str) -> Result<String, Refusal> {
+        let community = thread.community.ok_or_else(|| Refusal::not_found("community"))?;
         let mut known = Vec::new();
         for named in named_in(text).into_iter().take(NAMED_MAX) {
             let name = match named {
                 Named::User(id) => {
-                    let account = self.facts.users(self.metadata_cache(), &[id]).await?.pop().flatten();
+                    let account =
+                        self.facts.users_in(self.metadata_cache(), community, &[id]).await?.pop().flatten();
                     account.filter(|user| is_named(user)).map(|user| user.display.clone())
                 }
                 Named::Room(id) => self.published(id).await?.map(|place| place.room.name.clone()),

@@ -72,7 +72,7 @@ fn touch(event: &StoredEvent) -> Option<Touch> {
     };
     match body {
         // It may belong to any day.
-        EventBody::MessageCreated(created) if created.imported.is_some() => {
+        EventBody::MessageCreated(created) if created.is_backdated() => {
             about(Seq(0), Seq(u64::MAX), Missed::Changes)
         }
         EventBody::MessageCreated(_) => about(at, at, Missed::News),

@@ -15,6 +15,7 @@ mod ranking;
 mod request;
 mod searcher;
 mod tail;
+mod titles;
 
 pub use self::{
     analysis::people_in,
@@ -24,5 +25,6 @@ pub use self::{
     query::Query,
     request::{COUNTS_MAX, Correction, Counts, Found, Request, Scope, TOTAL_MAX, order},
     searcher::{SearchError, Searcher, Settings, State, Status, remove_index},
+    titles::TitleIndex,
 };
 pub use crate::hit::{HITS_MAX, Hit};

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{MessageContent, error::EventError};
+use super::{MessageContent, MovedMessage, error::EventError};
 use crate::{
     attachment::FileState,
     emoji::Emoji,
@@ -90,10 +90,11 @@ macro_rules! bodies {
 bodies! {
     /// The author changed a message's text.
     MessageEdited = 2, "message.edited" { target: Seq, text: String, mentions: Mentions };
-    /// A message was deleted; it keeps its position.
+    /// A message was deleted, or moved to another room; it keeps its position.
     MessageDeleted = 3, "message.deleted" {
         target: Seq,
         #[serde(default, skip_serializing_if = "Option::is_none")] reason: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")] moved_to: Option<MovedMessage>,
     };
     /// Many messages were deleted at once. Without `user` and from 0, retention has cut the log.
     MessagesPurged = 4, "messages.purged" {

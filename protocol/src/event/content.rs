@@ -1,4 +1,4 @@
-//! The content of a message when it was sent or imported.
+//! The content of a message when it was sent, imported or moved.
 
 use serde::{Deserialize, Serialize};
 
@@ -96,6 +96,55 @@ pub struct MessageContent {
     /// In a thread: whether a copy appears in the thread's parent room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub also_to_room: bool,
+    /// Where it was before, if it was moved here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub moved: Option<Moved>,
+}
+
+impl MessageContent {
+    /// One of these occurs in the push of every backdated message, and in no other `message.created`.
+    pub const BACKDATED_MARKS: [&'static [u8]; 2] = [Imported::MARK, br#","moved":{"#];
+
+    /// Whether it was written before its event: imported or moved. It then notifies nobody and makes nothing unread.
+    #[must_use]
+    pub const fn is_backdated(&self) -> bool {
+        self.imported.is_some() || self.moved.is_some()
+    }
+
+    /// The same for a `message.created` push, without decoding it.
+    #[must_use]
+    pub fn is_backdated_in(push: &[u8]) -> bool {
+        (0..push.len())
+            .filter(|at| push[*at] == b',')
+            .any(|at| Self::BACKDATED_MARKS.iter().any(|mark| push[at..].starts_with(mark)))
+    }
+}
+
+/// The origin of a message that was moved from another room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Moved {
+    /// The room that it was in.
+    pub room: RoomId,
+    /// Its position in that room.
+    pub seq: Seq,
+    /// When it was written.
+    pub ts: Timestamp,
+    /// Who moved it.
+    pub by: UserId,
+    /// When it was last edited before the move.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub edited_at: Option<Timestamp>,
+}
+
+/// Where a moved or imported message is now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct MovedMessage {
+    /// Its room.
+    pub room: RoomId,
+    /// Its position in that room.
+    pub seq: Seq,
 }
 
 /// The message that a forwarded message was copied from.

@@ -13,7 +13,7 @@ impl EventBody {
     /// Every field is named here, so that whoever adds one must decide what becomes of it.
     pub fn erase_own_words(&mut self, is_thread_or_conversation: bool) {
         match self {
-            Self::MessageDeleted { reason, target: _ }
+            Self::MessageDeleted { reason, target: _, moved_to: _ }
             | Self::MemberRemoved { reason, user: _, by: _ }
             | Self::MemberBanned { reason, user: _, until: _ }
             | Self::MemberTimedOut { reason, user: _, until: _ } => *reason = None,

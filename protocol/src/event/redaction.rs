@@ -163,7 +163,7 @@ mod tests {
             (ADA, edited(1, "my passwort")),
             (BOB, edited(2, "yours!")),
             (BOB, EventBody::ThreadCreated { target, room, title: "my passwort".into() }),
-            (ADA, EventBody::MessageDeleted { target, reason: None }),
+            (ADA, EventBody::MessageDeleted { target, reason: None, moved_to: None }),
         ]);
         let (redacted, messages) = left(&events);
         assert_eq!(redacted, [1, 3, 5]);

@@ -50,7 +50,7 @@ fn who_is_mentioned_by_an_edit_is_so_since_then_and_only_once() {
 fn a_deleted_message_keeps_its_place_and_nothing_else() {
     let target = Seq(1);
     let edited = EventBody::MessageEdited { target, text: "late".into(), mentions: Mentions::default() };
-    let deleted = EventBody::MessageDeleted { target, reason: None };
+    let deleted = EventBody::MessageDeleted { target, reason: None, moved_to: None };
     let state = folded(vec![(BOB, added("👍")), (ADA, deleted), (ADA, edited)]);
     assert!(state.deleted && state.text.is_empty() && state.reactions.is_empty());
     assert_eq!(state.seq, target);

@@ -1,9 +1,11 @@
 //! Accounts and signing in: who one is, how one proves it, and on which devices.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ids::{DeviceId, UserId},
+    ids::{CommunityId, DeviceId, UserId},
     time::Timestamp,
 };
 
@@ -23,6 +25,25 @@ pub struct User {
     /// Whether it is a bot or a webhook.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub bot: bool,
+    /// Whether it is an author of an imported archive, who cannot sign in.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub imported: bool,
+    /// Its nicknames by community, in those that the caller belongs to.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub nicknames: BTreeMap<CommunityId, String>,
+    /// What the person says about themselves. Like `pronouns` and `time_zone`, it is never in a list, and only for
+    /// callers who share a community or conversation with them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub bio: Option<String>,
+    /// Their pronouns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub pronouns: Option<String>,
+    /// Their IANA time zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub time_zone: Option<String>,
 }
 
 /// One's own account.
@@ -155,6 +176,15 @@ pub struct UpdateMe {
     /// The id of a picture that the caller has uploaded; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avatar: Option<String>,
+    /// A few lines about oneself, at most 300 characters; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bio: Option<String>,
+    /// One's pronouns, at most 40 characters; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pronouns: Option<String>,
+    /// An IANA time zone such as `Europe/Berlin`; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
     /// A new password; `current_password` must come with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,

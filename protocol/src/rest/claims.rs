@@ -5,8 +5,9 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::accounts::User;
+pub use crate::event::MovedMessage;
 use crate::{
-    ids::{CommunityId, EntryId, RoomId, Seq, UserId},
+    ids::{CommunityId, EntryId, UserId},
     time::Timestamp,
 };
 
@@ -161,13 +162,4 @@ pub struct Erased {
     /// What stays of an account, a phrase each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remains: Vec<String>,
-}
-
-/// Where an imported message is now.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct MovedMessage {
-    /// Its room.
-    pub room: RoomId,
-    /// Its position in that room.
-    pub seq: Seq,
 }

@@ -90,6 +90,10 @@ pub struct HandOver {
 pub struct Member {
     /// Who.
     pub user: User,
+    /// The name that is shown in this community in place of the display name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub nickname: Option<String>,
     /// When the member joined, for a community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]

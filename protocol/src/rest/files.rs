@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    attachment::{Attachment, FileState},
+    attachment::{Attachment, FileState, Voice},
     error::{ErrorCode, Refusal},
     file_name::has_extension,
     file_types,
@@ -31,6 +31,9 @@ pub struct CreateFile {
     /// The room that it is meant for. Rights and the community's quota are then checked before the upload.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub room: Option<RoomId>,
+    /// Makes it a voice message, if it turns out to be audio.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voice: Option<Voice>,
 }
 
 /// A signed request that needs no other credentials.

@@ -62,13 +62,25 @@ impl fmt::Debug for SignedIn {
 
 impl fmt::Debug for UpdateMe {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { display, email, unnamed_on_web, avatar, password, current_password, keep_sessions } = self;
+        let Self {
+            display,
+            email,
+            unnamed_on_web,
+            avatar,
+            bio,
+            pronouns,
+            time_zone,
+            password,
+            current_password,
+            keep_sessions,
+        } = self;
         let mut shown = f.debug_struct("UpdateMe");
         shown
             .field("display", display)
             .field("email", email)
             .field("unnamed_on_web", unnamed_on_web)
             .field("avatar", avatar);
+        shown.field("bio", bio).field("pronouns", pronouns).field("time_zone", time_zone);
         shown.field("password", &maybe(password.as_ref()));
         shown.field("current_password", &maybe(current_password.as_ref()));
         shown.field("keep_sessions", keep_sessions).finish()

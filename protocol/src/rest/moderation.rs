@@ -20,6 +20,9 @@ pub struct CreateBan {
     pub purge_s: Option<u64>,
     /// Whether to revoke the invite that the user joined with.
     pub revoke_invite: bool,
+    /// Whether to uphold all open reports about the user; this needs `manage_messages`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub close_reports: bool,
 }
 
 /// `PUT /v1/communities/{c}/timeouts/{user}`.
@@ -124,6 +127,9 @@ pub enum ReportOutcome {
 pub struct ResolveReport {
     /// The verdict.
     pub outcome: ReportOutcome,
+    /// Up to 100 more reports that get the same verdict; those that are not open are skipped.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub also: Vec<EntryId>,
     /// The reason, for the audit log; at most 512 characters.
     #[serde(default)]
     pub reason: Option<String>,

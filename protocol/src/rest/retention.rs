@@ -19,7 +19,9 @@ pub fn checked_retention(field: &str, days: Option<u32>) -> Result<Option<u32>, 
 }
 
 /// Tells a field that is `null` from one that is absent.
-pub(super) fn nullable<'de, D: Deserializer<'de>>(field: D) -> Result<Option<Option<u32>>, D::Error> {
+pub(super) fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+    field: D,
+) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(field).map(Some)
 }
 

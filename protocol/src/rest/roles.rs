@@ -26,6 +26,9 @@ pub struct CreateRole {
     /// Whether anyone may mention it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mentionable: Option<bool>,
+    /// Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub self_assignable: Option<bool>,
 }
 
 /// `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed.
@@ -54,6 +57,9 @@ pub struct UpdateRole {
     /// Whether it grants its rights only to members with a second factor. Only the owner changes this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needs_second_factor: Option<bool>,
+    /// Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub self_assignable: Option<bool>,
 }
 
 /// `PUT /v1/communities/{c}/members/{user}/permissions`.
@@ -85,6 +91,18 @@ pub struct SetOverwrite {
 pub struct CreateCategory {
     /// Its name, 1–100 characters.
     pub name: String,
+    /// Makes it private: only these roles see its rooms. This needs `manage_roles`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub visible_to: Option<Vec<RoleId>>,
+}
+
+/// How many members have a role.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct RoleCount {
+    /// The role.
+    pub role: RoleId,
+    /// The number of its members.
+    pub members: u64,
 }
 
 /// The rule that decided about a right.

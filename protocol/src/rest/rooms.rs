@@ -70,6 +70,10 @@ pub struct UpdateRoom {
     /// Whether this thread's question has been answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub solved: Option<bool>,
+    /// The reply that answers this thread's question, which marks it as solved; `null` takes both back.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
+    #[schema(value_type = Option<Seq>)]
+    pub answer: Option<Option<Seq>>,
     /// Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_archive_s: Option<u32>,
@@ -125,4 +129,12 @@ pub struct RoomPreference {
 pub struct MarkUnread {
     /// The first message that is to look unread.
     pub seq: Seq,
+}
+
+/// `PUT /v1/rooms/{r}/request`.
+#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AnswerRequest {
+    /// Whether to accept the conversation or decline it.
+    pub accept: bool,
 }

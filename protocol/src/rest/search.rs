@@ -98,6 +98,26 @@ pub struct SearchHit {
     pub highlights: Vec<[usize; 2]>,
     /// How well it matches, against the best one of the page: up to 1. Always 0 when the newest come first.
     pub score: f64,
+    /// Whether it is the accepted answer of its thread.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accepted: bool,
+    /// The accepted answer of the thread that it began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub answer: Option<AcceptedAnswer>,
+}
+
+/// The accepted answer to a question that was found.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct AcceptedAnswer {
+    /// The question's thread.
+    pub room: RoomId,
+    /// Its place there.
+    pub seq: Seq,
+    /// Its author.
+    pub by: UserId,
+    /// Its text now.
+    pub text: String,
 }
 
 /// A thread in which messages were found.
@@ -109,6 +129,10 @@ pub struct SearchedThread {
     pub title: String,
     /// The message that it grew out of.
     pub parent: Parent,
+    /// Its accepted answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub answer: Option<Seq>,
 }
 
 /// How many messages match, the most first; at most 20 rooms and 20 authors.

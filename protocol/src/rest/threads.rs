@@ -19,6 +19,14 @@ pub struct ListedThread {
     pub read: Seq,
     /// Whether it has messages of others that the caller has not read.
     pub unread: bool,
+    /// Its newest message that is not deleted; absent without the right `history`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub last_reply: Option<Message>,
+    /// How many messages of others the caller has not read, at most 99; absent if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub new_replies: Option<u32>,
 }
 
 /// Whether the caller follows a thread.

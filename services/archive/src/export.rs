@@ -9,11 +9,13 @@
 //!
 //! * An unchanged imported message is written as its original line, byte for byte.
 //! * A changed message is written in its current state: text, `edited`, `deleted`, `pinned`.
+//! * A moved message is written once, in its new room, with its original time.
 //! * Private rooms and imported conversations are omitted unless requested; other conversations always are.
 //! * Each room has a unique name in the archive, even if two rooms share a name here.
 
 mod exporter;
 mod files;
+mod identity;
 mod people;
 mod policy;
 pub mod reactions;
@@ -190,24 +192,26 @@ impl Exporter {
         sorter: &mut Sorter,
         out: &mpsc::Sender<Bytes>,
     ) -> Result<(), Refusal> {
+        let mut first_key = Vec::new();
+        if let Some(parent) = self.rooms.get(&room).and_then(|room| room.parent)
+            && let Some(first) = or_unavailable(self.store.message(parent.room, parent.seq).await)?
+        {
+            first_key = self.sort_key(&first, &self.line(&first).await?, &[]);
+        }
         let mut after = Seq(0);
         loop {
             let page = or_unavailable(self.store.messages(room, Window::After(after), PAGE).await)?;
             self.load_names(&page.messages).await?;
-            if !page.messages.is_empty() {
+            if page.messages.iter().any(|message| message.moved_to.is_none()) {
                 self.rooms_with_messages.insert(self.parent_room(room));
             }
             for message in &page.messages {
+                if message.moved_to.is_some() {
+                    continue;
+                }
                 let mut line = Line { files: self.write_files(message, out).await?, ..self.line(message).await? };
                 self.name_mentions(message, &mut line);
-                let key = if self.is_whole {
-                    // Messages of one minute in an IRC log have the same time, and only the log has their order.
-                    let thread =
-                        line.thread.as_ref().filter(|_| self.parent_room(room) != room).map_or("", String::as_str);
-                    format!("{}\0{}\0{thread}\0{:020}", line.sortable_time(), line.room, message.seq.0).into_bytes()
-                } else {
-                    [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat()
-                };
+                let key = self.sort_key(message, &line, &first_key);
                 let mut text = Vec::with_capacity(line.text.len() + 128);
                 Entry::Message(Box::new(line)).write(&mut text);
                 // This only buffers the line until a run is full; writing the occasional full run takes a tenth of
@@ -235,7 +239,11 @@ impl Exporter {
     }
 
     async fn line(&self, message: &MessageState) -> Result<Line, Refusal> {
-        let imported = message.imported.clone().unwrap_or_default();
+        let mut imported = message.imported.clone().unwrap_or_default();
+        if message.moved.is_some() {
+            // These describe its old place.
+            (imported.thread, imported.reply_to) = (None, None);
+        }
         let home = self.parent_room(message.room);
         let here = message.imported.is_none();
         let thread = imported.thread.or_else(|| match &message.thread {
@@ -244,15 +252,15 @@ impl Exporter {
             None => None,
         });
         let reply_to = match (imported.reply_to, message.reply_to) {
-            (None, Some(target)) => Some(self.id_of(message.room, target).await?),
+            (None, Some(target)) => Some(self.id_at(message.room, target).await?),
             (known, _) => known,
         };
         let forwarded = message.forwarded.filter(|from| !from.from_thread);
         Ok(Line {
-            id: if here { export_names::message(message.room, message.seq) } else { imported.id },
+            id: self.id_of(message).await?,
             room: self.label(home),
             user: imported.user.unwrap_or_else(|| self.user(message.by)),
-            ts: if here { message.ts.to_string() } else { imported.ts },
+            ts: if here { message.written_at().to_string() } else { imported.ts },
             text: message.text.clone(),
             reply_to,
             thread,
@@ -277,17 +285,13 @@ impl Exporter {
         LinePoll { answers, multiple, closes_at, votes }
     }
 
-    async fn id_of(&self, room: RoomId, seq: Seq) -> Result<String, Refusal> {
-        let target = or_unavailable(self.store.message(room, seq).await)?;
-        let imported = target.and_then(|target| target.imported);
-        Ok(imported.map_or_else(|| export_names::message(room, seq), |imported| imported.id))
-    }
-
     async fn reactions(&self, message: &MessageState) -> Result<Vec<Reaction>, Refusal> {
         if message.reactions.is_empty() {
             return Ok(Vec::new());
         }
-        let first = if message.imported.is_some() { self.first_reactions(message).await? } else { Vec::new() };
+        // A move stores reactions in another order than the archive had.
+        let is_as_imported = message.imported.is_some() && message.moved.is_none();
+        let first = if is_as_imported { self.first_reactions(message).await? } else { Vec::new() };
         let reaction = |came: ImportedReaction| {
             let (user, count) = match came.by {
                 ReactionBy::User(user) => (Some(self.user(user)), None),

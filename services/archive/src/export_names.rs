@@ -10,6 +10,8 @@ use hubbub_protocol::{
 use hubbub_storage::{Store, refusal::store_refusal};
 
 const PREFIX: &str = "hub:";
+/// Moves of one message that are followed between its id and its place.
+pub(crate) const MOVES_MAX: usize = 16;
 
 /// The id of a message.
 #[must_use]

@@ -32,6 +32,7 @@ mod people;
 mod pictures;
 pub mod plan;
 mod policy;
+mod profiles;
 mod records;
 mod references;
 mod removed_authors;

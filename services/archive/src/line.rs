@@ -22,7 +22,7 @@ pub(crate) use self::files::PIECE_BYTES;
 pub use self::{
     extras::{LineForward, LinePoll, LineVote},
     files::{ContentLine, LineFile},
-    policy::{EVERYONE, LineOverwrite, LineSubject, PolicyLine},
+    policy::{EVERYONE, LineNote, LineOverwrite, LineSubject, PolicyLine},
     settings::{CommunityLine, EmojiLine, PersonLine, RoomLine},
 };
 

@@ -2,6 +2,7 @@
 
 mod again;
 mod limits;
+mod moved_messages;
 mod moving;
 mod packing;
 mod round_trip;

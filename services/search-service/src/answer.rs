@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use futures_util::future::join_all;
-use hubbub_actors::{Caller, briefs::user_brief};
+use futures_util::future::{join_all, try_join_all};
+use hubbub_actors::{Caller, answer::unless_refused};
 use hubbub_protocol::{
     error::Refusal,
     ids::UserId,
     message::MessageState,
     rest::{
-        AuthorCount, Correction, RoomCount, SearchAnswer, SearchCounts, SearchHit, SearchQuestion, SearchedThread,
-        User,
+        AcceptedAnswer, AuthorCount, Correction, RoomCount, SearchAnswer, SearchCounts, SearchHit, SearchQuestion,
+        SearchedThread, User,
     },
+    room::RoomKind,
 };
 use hubbub_search::{
     Counts, Cursor, Found, Highlighter, Hit, Request, Scope, people_in,
@@ -91,7 +92,7 @@ impl SearchService {
         let query = claimed::widen(&**self.hub.store(), query).await?;
         let query = Query { aliases: reader.rooms_named_in(&query), ..query };
         let page = self.page(&reader, &question, &query, scope).await?;
-        self.shown(page, &question).await
+        self.shown(caller, page, &question).await
     }
 
     /// The next messages that match and that the reader may read now.
@@ -166,23 +167,35 @@ impl SearchService {
         Ok(marks.in_message(&state, names).map(|ranges| (state, ranges)))
     }
 
-    async fn shown(&self, page: Page, question: &Question) -> Result<SearchAnswer, Refusal> {
+    async fn shown(&self, caller: Caller, page: Page, question: &Question) -> Result<SearchAnswer, Refusal> {
         let Page { mut messages, highlights, gone, found, next } = page;
         let Found { total, mut counts, corrections, complete, indexed_through, hits: _ } = found;
         claimed::credit(self.hub.metadata_cache(), &mut messages, counts.as_mut()).await;
         let threads = self.threads_of(&messages).await?;
-        let users = self.people_of(&messages, counts.as_ref()).await;
+        let mut answers = Vec::with_capacity(messages.len());
+        for some in messages.chunks(READS_AT_ONCE) {
+            let reads: Vec<_> = some.iter().map(|(_, state)| self.answer_to(caller, state)).collect();
+            answers.extend(try_join_all(reads).await?);
+        }
+        let users = self.people_of(caller.user, &messages, &answers, counts.as_ref()).await;
         let best = messages.first().map_or(0.0, |(hit, _)| hit.score);
-        let items = messages.into_iter().zip(highlights).map(|((hit, state), highlights)| SearchHit {
-            files: state.files.clone(),
-            room: state.room,
-            seq: state.seq,
-            ts: state.written_at(),
-            by: state.by,
-            highlights,
-            text: state.text,
-            score: relative(hit.score, best),
-        });
+        let items =
+            messages.into_iter().zip(highlights).zip(answers).map(|(((hit, state), highlights), answer)| {
+                SearchHit {
+                    accepted: threads
+                        .iter()
+                        .any(|thread| thread.room == state.room && thread.answer == Some(state.seq)),
+                    answer,
+                    files: state.files.clone(),
+                    room: state.room,
+                    seq: state.seq,
+                    ts: state.written_at(),
+                    by: state.by,
+                    highlights,
+                    text: state.text,
+                    score: relative(hit.score, best),
+                }
+            });
         let correction = |correction: hubbub_search::Correction| Correction {
             word: correction.word,
             instead: correction.instead,
@@ -201,27 +214,62 @@ impl SearchService {
         })
     }
 
+    /// The accepted answer of the thread that `question` began.
+    async fn answer_to(&self, caller: Caller, question: &MessageState) -> Result<Option<AcceptedAnswer>, Refusal> {
+        let Some((room, _)) = question.thread else { return Ok(None) };
+        let Some(seq) = self.hub.metadata_cache().room(room).await?.and_then(|thread| thread.answer) else {
+            return Ok(None);
+        };
+        let answer =
+            unless_refused(self.hub.rooms().message(caller, room, seq).await)?.filter(|answer| !answer.deleted);
+        Ok(answer.map(|answer| AcceptedAnswer { room, seq, by: answer.by, text: answer.text }))
+    }
+
     async fn threads_of(&self, messages: &[(Hit, MessageState)]) -> Result<Vec<SearchedThread>, Refusal> {
-        let rooms: BTreeSet<_> = messages.iter().map(|(_, state)| state.room).collect();
+        let mut rooms: BTreeSet<_> = messages.iter().map(|(_, state)| state.room).collect();
+        for (_, state) in messages {
+            // In a forum, the first message belongs to its post.
+            if let Some((post, _)) = state.thread
+                && self
+                    .hub
+                    .metadata_cache()
+                    .room(state.room)
+                    .await?
+                    .is_some_and(|room| room.kind == RoomKind::Forum)
+            {
+                rooms.insert(post);
+            }
+        }
         let mut threads = Vec::new();
         for room in rooms {
             let Some(facts) = self.hub.metadata_cache().room(room).await? else { continue };
-            let thread = facts.parent.map(|parent| SearchedThread { room, title: facts.name.clone(), parent });
+            let thread = facts.parent.map(|parent| SearchedThread {
+                room,
+                title: facts.name.clone(),
+                parent,
+                answer: facts.answer,
+            });
             threads.extend(thread);
         }
         Ok(threads)
     }
 
     /// Authors first, then users in the counts, then mentioned users. Accounts that cannot be read now are omitted.
-    async fn people_of(&self, messages: &[(Hit, MessageState)], counts: Option<&Counts>) -> Vec<User> {
-        let authors = messages.iter().map(|(_, state)| state.by);
+    async fn people_of(
+        &self,
+        viewer: UserId,
+        messages: &[(Hit, MessageState)],
+        answers: &[Option<AcceptedAnswer>],
+        counts: Option<&Counts>,
+    ) -> Vec<User> {
+        let authors =
+            messages.iter().map(|(_, state)| state.by).chain(answers.iter().flatten().map(|answer| answer.by));
         let mentioned = messages.iter().flat_map(|(_, state)| state.mentions.users.iter().copied());
         let counted = counts.into_iter().flat_map(|counts| counts.authors.iter().map(|(user, _)| *user));
         let mut seen = BTreeSet::new();
         let people: Vec<UserId> =
             authors.chain(counted).chain(mentioned).filter(|user| seen.insert(*user)).take(USERS_MAX).collect();
-        let read: Vec<_> = people.into_iter().map(|user| self.hub.metadata_cache().user(user)).collect();
-        join_all(read).await.into_iter().filter_map(|user| Some(user_brief(&*user.ok()??))).collect()
+        self.hub.metadata_cache().readable_user_briefs(viewer, &people).await
     }
 }
 

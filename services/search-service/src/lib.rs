@@ -6,6 +6,7 @@
 //! * [`question`] parses the client's request.
 //! * [`reader`] determines what a user may read, and which people and rooms they may name.
 //! * [`answer`] turns hits into messages, and [`suggest`] offers completions while a user types.
+//! * [`similar`] finds the posts of a forum whose titles resemble a new one; it needs no index on disk.
 //! * [`partitions`] assigns shards to searching nodes, [`spread`] queries those nodes, and [`wire`] defines their
 //!   messages.
 //! * [`following`] keeps the index up to date while the node serves.
@@ -29,6 +30,7 @@ mod following;
 mod partitions;
 mod question;
 mod reader;
+mod similar;
 mod spread;
 mod status;
 mod suggest;
@@ -51,7 +53,7 @@ use hubbub_protocol::{
     ids::{NodeId, RoomId},
     peer::PeerBus,
     ports::Placement,
-    rest::{SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions},
+    rest::{ListedThread, SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions},
 };
 use hubbub_search::Searcher;
 use hubbub_trace::{Span, SpanKind};
@@ -85,6 +87,7 @@ pub struct SearchService {
     /// The index of this node, once the node serves.
     searcher: OnceLock<Searcher>,
     spread: RwLock<Spread>,
+    titles: similar::TitleCache,
 }
 
 /// This node's view of how shards are assigned to the nodes that search them.
@@ -122,6 +125,7 @@ impl SearchService {
             enabled: settings.enabled,
             searcher: OnceLock::new(),
             spread: RwLock::default(),
+            titles: similar::TitleCache::default(),
         });
         // A weak reference avoids a cycle: the actors hold this callback, and the service holds the actors.
         let searching = Arc::downgrade(&service);
@@ -172,6 +176,19 @@ impl SearchService {
         self.in_turn(caller, self.find_suggestions(caller, asked)).await
     }
 
+    /// The posts of a forum, or the threads of a room, whose titles are most like `title`. Also when search is off.
+    ///
+    /// # Errors
+    /// `not_found`, `not_member`, `forbidden`, `rate_limited`, `busy`, `unavailable`.
+    pub async fn similar_posts(
+        &self,
+        caller: Caller,
+        forum: RoomId,
+        title: &str,
+    ) -> Result<Vec<ListedThread>, Refusal> {
+        self.within_limits(caller, similar::find(&self.hub, &self.titles, caller, forum, title)).await
+    }
+
     async fn in_turn<T>(
         &self,
         caller: Caller,
@@ -180,6 +197,14 @@ impl SearchService {
         if !self.enabled {
             return Err(Refusal::new(ErrorCode::NotFound, "search is off on this server"));
         }
+        self.within_limits(caller, work).await
+    }
+
+    async fn within_limits<T>(
+        &self,
+        caller: Caller,
+        work: impl Future<Output = Result<T, Refusal>>,
+    ) -> Result<T, Refusal> {
         self.limit.take(caller.user, self.hub.now())?;
         let _turn = self.turns.try_acquire().map_err(|_| busy())?;
         let late = || Refusal::new(ErrorCode::Unavailable, "the search takes too long").after_ms(RETRY_MS);

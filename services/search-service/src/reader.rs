@@ -135,8 +135,8 @@ impl<'a> Reader<'a> {
         fitting.collect::<BTreeSet<_>>().into_iter().take(limit).cloned().collect()
     }
 
-    /// The members whose display name or first name is `name` apart from accents and apostrophes. The store compares
-    /// beginnings literally, so ever shorter ones are tried.
+    /// The members whose display name or nickname, or its first word, is `name` apart from accents and apostrophes.
+    /// The store compares beginnings literally, so ever shorter ones are tried.
     async fn people_loosely_called(&self, name: &str) -> Result<Vec<UserId>, Refusal> {
         let wanted = loosely_folded(name);
         let is_called = |seen: &str| {
@@ -147,7 +147,8 @@ impl<'a> Reader<'a> {
         let capital: String = name.chars().take(1).flat_map(char::to_uppercase).collect();
         for beginning in [name.replace('’', "'"), name.replace('\'', "’"), first(3), first(1), capital] {
             let people = self.people_like(&beginning, CANDIDATES_MAX).await?;
-            let called = people.iter().filter(|(_, _, seen)| is_called(seen)).map(|(id, ..)| *id);
+            let called =
+                people.iter().filter(|(_, _, seen)| seen.iter().any(|seen| is_called(seen))).map(|(id, ..)| *id);
             let called: Vec<UserId> = called.take(NAMESAKES_MAX).collect();
             if !called.is_empty() {
                 return Ok(called);
@@ -156,13 +157,13 @@ impl<'a> Reader<'a> {
         Ok(Vec::new())
     }
 
-    /// The account names and display names of members of the reader's communities whose name has this prefix.
+    /// The account names and shown names of members of the reader's communities whose name has this prefix.
     pub(super) async fn people_like(
         &self,
         beginning: &str,
         limit: usize,
-    ) -> Result<Vec<(UserId, String, String)>, Refusal> {
-        let mut people: Vec<(UserId, String, String)> = Vec::new();
+    ) -> Result<Vec<(UserId, String, Vec<String>)>, Refusal> {
+        let mut people: Vec<(UserId, String, Vec<String>)> = Vec::new();
         let communities = self.hub.metadata_cache().communities_of(self.caller.user).await?;
         let prefix = Some(beginning).filter(|text| !text.is_empty());
         for community in communities.iter().take(COMMUNITIES_MAX) {
@@ -171,9 +172,9 @@ impl<'a> Reader<'a> {
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 members => members.unwrap_or_default(),
             };
-            for user in members.into_iter().map(|member| member.user) {
+            for (user, nickname) in members.into_iter().map(|member| (member.user, member.nickname)) {
                 if people.len() < limit && !people.iter().any(|(known, ..)| *known == user.id) {
-                    people.push((user.id, user.name, user.display));
+                    people.push((user.id, user.name, nickname.into_iter().chain([user.display]).collect()));
                 }
             }
         }
@@ -194,7 +195,7 @@ impl SearchService {
         Ok(Names { me: Some(reader.caller.user), people, rooms })
     }
 
-    /// The account with this name, else the users with this display name, else those with this first name.
+    /// The account with this name, else the users with this display name or nickname, else those with this first name.
     async fn people_called(&self, reader: &Reader<'_>, name: &str) -> Result<Vec<UserId>, Refusal> {
         let account = self.hub.store().user_by_name(&name.to_lowercase()).await;
         let account = account.map_err(|error| store_refusal(&error))?;
@@ -206,7 +207,11 @@ impl SearchService {
         let wanted = folded(name);
         let people = reader.people_like(name, NAMESAKES_MAX).await?;
         let called = |is_called: &dyn Fn(&str) -> bool| -> Vec<UserId> {
-            people.iter().filter(|(_, _, seen)| is_called(seen)).map(|(id, ..)| *id).collect()
+            people
+                .iter()
+                .filter(|(_, _, seen)| seen.iter().any(|seen| is_called(seen)))
+                .map(|(id, ..)| *id)
+                .collect()
         };
         let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == wanted);
         // In archives, `ana` and `Ana` can be different people.

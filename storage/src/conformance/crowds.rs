@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use hubbub_protocol::{
     ids::{DeviceId, RoomId, Seq, UserId},
     notification::NotificationLevel,
-    rest::{NotificationSettings, RoomPreference},
+    rest::{Draft, NotificationSettings, RoomPreference},
     room::RoomKind,
     time::Timestamp,
 };
@@ -94,6 +94,10 @@ pub async fn preferences_of_several_users_are_read_at_once_and_within_limits(sto
     }
     let settings = NotificationSettings { keywords: vec!["tide".to_owned()], quiet_hours: None };
     store.put_notification_settings(ADA, &settings, Timestamp(1)).await.expect("a write");
+    let drafts = threads.map(|room| Draft { room, text: "unsent".to_owned(), updated_at: Timestamp(3) });
+    for draft in &drafts {
+        store.put_draft(ADA, draft, 9).await.expect("a write");
+    }
     store.set_favourite(ADA, ROOM, true).await.expect("a write");
     store.set_unread_from(ADA, OTHER_ROOM, Some(Seq(4))).await.expect("a write");
     for other in [EVE, BOB] {
@@ -105,6 +109,7 @@ pub async fn preferences_of_several_users_are_read_at_once_and_within_limits(sto
         store.preferences(&[EVE, BOB, ADA, BOB], Timestamp(10), limits).await.expect("a read")
     };
     let of_ada = StoredPreferences {
+        has_warnings: false,
         blocks: vec![BOB, EVE],
         levels: vec![lasting],
         notification_settings: settings,
@@ -113,6 +118,7 @@ pub async fn preferences_of_several_users_are_read_at_once_and_within_limits(sto
             RoomPreference { room: OTHER_ROOM, favourite: false, unread_from: Some(Seq(4)) },
         ],
         followed_threads: threads[1..3].to_vec(),
+        drafts: drafts[..2].to_vec(),
     };
     let levels = vec![ChosenLevel { user: BOB, ..level(ROOM, None) }];
     assert_eq!(read(5).await, [(ADA, of_ada), (BOB, StoredPreferences { levels, ..Default::default() })].into());

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    attachment::{Attachment, FileState},
+    attachment::{Attachment, FileState, Voice},
     ids::{FileId, Seq, UserId},
     room::RoomKind,
     time::Timestamp,
@@ -20,8 +20,11 @@ use crate::{
 
 async fn added(store: &Arc<dyn Store>, id: u64, state: FileState) -> File {
     let named = Attachment::new(FileId::from_raw(id), "é.png", "image/png", 100);
-    let file =
-        File { sha256: Some("ab".repeat(32)), ..File::new(Attachment { state, ..named }, ADA, Timestamp(1)) };
+    let voice = Some(Voice { duration_ms: 900, waveform: vec![0, 255] });
+    let file = File {
+        sha256: Some("ab".repeat(32)),
+        ..File::new(Attachment { state, voice, ..named }, ADA, Timestamp(1))
+    };
     store.add_file(&file).await.expect("a write");
     file
 }

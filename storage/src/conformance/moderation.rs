@@ -21,7 +21,7 @@ use crate::{
     AuditFilter, Effect,
     ModerationEffect::{
         self, AddAuditEntry, AddReport, AddRole, ClearRole, DeleteInvitesBy, DeleteReport, DeleteSanction,
-        PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole,
+        PutOverwrites, PutPersonalPermissions, PutPolicy, PutSanction, RemoveRole, SetSelfAssignable,
     },
     Store,
     metadata::{
@@ -81,10 +81,16 @@ pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn
         listed_separately: false,
         mentionable: false,
         needs_second_factor: false,
+        self_assignable: false,
     };
     let policy = Policy { roles: vec![role], ..Policy::default() };
     moderate(&store, vec![PutPolicy(Policy::default()), PutPolicy(policy.clone())]).await;
-    assert_eq!(store.policies(&[CATS, OWLS]).await.expect("a read"), [(OWLS, policy)]);
+    assert_eq!(store.policies(&[CATS, OWLS]).await.expect("a read"), [(OWLS, policy.clone())]);
+    for is_on in [true, true, false] {
+        // A node of an earlier release writes the policy without this mark.
+        moderate(&store, vec![SetSelfAssignable(LOW, is_on), PutPolicy(policy.clone())]).await;
+        assert_eq!(store.policy(OWLS).await.expect("a read").roles[0].self_assignable, is_on);
+    }
 
     let denial = |deny| vec![Overwrite { id: LOW.into(), kind: SubjectKind::Role, allow: Permissions::PIN, deny }];
     let (own, foreign) = (room(ROOM, Some(OWLS), RoomKind::Text), room(OTHER_ROOM, Some(CATS), RoomKind::Text));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    event::{EventBody, Imported, MessageContent},
+    event::{EventBody, Imported, MessageContent, Moved, MovedMessage},
     ids::{RoomId, Seq, UserId},
     time::Timestamp,
 };
@@ -101,4 +101,17 @@ pub async fn a_room_is_dated_by_when_its_messages_were_written(store: Arc<dyn St
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(DAWN))]);
     owner.put(ROOM, ADA, deletes(today)).await;
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(1, Timestamp::parse(LONG_AGO).ok())]);
+}
+
+pub async fn a_moved_message_is_no_news_and_its_old_place_points_to_it(store: Arc<dyn Store>) {
+    let mut owner = Owner::of(&store, SHARD).await;
+    let target = owner.put(ROOM, ADA, says("one")).await;
+    let moved = Some(Moved { room: ROOM, seq: target, ts: DAWN, by: BOB, edited_at: None });
+    let copy = MessageContent { text: "one".into(), moved, ..MessageContent::default() };
+    let seq = owner.put(OTHER_ROOM, ADA, EventBody::MessageCreated(Box::new(copy))).await;
+    let moved_to = Some(MovedMessage { room: OTHER_ROOM, seq });
+    owner.put(ROOM, BOB, EventBody::MessageDeleted { target, reason: None, moved_to }).await;
+    assert_eq!(store.newest(&[ROOM, OTHER_ROOM]).await.expect("a read"), [NewestMessage::default(); 2]);
+    let old = store.message(ROOM, target).await.expect("a read").expect("a message");
+    assert_eq!((old.text.as_str(), old.moved_to), ("", moved_to));
 }

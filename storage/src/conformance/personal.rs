@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use hubbub_protocol::{
     ids::{RoomId, Seq},
-    rest::{RoomPreference, ScheduledMessage},
+    rest::{Draft, RoomPreference, ScheduledMessage},
     room::{Parent, RoomKind},
     time::Timestamp,
 };
@@ -17,7 +17,7 @@ use crate::{
     Effect, Store,
     inbox::Decisions,
     jobs::Lease,
-    metadata::{Room, User},
+    metadata::{RequestState, Requests, Room, User},
     saved::Saved,
     scheduled::Scheduled,
     threads::{Follow, ThreadFilter},
@@ -49,6 +49,11 @@ pub async fn threads_are_listed_by_activity_filtered_and_followed(store: Arc<dyn
         ..Room::new(RoomId::from_raw(id), Some(OWLS), RoomKind::Thread, "t", Timestamp(10))
     };
     let tagged = Room { tags: vec!["50%".into(), "bug".into()], solved: true, locked: true, ..thread(1) };
+    let answered = Room { answer: Some(Seq(4)), solved: true, ..thread(1) };
+    apply(&store, &[Effect::PutRoom(Box::new(answered.clone()))]).await;
+    assert_eq!(store.room(tagged.id).await.expect("a read"), Some(answered));
+    apply(&store, &[Effect::ClearAnswer(tagged.id)]).await;
+    assert_eq!(store.room(tagged.id).await.expect("a read"), Some(thread(1)));
     let put =
         [tagged.clone(), Room { tags: vec!["bugs".into()], ..thread(2) }, Room { archived: true, ..thread(3) }]
             .map(|room| Effect::PutRoom(Box::new(room)));
@@ -111,4 +116,40 @@ pub async fn a_scheduled_message_is_replaced_by_its_key(store: Arc<dyn Store>) {
     assert_eq!(store.scheduled_messages(ADA).await.expect("a read"), [failed]);
     store.delete_scheduled(ADA, key(1)).await.expect("a write");
     assert_eq!(store.scheduled_messages(ADA).await.expect("a read"), []);
+}
+
+pub async fn drafts_are_limited_and_go_with_their_age_their_room_and_their_user(store: Arc<dyn Store>) {
+    let thread = RoomId::from_raw(9_000);
+    let parent = Some(Parent { room: ROOM, seq: Seq(1) });
+    let room = Room { parent, ..Room::new(thread, Some(OWLS), RoomKind::Thread, "t", Timestamp(1)) };
+    apply(&store, &[Effect::PutRoom(Box::new(room))]).await;
+    let draft = |room, at| Draft { room, text: format!("at {at}"), updated_at: Timestamp(at) };
+    for (user, room, at, fits) in [
+        (ADA, ROOM, 1, true),
+        (ADA, thread, 2, true),
+        (ADA, OTHER_ROOM, 3, false),
+        (ADA, ROOM, 9, true),
+        (BOB, OTHER_ROOM, 1, true),
+    ] {
+        assert_eq!(store.put_draft(user, &draft(room, at), 2).await.expect("a write"), fits);
+    }
+    let of = async |user| store.drafts(user).await.expect("a read");
+    assert_eq!(of(ADA).await, [draft(ROOM, 9), draft(thread, 2)]);
+    store.delete_old_drafts(ROOM, Timestamp(9)).await.expect("a write");
+    store.delete_draft(BOB, ROOM).await.expect("a write");
+    assert_eq!([of(ADA).await, of(BOB).await], [[draft(ROOM, 9)], [draft(OTHER_ROOM, 1)]]);
+    apply(&store, &[Effect::DeleteRoom(ROOM), Effect::EraseUser(BOB)]).await;
+    assert_eq!([of(ADA).await, of(BOB).await], [[], []]);
+}
+
+pub async fn message_requests_change_only_from_the_state_that_was_read(store: Arc<dyn Store>) {
+    let [open, declined] = [RequestState::Open, RequestState::Declined].map(|state| Requests::from([(BOB, state)]));
+    let room = Room { requests: open.clone(), ..Room::new(ROOM, None, RoomKind::Group, "g", Timestamp(1)) };
+    let (put, none) = ([Effect::PutRoom(Box::new(room))], Requests::new());
+    apply(&store, &put).await;
+    for (old, new, swaps) in [(&none, &declined, false), (&open, &none, true), (&none, &declined, true)] {
+        assert_eq!(store.swap_requests(ROOM, old, new).await.expect("a write"), swaps);
+    }
+    apply(&store, &put).await;
+    assert_eq!(store.room(ROOM).await.expect("a read").map(|room| room.requests), Some(declined));
 }

@@ -210,7 +210,7 @@ pub(super) fn edits(target: Seq, text: &str) -> EventBody {
 
 pub(super) fn deletes(target: Seq) -> EventBody {
     let reason = None;
-    EventBody::MessageDeleted { target, reason }
+    EventBody::MessageDeleted { target, reason, moved_to: None }
 }
 
 pub(super) fn purges(user: Option<UserId>, from: u64, to: u64) -> EventBody {

@@ -10,7 +10,12 @@ use hubbub_protocol::{
 };
 
 use super::{MemStore, metadata::distinct};
-use crate::{LogStore as _, StoredEvent, accounts::AccountStore, error::StoreError, metadata::User};
+use crate::{
+    LogStore as _, StoredEvent,
+    accounts::AccountStore,
+    error::StoreError,
+    metadata::{Profile, User},
+};
 
 #[async_trait]
 impl AccountStore for MemStore {
@@ -77,9 +82,15 @@ impl AccountStore for MemStore {
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError> {
         let users = &mut self.write("an account").await?.metadata.users;
         let Some(known) = users.get_mut(&before.id) else { return Ok(false) };
-        let unchanged = User { name: known.name.clone(), created_at: known.created_at, ..before.clone() } == *known;
+        let as_stored = |user: &User| User {
+            name: known.name.clone(),
+            created_at: known.created_at,
+            profile: known.profile.clone(),
+            ..user.clone()
+        };
+        let unchanged = as_stored(before) == *known;
         if unchanged {
-            *known = User { name: known.name.clone(), created_at: known.created_at, ..after.clone() };
+            *known = as_stored(after);
         }
         Ok(unchanged)
     }
@@ -115,6 +126,18 @@ impl AccountStore for MemStore {
             .moderation
             .values_mut()
             .for_each(|one| one.erase_reasons(user));
+        Ok(())
+    }
+
+    async fn erase_profile(&self, user: UserId) -> Result<(), StoreError> {
+        let metadata = &mut self.write("an erased profile").await?.metadata;
+        metadata.users.entry(user).and_modify(|account| account.profile = Profile::default());
+        metadata
+            .members
+            .values_mut()
+            .filter(|member| member.user == user)
+            .for_each(|member| member.nickname = None);
+        metadata.moderation.values_mut().for_each(|one| one.erase_profile(user));
         Ok(())
     }
 }

@@ -56,8 +56,8 @@ impl FileStore for MemStore {
 
     async fn advance_file(&self, file: &File, from: FileState) -> Result<bool, StoreError> {
         let advance = |stored: &mut File| {
-            let Attachment { name, description, .. } = stored.attachment.clone();
-            let attachment = Attachment { name, description, ..file.attachment.clone() };
+            let Attachment { name, description, voice, .. } = stored.attachment.clone();
+            let attachment = Attachment { name, description, voice, ..file.attachment.clone() };
             let File { holder, was_attached, unused_since, .. } = *stored;
             *stored = File { attachment, holder, was_attached, unused_since, ..file.clone() };
         };

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     error::StoreError,
-    members::{Grants, MemberStore, Person},
+    members::{Grants, MemberCursor, MemberFilter, MemberStore, Person},
     metadata::{Member, Room, User},
 };
 
@@ -26,8 +26,10 @@ fn begins_with(text: &str, prefix: &str) -> bool {
     head.is_some_and(|head| head.eq_ignore_ascii_case(prefix.as_bytes()))
 }
 
-fn matches(user: &User, prefix: Option<&str>) -> bool {
-    prefix.is_none_or(|prefix| begins_with(&user.name, prefix) || begins_with(&user.display, prefix))
+fn matches(user: &User, member: Option<&Member>, prefix: Option<&str>) -> bool {
+    let mut names =
+        [&user.name, &user.display].into_iter().chain(member.and_then(|member| member.nickname.as_ref()));
+    prefix.is_none_or(|prefix| names.any(|name| begins_with(name, prefix)))
 }
 
 #[async_trait]
@@ -56,8 +58,29 @@ impl MemberStore for MemStore {
         let from = after.map_or(first, |user| Excluded((community, user)));
         let rows = metadata.members.range((from, Included((community, USER_MAX))));
         let named = rows.filter_map(|((_, user), member)| Some((member, metadata.users.get(user)?)));
-        let wanted = named.filter(|(_, user)| matches(user, prefix)).take(limit);
+        let wanted = named.filter(|(member, user)| matches(user, Some(member), prefix)).take(limit);
         Ok(wanted.map(|(member, user)| (member.clone(), user.clone())).collect())
+    }
+
+    async fn find_members(
+        &self,
+        community: CommunityId,
+        filter: &MemberFilter,
+        after: Option<&MemberCursor>,
+        limit: usize,
+    ) -> Result<Vec<(Member, User)>, StoreError> {
+        let mut found = self.members(community, None, usize::MAX, filter.prefix.as_deref()).await?;
+        found.retain(|row @ (member, user)| {
+            filter.role.is_none_or(|role| member.roles.contains(&role))
+                && filter.users.as_ref().is_none_or(|users| users.contains(&user.id))
+                && Some(member.joined_at) > filter.joined_after
+                && filter.timed_out_at.is_none_or(|now| member.timed_out_until > Some(now))
+                && filter.imported.is_none_or(|imported| imported == user.imported)
+                && after.is_none_or(|after| MemberCursor::of(row).compare(after, filter.sort).is_gt())
+        });
+        found.sort_by(|one, other| MemberCursor::of(one).compare(&MemberCursor::of(other), filter.sort));
+        found.truncate(limit);
+        Ok(found)
     }
 
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
@@ -122,7 +145,8 @@ impl MemberStore for MemStore {
     ) -> Result<Vec<User>, StoreError> {
         let metadata = &self.read("members").await?.metadata;
         let users = metadata.room_users(room, after);
-        let wanted = users.filter(|user| matches(user, prefix)).take(limit);
+        let member = |user| metadata.members.get(&(metadata.rooms.get(&room)?.community?, user));
+        let wanted = users.filter(|user| matches(user, member(user.id), prefix)).take(limit);
         Ok(wanted.cloned().collect())
     }
 
@@ -150,13 +174,17 @@ impl MemberStore for MemStore {
         limit: usize,
     ) -> Result<Vec<User>, StoreError> {
         let metadata = &self.read("members").await?.metadata;
-        let first_by = |name: fn(&User) -> &String| {
-            let members = metadata.users.values().filter(|user| metadata.is_member(community, user.id));
-            let mut found: Vec<&User> = members.filter(|user| begins_with(name(user), prefix)).collect();
-            found.sort_by_key(|user| name(user).to_ascii_lowercase());
-            found.into_iter().take(limit).cloned()
+        let first_by = |name: for<'a> fn(&'a Member, &'a User) -> Option<&'a String>| {
+            let named = metadata
+                .users
+                .values()
+                .filter_map(|user| Some((name(metadata.members.get(&(community, user.id))?, user)?, user)));
+            let mut found: Vec<_> = named.filter(|(name, _)| begins_with(name, prefix)).collect();
+            found.sort_by_key(|(name, _)| name.to_ascii_lowercase());
+            found.into_iter().take(limit).map(|(_, user)| user.clone())
         };
-        Ok(first_by(|user| &user.name).chain(first_by(|user| &user.display)).collect())
+        let by_account = first_by(|_, user| Some(&user.name)).chain(first_by(|_, user| Some(&user.display)));
+        Ok(by_account.chain(first_by(|member, _| member.nickname.as_ref())).collect())
     }
 
     async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {

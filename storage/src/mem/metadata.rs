@@ -10,13 +10,16 @@ use std::{
 use hubbub_protocol::{
     ids::{CommunityId, DeviceId, EntryId, MessageKey, RoomId, Seq, SessionId, ShardSeq, UserId},
     notification::Cause,
-    rest::{NotificationSettings, RoomPreference},
+    rest::{Draft, NotificationSettings, RoomPreference},
     room::THREAD_NAME,
     shard::ShardId,
     time::Timestamp,
 };
 
-use super::{file_metadata::FileMetadata, moderation_metadata::ModerationMetadata};
+use super::{
+    file_metadata::FileMetadata,
+    moderation_metadata::{ModerationMetadata, change_member},
+};
 use crate::{
     claims::{Claim, ClaimLink, ClaimRequest},
     credentials::Credential,
@@ -26,7 +29,7 @@ use crate::{
     integrations::{Delivery, Integration},
     jobs::Job,
     mail::MailAddress,
-    metadata::{Community, Invite, Member, ResumeState, Room, SanctionKind, Session, User},
+    metadata::{Community, Invite, Member, Profile, ResumeState, Room, Session, User},
     moderation::ModerationEffect,
     notifications::ChosenLevel,
     push::PushSubscription,
@@ -75,6 +78,7 @@ pub(super) struct Metadata {
     /// Each with the time of a reminder that has not been given.
     pub(super) saved: BTreeMap<(UserId, RoomId, Seq), (Saved, Option<Timestamp>)>,
     pub(super) scheduled: BTreeMap<(UserId, MessageKey), Scheduled>,
+    pub(super) drafts: BTreeMap<(UserId, RoomId), Draft>,
     pub(super) resume_states: BTreeMap<SessionId, ResumeState>,
     pub(super) imported: BTreeMap<ImportedName, (u64, Seq)>,
     pub(super) moderation: BTreeMap<CommunityId, ModerationMetadata>,
@@ -130,23 +134,25 @@ impl Metadata {
     fn apply(&mut self, effect: &Effect) {
         match effect {
             Effect::PutUser(user) => self.put_user(user),
+            Effect::UpdateProfile(user, change) => self.update_profile(*user, change),
             Effect::PutCommunity(community) => {
                 self.communities.insert(community.id, (**community).clone());
             }
             Effect::DeleteCommunity(id) => self.delete_community(*id),
             Effect::PutRoom(room) => {
-                let overwrites = self.rooms.get(&room.id).unwrap_or(room).overwrites.clone();
-                self.rooms.insert(room.id, Room { overwrites, ..(**room).clone() });
+                let Room { overwrites, requests, .. } = self.rooms.get(&room.id).unwrap_or(room).clone();
+                self.rooms.insert(room.id, Room { overwrites, requests, ..(**room).clone() });
             }
             Effect::DeleteRoom(room) => self.delete_room(*room),
             Effect::PutMember(member) => {
                 let place = (member.community, member.user);
                 let held = self.members.get(&place).into_iter().flat_map(|known| &known.roles);
                 let roles: BTreeSet<_> = held.chain(&member.roles).copied().collect();
+                let nickname = member.nickname.clone().or_else(|| self.members.get(&place)?.nickname.clone());
                 let has_second_factor = self.has_second_factor(member.user);
                 self.members.insert(
                     place,
-                    Member { roles: roles.into_iter().collect(), has_second_factor, ..member.clone() },
+                    Member { roles: roles.into_iter().collect(), nickname, has_second_factor, ..member.clone() },
                 );
             }
             Effect::Moderation(community, effect) => self.moderate(*community, effect),
@@ -189,6 +195,9 @@ impl Metadata {
             Effect::RemoveMention { user, room, seq } => {
                 self.mentions.remove(&(*room, *seq, *user));
             }
+            Effect::ClearAnswer(room) => {
+                self.rooms.entry(*room).and_modify(|room| (room.answer, room.solved) = (None, false));
+            }
             Effect::ForgetName { room, name } => self.rename(*room, name, THREAD_NAME),
             Effect::RetitleThread { thread, from, to, .. } => self.rename(*thread, from, to),
             Effect::PutMarker { user, room, seq } => {
@@ -228,11 +237,20 @@ impl Metadata {
 
     pub(super) fn put_user(&mut self, user: &User) {
         let invisible = self.users.get(&user.id).is_some_and(|known| known.invisible);
+        let profile = self.users.get(&user.id).map(|known| known.profile.clone()).unwrap_or_default();
         let claimed_by = self.claims.get(&user.id).map(|claim| claim.user);
-        if let Some(old) = self.users.insert(user.id, User { invisible, claimed_by, ..user.clone() }) {
+        if let Some(old) = self.users.insert(user.id, User { invisible, claimed_by, profile, ..user.clone() }) {
             self.names.remove(&old.name);
         }
         self.names.insert(user.name.clone(), user.id);
+    }
+
+    fn update_profile(&mut self, user: UserId, change: &Profile) {
+        let Some(account) = self.users.get_mut(&user).filter(|account| !account.is_erased()) else { return };
+        let Profile { bio, pronouns, time_zone } = &mut account.profile;
+        for (field, new) in [(bio, &change.bio), (pronouns, &change.pronouns), (time_zone, &change.time_zone)] {
+            *field = new.clone().or_else(|| field.take()).filter(|text| !text.is_empty());
+        }
     }
 
     fn set_claim(&mut self, person: UserId, claim: Option<&Claim>) {
@@ -270,6 +288,7 @@ impl Metadata {
         self.follows.retain(|(_, of), _| *of != user);
         self.saved.retain(|(of, ..), _| *of != user);
         self.scheduled.retain(|(of, _), _| *of != user);
+        self.drafts.retain(|(of, _), _| *of != user);
         self.blocks.retain(|(of, _)| *of != user);
         self.claim_requests.retain(|_, request| request.user != user);
     }
@@ -300,6 +319,7 @@ impl Metadata {
         self.notification_levels.retain(|&(_, of), _| of != room);
         self.room_preferences.retain(|&(_, of), _| of != room);
         self.follows.retain(|&(of, _), _| of != room);
+        self.drafts.retain(|&(_, of), _| of != room);
         self.notifications.retain(|&(of, ..), _| of != room);
         self.files.uses.retain(|&(_, of, _), _| of != room);
     }
@@ -315,32 +335,6 @@ impl Metadata {
         let rooms = self.rooms.values();
         let here = rooms.filter(|room| room.community == Some(community));
         here.map(|room| room.id).collect()
-    }
-}
-
-fn change_member(member: &mut Member, effect: &ModerationEffect) {
-    match effect {
-        ModerationEffect::AddRole(user, role) if *user == member.user => {
-            if let Err(at) = member.roles.binary_search(role) {
-                member.roles.insert(at, *role);
-            }
-        }
-        ModerationEffect::RemoveRole(user, role) if *user == member.user => {
-            member.roles.retain(|held| held != role)
-        }
-        ModerationEffect::ClearRole(role) => member.roles.retain(|held| held != role),
-        ModerationEffect::PutPersonalPermissions(user, permissions) if *user == member.user => {
-            member.extra_permissions = *permissions;
-        }
-        ModerationEffect::PutSanction(sanction)
-            if (sanction.kind, sanction.user) == (SanctionKind::Timeout, member.user) =>
-        {
-            member.timed_out_until = sanction.until;
-        }
-        ModerationEffect::DeleteSanction(SanctionKind::Timeout, user) if *user == member.user => {
-            member.timed_out_until = None;
-        }
-        _ => {}
     }
 }
 

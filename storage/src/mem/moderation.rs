@@ -25,7 +25,7 @@ fn matches(entry: &AuditEntry, filter: &AuditFilter) -> bool {
 impl ModerationStore for MemStore {
     async fn policies(&self, communities: &[CommunityId]) -> Result<Vec<(CommunityId, Policy)>, StoreError> {
         let all = &self.read("roles").await?.metadata.moderation;
-        Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy.clone()?))).collect())
+        Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy()?))).collect())
     }
 
     async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
@@ -76,6 +76,29 @@ impl ModerationStore for MemStore {
         let reports = all.get(&community).into_iter().flat_map(|metadata| metadata.reports.values());
         let wanted = reports.filter(|report| Some(report.id) > after && Some(report.user) != except);
         Ok(wanted.take(limit).cloned().collect())
+    }
+
+    async fn audit_entries_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        actions: &[String],
+        before: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<AuditEntry>, StoreError> {
+        let filter = AuditFilter { target: Some(user.to_string()), ..AuditFilter::default() };
+        let all = self.audit_entries(community, &filter, before, usize::MAX).await?;
+        Ok(all.into_iter().filter(|entry| actions.contains(&entry.action)).take(limit).collect())
+    }
+
+    async fn reports_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        limit: usize,
+    ) -> Result<Vec<Report>, StoreError> {
+        let all = self.reports(community, None, None, usize::MAX).await?;
+        Ok(all.into_iter().filter(|report| report.user == user).take(limit).collect())
     }
 
     async fn report(&self, community: CommunityId, id: EntryId) -> Result<Option<Report>, StoreError> {

@@ -4,25 +4,41 @@ use std::collections::BTreeMap;
 
 use hubbub_protocol::{
     audit::AuditEntry,
-    ids::{EntryId, UserId},
+    ids::{EntryId, RoleId, UserId},
 };
 
 use crate::{
-    metadata::{Policy, Report, Sanction, SanctionKind},
-    moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect},
+    metadata::{Member, Note, Policy, Report, Sanction, SanctionKind},
+    moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect, RENAME_ACTION},
 };
 
 /// See the module.
 #[derive(Debug, Default)]
 pub(super) struct ModerationMetadata {
-    pub(super) policy: Option<Policy>,
+    policy: Option<Policy>,
+    self_assignable: Vec<RoleId>,
+    pub(super) notes: BTreeMap<EntryId, Note>,
     pub(super) sanctions: BTreeMap<(SanctionKind, UserId), Sanction>,
     pub(super) audit_log: BTreeMap<EntryId, AuditEntry>,
     pub(super) reports: BTreeMap<EntryId, Report>,
 }
 
 impl ModerationMetadata {
+    pub(super) fn policy(&self) -> Option<Policy> {
+        Some(self.policy.clone()?.with_self_assignable(&self.self_assignable))
+    }
+
+    pub(super) fn erase_profile(&mut self, user: UserId) {
+        self.notes.retain(|_, note| note.user != user);
+        for report in self.reports.values_mut().filter(|report| report.user == user) {
+            report.excerpt.take_if(|_| report.room.is_none_or(|room| room == report.community.log()));
+        }
+        let renames = self.audit_log.values_mut().filter(|entry| entry.action == RENAME_ACTION);
+        renames.filter(|entry| entry.target == Some(user.to_string())).for_each(|entry| entry.changes.clear());
+    }
+
     pub(super) fn erase_reasons(&mut self, user: UserId) {
+        self.notes.retain(|_, note| note.by != Some(user));
         for report in self.reports.values_mut() {
             report.excerpt.take_if(|_| report.user == user);
             if report.reporter == Some(user) {
@@ -56,12 +72,49 @@ impl ModerationMetadata {
                 }
             }
             ModerationEffect::DeleteReport(id) => drop(self.reports.remove(id)),
+            ModerationEffect::SetSelfAssignable(role, is_on) => {
+                self.self_assignable.retain(|other| other != role);
+                self.self_assignable.extend(is_on.then_some(*role));
+            }
+            ModerationEffect::AddNote(note) => _ = self.notes.entry(note.id).or_insert_with(|| note.clone()),
+            ModerationEffect::DeleteNote(id) => drop(self.notes.remove(id)),
             ModerationEffect::PutOverwrites(..)
+            | ModerationEffect::PutNickname(..)
             | ModerationEffect::AddRole(..)
             | ModerationEffect::RemoveRole(..)
             | ModerationEffect::ClearRole(_)
             | ModerationEffect::PutPersonalPermissions(..)
             | ModerationEffect::DeleteInvitesBy(_) => {}
         }
+    }
+}
+
+/// Applies the part of an effect that concerns a member.
+pub(super) fn change_member(member: &mut Member, effect: &ModerationEffect) {
+    match effect {
+        ModerationEffect::AddRole(user, role) if *user == member.user => {
+            if let Err(at) = member.roles.binary_search(role) {
+                member.roles.insert(at, *role);
+            }
+        }
+        ModerationEffect::RemoveRole(user, role) if *user == member.user => {
+            member.roles.retain(|held| held != role)
+        }
+        ModerationEffect::ClearRole(role) => member.roles.retain(|held| held != role),
+        ModerationEffect::PutPersonalPermissions(user, permissions) if *user == member.user => {
+            member.extra_permissions = *permissions;
+        }
+        ModerationEffect::PutSanction(sanction)
+            if (sanction.kind, sanction.user) == (SanctionKind::Timeout, member.user) =>
+        {
+            member.timed_out_until = sanction.until;
+        }
+        ModerationEffect::DeleteSanction(SanctionKind::Timeout, user) if *user == member.user => {
+            member.timed_out_until = None;
+        }
+        ModerationEffect::PutNickname(user, nickname) if *user == member.user => {
+            member.nickname.clone_from(nickname)
+        }
+        _ => {}
     }
 }

@@ -9,9 +9,9 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::{MemStore, metadata::Metadata, threads::followed};
+use super::{MemStore, metadata::Metadata, notes, threads::followed};
 use crate::{
-    PreferenceStore,
+    NoteFilter, PreferenceStore,
     error::StoreError,
     preferences::{PreferenceLimits, StoredPreferences},
 };
@@ -23,12 +23,15 @@ fn preferences(metadata: &Metadata, user: UserId, now: Timestamp, limits: Prefer
     let mut threads: Vec<_> =
         followed(metadata, user, None, limits.threads).iter().map(|(room, _)| room.id).collect();
     threads.sort_unstable();
+    let drafts = metadata.drafts.iter().filter(|((of, _), _)| *of == user).map(|(_, draft)| draft.clone());
     StoredPreferences {
+        drafts: drafts.take(limits.threads).collect(),
         blocks: blocks.take(limits.entries).collect(),
         levels: levels.take(limits.entries).copied().collect(),
         notification_settings: metadata.notification_settings.get(&user).map(|of| of.0.clone()).unwrap_or_default(),
         rooms: rooms.take(limits.entries).cloned().collect(),
         followed_threads: threads,
+        has_warnings: notes::matching(metadata, NoteFilter::Unacknowledged(user)).next().is_some(),
     }
 }
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use hubbub_protocol::{
-    event::{Event, EventBody, EventKind, Imported},
+    event::{Event, EventBody, EventKind, MessageContent},
     ids::{MessageKey, Seq, UserId},
     message::MessageState,
     time::Timestamp,
@@ -254,7 +254,7 @@ impl RoomLog {
     }
 
     pub(super) fn newest(&self) -> NewestMessage {
-        let mut not_deleted = self.not_deleted().filter(|message| !Imported::is_in(&message.push));
+        let mut not_deleted = self.not_deleted().filter(|message| !MessageContent::is_backdated_in(&message.push));
         let Some(StoredEvent { seq, by, .. }) = not_deleted.next() else { return NewestMessage::default() };
         let other = not_deleted.map_while(|other| (other.seq.0 + NewestMessage::REACH > seq.0).then_some(other));
         let other = other.filter(|other| other.by != *by).map(|other| other.seq).next();

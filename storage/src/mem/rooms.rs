@@ -15,7 +15,11 @@ use super::{
     MemStore,
     metadata::{USER_MAX, USER_MIN, distinct},
 };
-use crate::{error::StoreError, metadata::Room, rooms::RoomStore};
+use crate::{
+    error::StoreError,
+    metadata::{Requests, Room},
+    rooms::RoomStore,
+};
 
 #[async_trait]
 impl RoomStore for MemStore {
@@ -62,5 +66,12 @@ impl RoomStore for MemStore {
         let metadata = &self.read("rooms").await?.metadata;
         let rooms = metadata.rooms.range((after.map_or(Unbounded, Excluded), Unbounded)).map(|(_, room)| room);
         Ok(rooms.filter(|room| room.published).take(limit).cloned().collect())
+    }
+
+    async fn swap_requests(&self, room: RoomId, old: &Requests, new: &Requests) -> Result<bool, StoreError> {
+        let rooms = &mut self.write("a message request").await?.metadata.rooms;
+        let Some(room) = rooms.get_mut(&room).filter(|room| room.requests == *old) else { return Ok(false) };
+        room.requests.clone_from(new);
+        Ok(true)
     }
 }

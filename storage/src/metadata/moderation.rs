@@ -36,6 +36,12 @@ impl Policy {
         self.roles.get(self.roles.binary_search_by_key(&id, |role| role.id).ok()?)
     }
 
+    /// The same with exactly these roles marked as self-assignable. Stores keep that apart from the document.
+    pub(crate) fn with_self_assignable(mut self, roles: &[RoleId]) -> Self {
+        self.roles.iter_mut().for_each(|role| role.self_assignable = roles.contains(&role.id));
+        self
+    }
+
     /// The category with this name.
     #[must_use]
     pub fn category(&self, name: &str) -> Option<&Category> {
@@ -120,5 +126,34 @@ impl Report {
     #[must_use]
     pub const fn new(community: CommunityId, id: EntryId, user: UserId, reason: String, at: Timestamp) -> Self {
         Self { community, id, reporter: None, user, room: None, seq: None, reason, excerpt: None, created_at: at }
+    }
+}
+
+/// A moderator's note about a person, or a warning to them. It outlasts the membership.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Note {
+    /// The community.
+    pub community: CommunityId,
+    /// Its id.
+    pub id: EntryId,
+    /// Whom it is about.
+    pub user: UserId,
+    /// Whether that person is shown it.
+    pub is_warning: bool,
+    /// The moderator, if known.
+    pub by: Option<UserId>,
+    /// The moderator's words.
+    pub text: String,
+    /// When it was made.
+    pub created_at: Timestamp,
+    /// When the person acknowledged a warning.
+    pub acknowledged_at: Option<Timestamp>,
+}
+
+impl Note {
+    /// A note without an author.
+    #[must_use]
+    pub const fn new(community: CommunityId, id: EntryId, user: UserId, text: String, at: Timestamp) -> Self {
+        Self { community, id, user, is_warning: false, by: None, text, created_at: at, acknowledged_at: None }
     }
 }

@@ -49,6 +49,7 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
     for effect in effects {
         if let Effect::PutMember(member) = effect
             && member.roles.is_empty()
+            && member.nickname.is_none()
             && member.timed_out_until.is_none()
         {
             members.insert((member.community, member.user), member);
@@ -86,7 +87,7 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
     statements
 }
 
-/// Takes memberships without roles or a timeout into a statement, if there are any.
+/// Takes memberships without roles, a nickname or a timeout into a statement, if there are any.
 fn put_members(members: &mut BTreeMap<(CommunityId, UserId), &Member>) -> Option<Statement> {
     let members = Some(std::mem::take(members)).filter(|members| !members.is_empty())?;
     let column = |of: fn(&Member) -> i64| -> Vec<i64> { members.values().map(|member| of(member)).collect() };

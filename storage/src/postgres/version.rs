@@ -20,6 +20,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0011_crowds.sql"),
     include_str!("schema/0012_jobs.sql"),
     include_str!("schema/0013_retention.sql"),
+    include_str!("schema/0014_members.sql"),
 ];
 
 /// The schema this program writes.

@@ -16,7 +16,7 @@ use super::{
     select::{after_of, among, count, from, users},
     statement::Statement,
 };
-use crate::{StoredEvent, accounts::AccountStore, error::StoreError, metadata::User};
+use crate::{StoredEvent, accounts::AccountStore, error::StoreError, metadata::User, moderation::RENAME_ACTION};
 
 fn create_user(user: &User, password_hash: Option<&str>) -> Vec<Statement> {
     let password = password_hash.map(|hash| set_password(user.id, hash));
@@ -125,9 +125,23 @@ impl<D: Database> AccountStore for D {
             "UPDATE report SET excerpt = NULL WHERE user_id = $1",
             "UPDATE sanction SET reason = NULL WHERE made_by = $1",
             "UPDATE audit_entry SET reason = NULL WHERE made_by = $1 AND reason IS NOT NULL",
+            "DELETE FROM member_note WHERE made_by = $1",
         ];
         self.write("erased reasons", texts.map(|sql| Statement::of(sql).bind(user.to_sql())).to_vec())
             .await
             .map(drop)
+    }
+
+    async fn erase_profile(&self, user: UserId) -> Result<(), StoreError> {
+        let texts = [
+            "UPDATE user_account SET bio = NULL, pronouns = NULL, time_zone = NULL WHERE id = $1",
+            "UPDATE member SET nickname = NULL WHERE user_id = $1 AND nickname IS NOT NULL",
+            "UPDATE report SET excerpt = NULL WHERE user_id = $1 AND room_id IN (0, community_id)",
+            "DELETE FROM member_note WHERE user_id = $1",
+        ];
+        let mut statements = texts.map(|sql| Statement::of(sql).bind(user.to_sql())).to_vec();
+        let renames = Statement::of("UPDATE audit_entry SET changes = '{}' WHERE target = $1 AND action = $2");
+        statements.push(renames.bind(user.to_string().as_str()).bind(RENAME_ACTION));
+        self.write("an erased profile", statements).await.map(drop)
     }
 }

@@ -45,6 +45,7 @@ pub(super) fn erase_user(user: UserId) -> Vec<Statement> {
         "DELETE FROM thread_follow WHERE user_id = $1",
         "DELETE FROM saved_message WHERE user_id = $1",
         "DELETE FROM scheduled_message WHERE user_id = $1",
+        "DELETE FROM draft WHERE user_id = $1",
         "DELETE FROM user_block WHERE user_id = $1",
         "DELETE FROM claim_request WHERE user_id = $1",
     ];

@@ -1,7 +1,7 @@
 //! Effects as statements.
 
 use hubbub_protocol::{
-    ids::{CommunityId, RoomId, UserId},
+    ids::{CommunityId, RoomId, Seq, UserId},
     room::{Parent, THREAD_NAME},
 };
 
@@ -9,7 +9,7 @@ use super::{claim_effects, file_effects, job_effects, moderation_effects, rows, 
 use crate::{
     effect::Effect,
     integrations::Integration,
-    metadata::{Community, Invite, Member, Room, User},
+    metadata::{Community, Invite, Member, Profile, Room, User},
 };
 
 /// What the error reports as taken when an account name is already in use.
@@ -19,6 +19,7 @@ pub(crate) const USERS_NAME: &str = "the user's name";
 pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
     let one = match effect {
         Effect::PutUser(user) => put_user(user),
+        Effect::UpdateProfile(user, change) => update_profile(*user, change),
         Effect::PutCommunity(community) => put_community(community),
         Effect::DeleteCommunity(community) => return delete_community(*community),
         Effect::PutRoom(room) => put_room(room),
@@ -58,6 +59,9 @@ pub(crate) fn statements(effect: &Effect) -> Vec<Statement> {
             let sql = "DELETE FROM mention WHERE user_id = $1 AND room_id = $2 AND seq = $3";
             Statement::of(sql).bind(mentioned(*user)).bind(room.to_sql()).bind(seq.to_sql())
         }
+        Effect::ClearAnswer(room) => Statement::of("UPDATE room SET answer = NULL, solved = $2 WHERE id = $1")
+            .bind(room.to_sql())
+            .bind(false),
         Effect::ForgetName { room, name } => rename(*room, name, THREAD_NAME),
         Effect::RetitleThread { thread, parent, from, to } => {
             // In the dialect of SQLite; PostgreSQL has its own.
@@ -138,6 +142,14 @@ fn with_user(statement: Statement, user: &User) -> Statement {
         .or_taken(USERS_NAME)
 }
 
+fn update_profile(user: UserId, change: &Profile) -> Statement {
+    let sql = "UPDATE user_account SET bio = nullif(coalesce($3, bio), ''), \
+               pronouns = nullif(coalesce($4, pronouns), ''), time_zone = nullif(coalesce($5, time_zone), '') \
+               WHERE id = $1 AND NOT (disabled AND name = $2)";
+    let statement = Statement::of(sql).bind(user.to_sql()).bind(User::erased_name(user).as_str());
+    statement.bind(&change.bio).bind(&change.pronouns).bind(&change.time_zone)
+}
+
 fn delete_user(user: UserId) -> Vec<Statement> {
     let mut statements = claim_effects::erase_user(user);
     statements.push(Statement::of("DELETE FROM user_account WHERE id = $1").bind(user.to_sql()));
@@ -165,6 +177,7 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM notification WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM room_preference WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM thread_follow WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
+        "DELETE FROM draft WHERE room_id IN (SELECT id FROM room WHERE community_id = $1)",
         "DELETE FROM file_use WHERE community_id = $1",
         "DELETE FROM file_total WHERE community_id = $1",
         "DELETE FROM room WHERE community_id = $1",
@@ -177,6 +190,8 @@ fn delete_community(community: CommunityId) -> Vec<Statement> {
         "DELETE FROM sanction WHERE community_id = $1",
         "DELETE FROM audit_entry WHERE community_id = $1",
         "DELETE FROM report WHERE community_id = $1",
+        "DELETE FROM member_note WHERE community_id = $1",
+        "DELETE FROM self_assignable_role WHERE community_id = $1",
         "DELETE FROM claim_link WHERE community_id = $1",
         "DELETE FROM claim_request WHERE community_id = $1",
         "DELETE FROM webhook_delivery WHERE webhook_id IN (SELECT id FROM integration WHERE community_id = $1)",
@@ -193,6 +208,7 @@ fn delete_room(room: RoomId) -> Vec<Statement> {
         "DELETE FROM notification WHERE room_id = $1",
         "DELETE FROM room_preference WHERE room_id = $1",
         "DELETE FROM thread_follow WHERE room_id = $1",
+        "DELETE FROM draft WHERE room_id = $1",
         "DELETE FROM file_use WHERE room_id = $1",
         "DELETE FROM room WHERE id = $1",
     ];
@@ -201,17 +217,17 @@ fn delete_room(room: RoomId) -> Vec<Statement> {
 
 fn put_member(member: &Member) -> Vec<Statement> {
     let sql = "INSERT INTO member (community_id, user_id, extra_permissions, joined_at, timed_out_until, invite, \
-               rules_pending) \
-               VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (community_id, user_id) DO UPDATE SET \
+               rules_pending, nickname) \
+               VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (community_id, user_id) DO UPDATE SET \
                extra_permissions = excluded.extra_permissions, joined_at = excluded.joined_at, \
                timed_out_until = excluded.timed_out_until, invite = excluded.invite, \
-               rules_pending = excluded.rules_pending";
+               rules_pending = excluded.rules_pending, nickname = coalesce(excluded.nickname, member.nickname)";
     let statement = Statement::of(sql).bind(member.community.to_sql()).bind(member.user.to_sql());
     let statement = statement.bind(member.extra_permissions.0.cast_signed()).bind(member.joined_at.0);
     let statement =
         statement.bind(member.timed_out_until.map(|until| until.0)).bind(&member.invite).bind(member.rules_pending);
     let roles = member.roles.iter().map(|role| moderation_effects::add_role(member.community, member.user, *role));
-    std::iter::once(statement).chain(roles).collect()
+    std::iter::once(statement.bind(&member.nickname)).chain(roles).collect()
 }
 
 fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
@@ -225,9 +241,9 @@ fn remove_member(community: CommunityId, user: UserId) -> Vec<Statement> {
 fn put_room(room: &Room) -> Statement {
     let sql = "INSERT INTO room (id, community_id, kind, name, topic, private, parent_room, parent_seq, category, \
                position, slow_mode_s, archived, created_at, published, overwrites, tags, require_tag, locked, solved, \
-               auto_archive_s, link_previews, retention_days) \
+               auto_archive_s, link_previews, retention_days, answer, requests) \
                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, \
-               $22) ON CONFLICT (id) DO UPDATE SET \
+               $22, $23, $24) ON CONFLICT (id) DO UPDATE SET answer = excluded.answer, \
                community_id = excluded.community_id, kind = excluded.kind, name = excluded.name, \
                topic = excluded.topic, private = excluded.private, parent_room = excluded.parent_room, \
                parent_seq = excluded.parent_seq, category = excluded.category, position = excluded.position, \
@@ -244,7 +260,8 @@ fn put_room(room: &Room) -> Statement {
         statement.bind(room.created_at.0).bind(room.published).bind(&rows::overwrites_text(&room.overwrites));
     let statement = statement.bind(&rows::tags_text(&room.tags)).bind(room.require_tag).bind(room.locked);
     let statement = statement.bind(room.solved).bind(room.auto_archive_s.map(i64::from));
-    statement.bind(room.link_previews).bind(room.retention_days.map(i64::from))
+    let statement = statement.bind(room.link_previews).bind(room.retention_days.map(i64::from));
+    statement.bind(room.answer.map(Seq::to_sql)).bind(&rows::requests_text(&room.requests))
 }
 
 fn put_invite(invite: &Invite) -> Statement {

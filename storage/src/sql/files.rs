@@ -22,7 +22,7 @@ use crate::{
 /// The first thirteen are those that [`progress`] binds.
 const COLUMNS: &str = "id, media_type, size, width, height, placeholder, animated, state, reason, upload_sha256, \
                        sha256, due_at, attempts, name, description, owner, holder, was_attached, unused_since, \
-                       created_at";
+                       created_at, voice";
 
 const NOTE_REMOVAL: &str = "INSERT INTO file_removal (sha256) SELECT sha256 FROM file \
                             WHERE id = $1 AND sha256 IS NOT NULL ON CONFLICT DO NOTHING";
@@ -49,6 +49,7 @@ fn file(row: &impl Columns) -> File {
         state: state(&row.text(7)),
         name: row.text(13),
         description: row.maybe_text(14),
+        voice: row.maybe_text(20).and_then(|json| serde_json::from_str(&json).ok()),
     };
     File {
         attachment,
@@ -102,12 +103,15 @@ async fn change<D: Database>(database: &D, statements: Vec<Statement>) -> Result
 #[async_trait]
 impl<D: Database> FileStore for D {
     async fn add_file(&self, file: &File) -> Result<(), StoreError> {
-        let values = "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20";
+        let values =
+            "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21";
         let add = progress(Statement::of(format!("INSERT INTO file ({COLUMNS}) VALUES ({values})")), file);
         let add =
             add.bind(file.attachment.name.as_str()).bind(&file.attachment.description).bind(file.owner.to_sql());
         let add = add.bind(file.holder.map(u64::cast_signed)).bind(file.was_attached);
-        change(self, vec![add.bind(file.unused_since.map(|at| at.0)).bind(file.created_at.0)]).await.map(drop)
+        let add = add.bind(file.unused_since.map(|at| at.0)).bind(file.created_at.0);
+        let voice = file.attachment.voice.as_ref().map(|voice| serde_json::json!(voice).to_string());
+        change(self, vec![add.bind(&voice)]).await.map(drop)
     }
 
     async fn file(&self, id: FileId) -> Result<Option<File>, StoreError> {

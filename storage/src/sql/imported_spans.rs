@@ -1,4 +1,4 @@
-//! Finds a room's newest message that precedes imported ones.
+//! Finds a room's newest message that precedes imported ones. A moved message counts as imported here.
 //!
 //! No column marks a message as imported, so the rows have to be read. To avoid reading them again, a long span of
 //! the log with only imported or deleted messages is remembered: one row per room in the table `imported`, with the
@@ -15,7 +15,7 @@
 use std::collections::HashMap;
 
 use hubbub_protocol::{
-    event::Imported,
+    event::MessageContent,
     ids::{RoomId, Seq},
 };
 
@@ -67,7 +67,8 @@ impl Search {
 
 /// Whether the message of the row `row` is imported.
 pub(super) fn is_imported<D: Database>(row: &str) -> String {
-    D::body_contains(row, &String::from_utf8_lossy(Imported::MARK))
+    let marks = MessageContent::BACKDATED_MARKS.map(|mark| D::body_contains(row, &String::from_utf8_lossy(mark)));
+    format!("({})", marks.join(" OR "))
 }
 
 /// For each room, the newest message up to the given seq that is not imported and meets `condition`, if any.

@@ -11,30 +11,27 @@ use hubbub_protocol::{
 use super::{
     Database, ListOf,
     columns::Columns as _,
-    limit_of, rows,
-    select::{after_of, among, count, from, numbers, rooms, selecting, users},
+    limit_of, member_list, rows,
+    select::{after_of, among, count, from, name_range, numbers, rooms, selecting, users},
     statement::Statement,
 };
 use crate::{
     error::StoreError,
-    members::{Grants, MemberStore, Person},
+    members::{Grants, MemberCursor, MemberFilter, MemberStore, Person},
     metadata::{Member, Room, User},
 };
 
 /// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.
 const BEGINS: &str = "($4 = '%' OR lower(u.name) LIKE $4 ESCAPE '\\' OR lower(u.display) LIKE $4 ESCAPE '\\')";
 
+/// Whether the nickname of a membership does.
+const NICKNAME_BEGINS: &str = "lower(nickname) LIKE $4 ESCAPE '\\'";
+
 /// A pattern for `LIKE … ESCAPE '\'` that matches `prefix` literally, in ASCII lower case.
 pub(super) fn beginning(prefix: Option<&str>) -> String {
     let prefix = prefix.unwrap_or_default().to_ascii_lowercase();
     let escaped = prefix.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_");
     format!("{escaped}%")
-}
-
-/// The first text that starts with `prefix` in ASCII lower case, and one after the last.
-fn name_range(prefix: &str) -> [String; 2] {
-    let first = prefix.to_ascii_lowercase();
-    [first.clone(), format!("{first}{}", char::MAX)]
 }
 
 /// Members whose names are compared one by one, in about 2 ms; beyond them, the indexes of names are used.
@@ -95,18 +92,35 @@ impl<D: Database> MemberStore for D {
             Some(prefix) if !prefix.is_empty() => end_of_scan(self, community, after).await?,
             _ => None,
         };
-        let scan = member_page(community, after_of(after), limit, &format!("{BEGINS} AND m.user_id <= $5"));
+        let scan = member_page(
+            community,
+            after_of(after),
+            limit,
+            &format!("({BEGINS} OR {NICKNAME_BEGINS}) AND m.user_id <= $5"),
+        );
         let mut found =
             self.read("members", scan.bind(beginning(prefix).as_str()).bind(end.unwrap_or(i64::MAX))).await?;
         // A prefix that has not filled the page by now is rare, so few accounts have it.
         if let (Some(end), Some(prefix), true) = (end, prefix, found.len() < limit) {
             let named = "m.user_id IN (SELECT id FROM user_account WHERE name >= $4 AND name < $5 \
+                         UNION ALL SELECT user_id FROM member WHERE community_id = $1 AND nickname IS NOT NULL \
+                         AND lower(nickname) >= $4 AND lower(nickname) < $5 \
                          UNION ALL SELECT id FROM user_account WHERE lower(display) >= $4 AND lower(display) < $5)";
             let ([first, last], rest) =
                 (name_range(prefix), member_page(community, end, limit - found.len(), named));
             found.extend(self.read("members", rest.bind(first.as_str()).bind(last.as_str())).await?);
         }
         Ok(found.iter().map(|row| (rows::member(row), rows::user(row, rows::MEMBER_COLUMNS))).collect())
+    }
+
+    async fn find_members(
+        &self,
+        community: CommunityId,
+        filter: &MemberFilter,
+        after: Option<&MemberCursor>,
+        limit: usize,
+    ) -> Result<Vec<(Member, User)>, StoreError> {
+        member_list::page(self, community, filter, after, limit).await
     }
 
     async fn member_counts(&self, ids: &[CommunityId]) -> Result<BTreeMap<CommunityId, u64>, StoreError> {
@@ -182,7 +196,8 @@ impl<D: Database> MemberStore for D {
     ) -> Result<Vec<User>, StoreError> {
         let page = Statement::of(format!(
             "room_member m JOIN user_account u ON u.id = m.user_id WHERE m.room_id = $1 AND m.user_id > $2 \
-             AND {BEGINS} ORDER BY m.user_id LIMIT $3"
+             AND ({BEGINS} OR (SELECT {NICKNAME_BEGINS} FROM member named WHERE named.user_id = u.id \
+             AND named.community_id = (SELECT community_id FROM room WHERE id = $1))) ORDER BY m.user_id LIMIT $3"
         ));
         let page = page.bind(room.to_sql()).bind(after_of(after)).bind(limit_of(limit));
         users(self, page.bind(beginning(prefix).as_str())).await
@@ -225,8 +240,12 @@ impl<D: Database> MemberStore for D {
         // A few members are read faster than all accounts with a common prefix.
         let is_large = is_large(self, community).await?;
         let mut found = Vec::new();
-        for name in ["u.name", "lower(u.display)"] {
-            let source = if is_large {
+        let nickname = "lower(m.nickname)";
+        for name in ["u.name", "lower(u.display)", nickname] {
+            let source = if name == nickname {
+                "member m CROSS JOIN user_account u WHERE m.community_id = $1 AND u.id = m.user_id \
+                 AND m.nickname IS NOT NULL"
+            } else if is_large {
                 "user_account u WHERE (SELECT 1 FROM member m WHERE m.community_id = $1 AND m.user_id = u.id) = 1"
             } else {
                 "member m CROSS JOIN user_account u WHERE m.community_id = $1 AND u.id = m.user_id"

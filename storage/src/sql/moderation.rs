@@ -8,9 +8,9 @@ use hubbub_protocol::{
 };
 
 use super::{
-    Database,
+    Database, ListOf,
     columns::Columns,
-    limit_of,
+    limit_of, rows,
     select::{after_of, among, count, from, selecting},
     statement::Statement,
 };
@@ -20,6 +20,8 @@ use crate::{
     moderation::{AuditFilter, ModerationStore},
 };
 
+const POLICY: &str = "community_id, body, (SELECT string_agg(CAST(role_id AS text), ',') \
+     FROM self_assignable_role chosen WHERE chosen.community_id = policy.community_id)";
 const SANCTION: &str = "community_id, kind, user_id, made_by, reason, created_at, ends_at";
 const AUDIT_ENTRY: &str = "id, ts, made_by, action, target, name, reason, changes";
 const REPORT: &str = "community_id, id, reporter, user_id, room_id, seq, reason, excerpt, created_at";
@@ -73,9 +75,11 @@ fn report(row: &impl Columns) -> Report {
 impl<D: Database> ModerationStore for D {
     async fn policies(&self, communities: &[CommunityId]) -> Result<Vec<(CommunityId, Policy)>, StoreError> {
         let theirs = among::<D>("policy WHERE community_id", communities.iter().map(|id| id.to_sql()));
-        let found = self.read("roles", selecting("community_id, body", theirs)).await?;
-        let policy = |row: &D::Row| match serde_json::from_str(&row.text(1)) {
-            Ok(policy) => Ok((CommunityId::from_sql(row.number(0)), policy)),
+        let found = self.read("roles", selecting(POLICY, theirs)).await?;
+        let policy = |row: &D::Row| match serde_json::from_str::<Policy>(&row.text(1)) {
+            Ok(policy) => {
+                Ok((CommunityId::from_sql(row.number(0)), policy.with_self_assignable(&rows::roles(&row.text(2)))))
+            }
             Err(error) => Err(StoreError::Read { what: "roles", source: error.into() }),
         };
         found.iter().map(policy).collect()
@@ -133,6 +137,35 @@ impl<D: Database> ModerationStore for D {
         let page = from("report WHERE community_id = $1 AND id > $2 AND user_id <> $3 ORDER BY id LIMIT $4");
         let page = page.bind(community.to_sql()).bind(after.map_or(-1, EntryId::to_sql));
         let page = page.bind(except.map_or(-1, UserId::to_sql)).bind(limit_of(limit));
+        Ok(self.read("reports", selecting(REPORT, page)).await?.iter().map(report).collect())
+    }
+
+    async fn audit_entries_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        actions: &[String],
+        before: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<AuditEntry>, StoreError> {
+        let sql = format!(
+            "audit_entry WHERE target = $1 AND community_id = $2 AND id < $3 AND action {} \
+             ORDER BY id DESC LIMIT $5",
+            D::in_list(4, ListOf::Texts)
+        );
+        let page = Statement::of(sql).bind(user.to_string().as_str()).bind(community.to_sql());
+        let page = page.bind(before.map_or(i64::MAX, EntryId::to_sql)).bind(actions).bind(limit_of(limit));
+        self.read("the audit log", selecting(AUDIT_ENTRY, page)).await?.iter().map(audit_entry).collect()
+    }
+
+    async fn reports_about(
+        &self,
+        community: CommunityId,
+        user: UserId,
+        limit: usize,
+    ) -> Result<Vec<Report>, StoreError> {
+        let page = from("report WHERE user_id = $1 AND community_id = $2 ORDER BY id LIMIT $3");
+        let page = page.bind(user.to_sql()).bind(community.to_sql()).bind(limit_of(limit));
         Ok(self.read("reports", selecting(REPORT, page)).await?.iter().map(report).collect())
     }
 

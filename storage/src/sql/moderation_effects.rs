@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::{rows, statement::Statement};
 use crate::{
-    metadata::{Report, Sanction, SanctionKind},
+    metadata::{Note, Report, Sanction, SanctionKind},
     moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect},
 };
 
@@ -52,6 +52,22 @@ pub(super) fn statements(community: CommunityId, effect: &ModerationEffect) -> V
             of("DELETE FROM invite WHERE community_id = $1 AND made_by = $2").bind(user.to_sql())
         }
         ModerationEffect::AddAuditEntry(entry) => add_audit_entry(community, entry),
+        ModerationEffect::SetSelfAssignable(role, true) => {
+            let sql =
+                "INSERT INTO self_assignable_role (community_id, role_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+            of(sql).bind(role.to_sql())
+        }
+        ModerationEffect::SetSelfAssignable(role, false) => {
+            of("DELETE FROM self_assignable_role WHERE community_id = $1 AND role_id = $2").bind(role.to_sql())
+        }
+        ModerationEffect::PutNickname(user, nickname) => {
+            let sql = "UPDATE member SET nickname = $3 WHERE community_id = $1 AND user_id = $2";
+            of(sql).bind(user.to_sql()).bind(nickname)
+        }
+        ModerationEffect::AddNote(note) => add_note(note),
+        ModerationEffect::DeleteNote(id) => {
+            of("DELETE FROM member_note WHERE community_id = $1 AND id = $2").bind(id.to_sql())
+        }
         ModerationEffect::AddReport(report) => add_report(report),
         ModerationEffect::DeleteReport(id) => {
             of("DELETE FROM report WHERE community_id = $1 AND id = $2").bind(id.to_sql())
@@ -94,6 +110,14 @@ fn add_audit_entry(community: CommunityId, entry: &AuditEntry) -> Statement {
     let statement = Statement::of(sql).bind(community.to_sql()).bind(entry.id.to_sql()).bind(entry.ts.0);
     let statement = statement.bind(entry.by.map(UserId::to_sql)).bind(entry.action.as_str()).bind(&entry.target);
     statement.bind(&entry.name).bind(&entry.reason).bind(json!(entry.changes).to_string().as_str())
+}
+
+fn add_note(note: &Note) -> Statement {
+    let sql = "INSERT INTO member_note (community_id, id, user_id, is_warning, made_by, body, created_at, \
+               acknowledged_at) VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT DO NOTHING";
+    let statement = Statement::of(sql).bind(note.community.to_sql()).bind(note.id.to_sql());
+    let statement = statement.bind(note.user.to_sql()).bind(note.is_warning).bind(note.by.map(UserId::to_sql));
+    statement.bind(note.text.as_str()).bind(note.created_at.0).bind(note.acknowledged_at.map(|at| at.0))
 }
 
 fn add_report(report: &Report) -> Statement {

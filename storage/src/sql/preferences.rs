@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
     notification::NotificationLevel,
-    rest::RoomPreference,
+    rest::{Draft, RoomPreference},
     time::Timestamp,
 };
 
@@ -14,6 +14,7 @@ use super::{
     Database, ListOf,
     columns::Columns,
     limit_of,
+    notes::UNACKNOWLEDGED,
     select::numbers,
     statement::{Statement, Value},
 };
@@ -30,6 +31,8 @@ const LEVEL: i64 = 1;
 const ROOM: i64 = 2;
 const THREAD: i64 = 3;
 const SETTINGS: i64 = 4;
+const DRAFT: i64 = 5;
+const WARNING: i64 = 6;
 
 /// The statement behind [`PreferenceStore::preferences`]. A row has its kind, its user, an id, a number and a text.
 /// The parameters are the users, the time, and the limits for entries and threads.
@@ -72,11 +75,13 @@ fn preferences_sql<D: Database>() -> String {
             " AND t.following",
             &format!("{active_at} DESC NULLS LAST, t.room_id DESC"),
         ),
+        rows(DRAFT, "t.room_id, t.updated_at, t.body", "draft", "", "t.room_id"),
+        rows(WARNING, "0, NULL, ''", "member_note", UNACKNOWLEDGED, "t.user_id"),
         rows(SETTINGS, "0, NULL, t.body", "notification_settings", "", "t.user_id"),
     ];
     format!(
         "SELECT kind, user_id, id, number, words FROM ({}) found \
-         WHERE place <= CASE kind WHEN {THREAD} THEN CAST($4 AS bigint) ELSE $3 END ORDER BY id",
+         WHERE place <= CASE WHEN kind IN ({THREAD}, {DRAFT}) THEN CAST($4 AS bigint) ELSE $3 END ORDER BY id",
         lists.join(" UNION ALL ")
     )
 }
@@ -95,6 +100,8 @@ fn add(all: &mut HashMap<UserId, StoredPreferences>, row: &impl Columns) {
             let (favourite, unread_from) = (!words.is_empty(), number.map(Seq::from_sql));
             theirs.rooms.push(RoomPreference { room, favourite, unread_from });
         }
+        DRAFT => theirs.drafts.push(Draft { room, text: words, updated_at: Timestamp(row.number(3)) }),
+        WARNING => theirs.has_warnings = true,
         THREAD => theirs.followed_threads.push(room),
         _ => theirs.notification_settings = serde_json::from_str(&words).unwrap_or_default(),
     }

@@ -8,7 +8,11 @@ use super::{
     select::{among, from, rooms},
     statement::Statement,
 };
-use crate::{error::StoreError, metadata::Room, rooms::RoomStore};
+use crate::{
+    error::StoreError,
+    metadata::{Requests, Room},
+    rooms::RoomStore,
+};
 
 #[async_trait]
 impl<D: Database> RoomStore for D {
@@ -48,5 +52,11 @@ impl<D: Database> RoomStore for D {
             format!("SELECT {} FROM room r WHERE r.published AND r.id > $1 ORDER BY r.id LIMIT $2", rows::ROOM);
         let page = Statement::of(sql).bind(after.map_or(-1, RoomId::to_sql)).bind(limit_of(limit));
         Ok(self.read("rooms", page).await?.iter().map(rows::room).collect())
+    }
+
+    async fn swap_requests(&self, room: RoomId, old: &Requests, new: &Requests) -> Result<bool, StoreError> {
+        let sql = "UPDATE room SET requests = $3 WHERE id = $1 AND coalesce(requests, '') = coalesce($2, '')";
+        let swap = Statement::of(sql).bind(room.to_sql()).bind(&rows::requests_text(old));
+        Ok(self.write("a message request", vec![swap.bind(&rows::requests_text(new))]).await?.affected > 0)
     }
 }

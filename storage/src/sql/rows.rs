@@ -9,11 +9,11 @@ use hubbub_protocol::{
 };
 
 use super::columns::Columns;
-use crate::metadata::{Community, Invite, Member, ResumeState, Room, Session, User};
+use crate::metadata::{Community, Invite, Member, Profile, Requests, ResumeState, Room, Session, User};
 
 /// Columns of an account, in the order of [`user`].
 pub(crate) const USER: &str = "u.id, u.name, u.display, u.email, u.avatar, u.is_owner, u.disabled, u.imported, u.created_at, \
-     u.unnamed_on_web, u.invisible, u.is_bot, u.claimed_by";
+     u.unnamed_on_web, u.invisible, u.is_bot, u.claimed_by, u.bio, u.pronouns, u.time_zone";
 /// Columns of a signed-in device, in the order of [`session`].
 pub(crate) const SESSION: &str = "id, user_id, device, refresh_hash, previous_hash, previous_at, created_at, used_at, expires_at, ended_at, \
      address, is_token";
@@ -23,17 +23,19 @@ pub(crate) const COMMUNITY: &str = "c.id, c.name, c.description, c.owner, c.publ
 pub(crate) const MEMBER: &str = "m.community_id, m.user_id, m.extra_permissions, m.joined_at, m.timed_out_until, \
      m.invite, (SELECT string_agg(CAST(held.role_id AS text), ',') FROM member_role held \
      WHERE held.community_id = m.community_id AND held.user_id = m.user_id), m.rules_pending, \
-     EXISTS (SELECT 1 FROM credential factor WHERE factor.user_id = m.user_id AND factor.kind = 'second_factor')";
+     EXISTS (SELECT 1 FROM credential factor WHERE factor.user_id = m.user_id AND factor.kind = 'second_factor'), \
+     m.nickname";
 /// The number of columns in [`MEMBER`].
-pub(crate) const MEMBER_COLUMNS: usize = 9;
+pub(crate) const MEMBER_COLUMNS: usize = 10;
 /// Columns of an invite, in the order of [`invite`].
 pub(crate) const INVITE: &str = "code, community_id, made_by, max_uses, uses, expires_at, created_at, roles";
 /// Columns of a room, in the order of [`room`].
 pub(crate) const ROOM: &str = "r.id, r.community_id, r.kind, r.name, r.topic, r.private, r.parent_room, \
      r.parent_seq, r.category, r.position, r.slow_mode_s, r.archived, r.created_at, r.published, r.overwrites, \
-     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s, r.link_previews, r.retention_days";
+     r.tags, r.require_tag, r.locked, r.solved, r.auto_archive_s, r.link_previews, r.retention_days, r.answer, \
+     r.requests";
 /// The number of columns in [`ROOM`].
-pub(crate) const ROOM_COLUMNS: usize = 22;
+pub(crate) const ROOM_COLUMNS: usize = 24;
 
 pub(crate) fn user(row: &impl Columns, at: usize) -> User {
     User {
@@ -50,6 +52,11 @@ pub(crate) fn user(row: &impl Columns, at: usize) -> User {
         invisible: row.flag(at + 10),
         bot: row.flag(at + 11),
         claimed_by: row.maybe_number(at + 12).map(UserId::from_sql),
+        profile: Profile {
+            bio: row.maybe_text(at + 13),
+            pronouns: row.maybe_text(at + 14),
+            time_zone: row.maybe_text(at + 15),
+        },
     }
 }
 
@@ -102,6 +109,7 @@ pub(crate) fn member(row: &impl Columns) -> Member {
         roles: roles(&row.text(6)),
         rules_pending: row.flag(7),
         has_second_factor: row.flag(8),
+        nickname: row.maybe_text(9),
     }
 }
 
@@ -142,6 +150,11 @@ fn overwrites(text: Option<String>, community: Option<CommunityId>) -> Vec<Overw
     })
 }
 
+/// Equal requests have equal texts, so that a statement can compare them.
+pub(crate) fn requests_text(requests: &Requests) -> Option<String> {
+    (!requests.is_empty()).then(|| serde_json::json!(requests).to_string())
+}
+
 pub(crate) fn room(row: &impl Columns) -> Room {
     let parent = row.maybe_number(6).zip(row.maybe_number(7));
     let community = row.maybe_number(1).map(CommunityId::from_sql);
@@ -167,6 +180,8 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         auto_archive_s: row.maybe_number(19).map(small),
         link_previews: row.flag(20),
         retention_days: row.maybe_number(21).map(small),
+        answer: row.maybe_number(22).map(Seq::from_sql),
+        requests: row.maybe_text(23).and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default(),
     }
 }
 

@@ -61,3 +61,9 @@ pub(super) fn after_of(after: Option<UserId>) -> i64 {
 pub(super) fn numbers(numbers: impl Iterator<Item = i64>) -> Value {
     Value::Numbers(numbers.collect())
 }
+
+/// The first text that starts with `prefix` in ASCII lower case, and one after the last.
+pub(super) fn name_range(prefix: &str) -> [String; 2] {
+    let first = prefix.to_ascii_lowercase();
+    [first.clone(), format!("{first}{}", char::MAX)]
+}

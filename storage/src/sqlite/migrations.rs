@@ -17,6 +17,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0013_crowds.sql"),
     include_str!("schema/0014_jobs.sql"),
     include_str!("schema/0015_retention.sql"),
+    include_str!("schema/0016_members.sql"),
 ];
 
 /// The schema this program writes.

@@ -1,7 +1,10 @@
 //! One value of a row, in either kind of store.
 
 use sha2::{Digest as _, Sha256};
+use sqlx::{Row, postgres::PgRow, sqlite::SqliteRow};
 use uuid::Uuid;
+
+use crate::sql::columns::Columns;
 
 /// One value of a row.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,5 +40,22 @@ impl Cell {
             Self::Key(key) => feed(4, key.as_ref().map(|key| key.as_bytes().as_slice())),
             Self::Flag(flag) => feed(5, Some(&[u8::from(*flag)])),
         }
+    }
+}
+
+/// A row that can also return its UUID keys.
+pub(super) trait Cells: Columns {
+    fn key(&self, at: usize) -> Option<Uuid>;
+}
+
+impl Cells for SqliteRow {
+    fn key(&self, at: usize) -> Option<Uuid> {
+        self.maybe_bytes(at).and_then(|bytes| Uuid::from_slice(bytes).ok())
+    }
+}
+
+impl Cells for PgRow {
+    fn key(&self, at: usize) -> Option<Uuid> {
+        self.get(at)
     }
 }

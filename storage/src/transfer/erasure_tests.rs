@@ -14,7 +14,8 @@ const ERASED: &str = "\
     scheduled_message.failure notification_settings.body notification_level.level push_subscription.endpoint \
     push_subscription.public_key push_subscription.secret push_subscription.origin file.name file.description \
     file.placeholder claim_request.note credential.name credential.body job.payload mail_address.address \
-    mail_address.language imported.ext room.name room.topic room.category";
+    mail_address.language imported.ext draft.body room.name room.topic room.category user_account.bio \
+    user_account.pronouns user_account.time_zone member.nickname member_note.body";
 
 /// These stay, and the result of an erasure says so. So do the names and topics of a community's own rooms.
 const LISTED: &str = "\
@@ -26,7 +27,7 @@ const NOT_WRITTEN: &str = "\
     to_empty.body secret.name secret.bytes member.invite room.kind room.overwrites invite.code invite.roles \
     audit_entry.action audit_entry.target file.media_type file.state file.reason file.upload_sha256 file.sha256 \
     file_use.state file_removal.sha256 claim_link.hash webhook_delivery.event webhook_delivery.error credential.kind \
-    security_log.hash job.kind job.job_key job.error named_lock.name rate_limit.name";
+    security_log.hash job.kind job.job_key job.error named_lock.name room.requests file.voice rate_limit.name";
 
 #[test]
 fn every_column_with_text_is_erased_listed_or_not_written_by_people() {

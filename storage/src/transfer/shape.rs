@@ -5,8 +5,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    cell::Cell,
-    tables::{Cells, Kind, TABLES, Table},
+    cell::{Cell, Cells},
+    tables::{Kind, TABLES, Table},
 };
 
 /// Maximum length of a table or column name; PostgreSQL truncates longer ones.

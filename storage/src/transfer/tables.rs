@@ -5,10 +5,6 @@
 //! derive from arrive.
 
 use Kind::{Bytes, Flag, Key, Number, Text};
-use sqlx::{Row, postgres::PgRow, sqlite::SqliteRow};
-use uuid::Uuid;
-
-use crate::sql::columns::Columns;
 
 /// What a column holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -70,6 +66,9 @@ pub(super) const TABLES: &[Table] = &[
             ("invisible", Flag),
             ("is_bot", Flag),
             ("claimed_by", Number),
+            ("bio", Text),
+            ("pronouns", Text),
+            ("time_zone", Text),
         ],
     ),
     table("user_password", &[("user_id", Number), ("hash", Text)]),
@@ -115,6 +114,7 @@ pub(super) const TABLES: &[Table] = &[
             ("timed_out_until", Number),
             ("invite", Text),
             ("rules_pending", Flag),
+            ("nickname", Text),
         ],
     ),
     table(
@@ -143,6 +143,8 @@ pub(super) const TABLES: &[Table] = &[
             ("active_at", Number),
             ("link_previews", Flag),
             ("retention_days", Number),
+            ("answer", Number),
+            ("requests", Text),
         ],
     ),
     table("room_member", &[("room_id", Number), ("user_id", Number)]),
@@ -209,6 +211,20 @@ pub(super) const TABLES: &[Table] = &[
             ("created_at", Number),
         ],
     ),
+    table("self_assignable_role", &[("community_id", Number), ("role_id", Number)]),
+    table(
+        "member_note",
+        &[
+            ("community_id", Number),
+            ("id", Number),
+            ("user_id", Number),
+            ("is_warning", Flag),
+            ("made_by", Number),
+            ("body", Text),
+            ("created_at", Number),
+            ("acknowledged_at", Number),
+        ],
+    ),
     table("user_block", &[("user_id", Number), ("blocked_id", Number)]),
     table("thread_follow", &[("room_id", Number), ("user_id", Number), ("following", Flag), ("version", Number)]),
     table(
@@ -238,6 +254,7 @@ pub(super) const TABLES: &[Table] = &[
             ("failure", Text),
         ],
     ),
+    table("draft", &[("user_id", Number), ("room_id", Number), ("body", Text), ("updated_at", Number)]),
     table("notification_settings", &[("user_id", Number), ("body", Text), ("changed_at", Number)]),
     table(
         "notification",
@@ -291,6 +308,7 @@ pub(super) const TABLES: &[Table] = &[
             ("due_at", Number),
             ("attempts", Number),
             ("created_at", Number),
+            ("voice", Text),
         ],
     ),
     table(
@@ -366,20 +384,3 @@ pub(super) const TABLES: &[Table] = &[
         &[("user_id", Number), ("address", Text), ("language", Text), ("digests", Flag), ("digested_at", Number)],
     ),
 ];
-
-/// A row that can also return its UUID keys.
-pub(super) trait Cells: Columns {
-    fn key(&self, at: usize) -> Option<Uuid>;
-}
-
-impl Cells for SqliteRow {
-    fn key(&self, at: usize) -> Option<Uuid> {
-        self.maybe_bytes(at).and_then(|bytes| Uuid::from_slice(bytes).ok())
-    }
-}
-
-impl Cells for PgRow {
-    fn key(&self, at: usize) -> Option<Uuid> {
-        self.get(at)
-    }
-}

@@ -58,7 +58,15 @@ async fn plant(node: &Node, ada: &Person, eve: &Person) -> Vec<String> {
 
     call(eve, "PATCH /v1/users/@me", json!({"display": m("display"), "email": format!("{MARKER}@example.org")}))
         .await;
+    call(eve, &format!("PUT /v1/users/@me/drafts/{general}"), json!({"text": m("draft")})).await;
     call(eve, "PUT /v1/users/@me/notification-settings", json!({"keywords": [m("keyword")]})).await;
+    call(eve, "PATCH /v1/users/@me", json!({"bio": m("bio"), "pronouns": m("pronouns")})).await;
+    call(eve, &format!("PATCH {lab}/members/@me"), json!({"nickname": m("nickname")})).await;
+    call(ada, &format!("PATCH {lab}/members/{eve_id}"), json!({"nickname": m("given nickname")})).await;
+    for list in ["notes", "warnings"] {
+        call(eve, &format!("POST {lab}/members/{bob_id}/{list}"), json!({"text": m("by her")})).await;
+        call(ada, &format!("POST {lab}/members/{eve_id}/{list}"), json!({"text": m("about her")})).await;
+    }
     let folder = TempDir::new().expect("a temporary folder");
     let upload = async |name: &str| {
         let path = folder.path().join(format!("{MARKER}-{name}.txt"));

@@ -1,8 +1,8 @@
-//! Roles and rules survive an export and its import on another node.
+//! Roles, rules, profiles, answers and voice messages survive an export and its import on another node.
 
 use std::{fs, path::Path};
 
-use hubbub_protocol::permissions::Permissions as P;
+use hubbub_protocol::{attachment::Voice, permissions::Permissions as P, rest::CreateFile};
 use hubbub_tests::{Node, Person};
 use serde_json::{Value, Value::Null, json};
 
@@ -22,27 +22,45 @@ fn settings(archive: &str) -> Vec<Value> {
     lines.filter(|line| line["setting"].is_string()).collect()
 }
 
+async fn voice_message(node: &Node, by: &Person) -> String {
+    let path = node.folder().join("voice.ogg");
+    fs::write(&path, [&b"OggS\0\x02"[..], &[0; 20], b"\x01\x13OpusHead\x01\x01", &[0; 9]].concat())
+        .expect("a folder");
+    let voice = Some(Voice { duration_ms: 1_500, waveform: vec![0, 255] });
+    let wanted = CreateFile { name: "voice.ogg".to_owned(), voice, ..CreateFile::default() };
+    by.rest.upload_as(&path, wanted, |_, _| {}).await.expect("an upload").id.to_string()
+}
+
 /// A community in which Bob moderates, and so sees `staff`, but is shut out of `help`.
 async fn set_up(node: &Node) {
     let (ada, bob) = (node.person("ada").await, node.person("bob").await);
     let community = ada.rest.create_community("Lab", true).await.expect("a community").id;
     bob.rest.join(community).await.expect("it is public");
+    call(&bob, "PATCH /v1/users/@me", json!({"bio": "Pilot", "pronouns": "he", "time_zone": "Europe/Oslo"})).await;
     let (lab, bob) = (format!("/v1/communities/{community}"), bob.signed.user.id);
     let make = async |what: &str, body| field(&call(&ada, &format!("POST {lab}/{what}"), body).await, "id");
     let mods = make("roles", json!({"name": "mods", "permissions": P::VIEW_AUDIT, "colour": "#1f6feb"})).await;
     call(&ada, &format!("PUT {lab}/members/{bob}/roles/{mods}"), Null).await;
+    make("roles", json!({"name": "sailors", "self_assignable": true})).await;
+    call(&ada, &format!("PATCH {lab}/members/{bob}"), json!({"nickname": "Skipper"})).await;
+    make(&format!("members/{bob}/notes"), json!({"text": "Knows the tides"})).await;
+    make(&format!("members/{bob}/warnings"), json!({"text": "Be kind"})).await;
     let everyone = json!({"permissions": P::MEMBER | P::MANAGE_ROOM});
     call(&ada, &format!("PATCH {lab}/roles/{community}"), everyone).await;
     let staff = make("rooms", json!({"name": "staff", "category": "Team"})).await;
     call(&ada, &format!("PUT {lab}/categories/Team/overwrites/{community}"), json!({"deny": P::VIEW})).await;
     call(&ada, &format!("PUT {lab}/categories/Team/overwrites/{mods}"), json!({"allow": P::VIEW})).await;
     call(&ada, &format!("POST /v1/rooms/{staff}/messages"), json!({"text": "for us"})).await;
+    let spoken = json!({"text": "Like this", "files": [voice_message(node, &ada).await]});
+    let spoken = call(&ada, &format!("POST /v1/rooms/{staff}/messages"), spoken).await;
     let help = make("rooms", json!({"name": "help", "kind": "forum"})).await;
     call(&ada, &format!("PATCH /v1/rooms/{help}"), json!({"tags": ["bug"], "require_tag": true})).await;
     call(&ada, &format!("PUT /v1/rooms/{help}/overwrites/{bob}"), json!({"deny": P::VIEW})).await;
     let post = json!({"title": "It broke", "text": "help", "tags": ["bug"]});
     let post = field(&call(&ada, &format!("POST /v1/rooms/{help}/posts"), post).await, "room");
-    call(&ada, &format!("PATCH /v1/rooms/{post}"), json!({"solved": true})).await;
+    let moving = json!({"seqs": [spoken["seq"]], "to": post, "confirm": true});
+    let moves = call(&ada, &format!("POST /v1/rooms/{staff}/moves"), moving).await;
+    call(&ada, &format!("PATCH /v1/rooms/{post}"), json!({"answer": moves["moved"][0]["seq"]})).await;
     let rule = json!({"name": "spam", "enabled": true, "words": ["pills"], "exempt_roles": [mods], "exempt_rooms": [staff]});
     call(&ada, &format!("POST {lab}/automod"), rule).await;
     call(&ada, &format!("PUT {lab}/welcome"), json!({"text": "Hello", "rooms": [help]})).await;
@@ -54,9 +72,13 @@ async fn roles_and_rules_move_with_a_community_and_a_claim_hands_them_over() {
     let (old, new) = (Node::fresh(&[]), Node::fresh(&[]));
     set_up(&old).await;
     let folder = old.folder().join("export");
-    let exported = settings(&export(&old, &folder));
+    let archive = export(&old, &folder);
+    let exported = settings(&archive);
     let kinds: Value = exported.iter().map(|line| line["setting"].clone()).collect();
-    let all = ["everyone", "role", "member", "category", "room", "room", "thread", "automod", "welcome", "files"];
+    let all = [
+        "everyone", "role", "role", "member", "category", "room", "room", "thread", "automod", "welcome", "files",
+        "note", "note",
+    ];
     assert_eq!(kinds, json!(all));
 
     let (olga, robert) = (new.person("olga").await, new.person("robert").await);
@@ -65,7 +87,17 @@ async fn roles_and_rules_move_with_a_community_and_a_claim_hands_them_over() {
     for _ in 0..2 {
         assert!(!import("Lab").to_string().contains("setting "));
     }
-    assert_eq!(settings(&export(&new, &new.folder().join("export"))), exported);
+    let again = export(&new, &new.folder().join("export"));
+    assert_eq!(settings(&again), exported);
+    for part in [
+        r#""nickname":"Skipper","bio":"Pilot","pronouns":"he","time_zone":"Europe/Oslo""#,
+        r#""self_assignable":true"#,
+        r#""solved":true,"answer":"hub:"#,
+        r#""about":"bob","by":"ada","warning":true,"text":"Be kind""#,
+        r#""voice":{"duration_ms":1500,"waveform":[0,255]}"#,
+    ] {
+        assert_eq!([&archive, &again].map(|archive| archive.matches(part).count()), [1, 1], "{part} in {again}");
+    }
 
     robert.rest.join(community).await.expect("it is public");
     let rooms = async |of: &Person, community| {

@@ -1,4 +1,4 @@
-//! The roles, personal permissions and overwrites that a claim hands over, and that undoing it takes back. Pure.
+//! The roles, permissions, overwrites and nickname that a claim hands over, and that undoing it takes back. Pure.
 
 use hubbub_protocol::{error::Refusal, ids::UserId, permissions::Permissions, roles::Overwrite};
 use hubbub_storage::{
@@ -67,6 +67,9 @@ pub(super) fn hand_over(
         let all = claimant.extra_permissions | rights.permissions;
         effects.push(ModerationEffect::PutPersonalPermissions(user, all).of(state.id()));
     }
+    if claimant.nickname.is_none() && person.nickname.is_some() {
+        effects.push(ModerationEffect::PutNickname(user, person.nickname.clone()).of(state.id()));
+    }
     Ok((rights, effects))
 }
 
@@ -92,6 +95,9 @@ pub(super) fn take_back(
     let user = claim.user;
     let mut effects = move_overwrites(state, (user, claim.person.user), Some(lost), &mut Rights::default())?;
     effects.extend(lost.roles.iter().map(|role| ModerationEffect::RemoveRole(user, *role).of(state.id())));
+    if claimant.is_some_and(|claimant| claimant.nickname.is_some() && claimant.nickname == claim.person.nickname) {
+        effects.push(ModerationEffect::PutNickname(user, None).of(state.id()));
+    }
     if let Some(claimant) = claimant.filter(|_| lost.permissions != Permissions::NONE) {
         let kept = claimant.extra_permissions.without(lost.permissions);
         effects.push(ModerationEffect::PutPersonalPermissions(user, kept).of(state.id()));

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use serde_json::{Map, Value};
 
 use super::Conversations;
-use crate::{answer::OrUnavailable as _, briefs::user_brief, caller::Caller, peers::MetadataChange};
+use crate::{answer::OrUnavailable as _, caller::Caller, peers::MetadataChange};
 
 /// Users that one user may block; clients read the whole list at sign-in.
 const BLOCKS_MAX: usize = 1_000;
@@ -30,10 +30,7 @@ impl Conversations {
     ) -> Result<Vec<rest::User>, Refusal> {
         let store = &self.shared.env.store;
         let blocked = store.blocked_by(caller.user, after, limit).await.or_unavailable()?;
-        let mut users: Vec<rest::User> =
-            store.users(&blocked).await.or_unavailable()?.iter().map(user_brief).collect();
-        users.sort_by_key(|user| user.id);
-        Ok(users)
+        self.shared.metadata_cache.user_briefs(caller.user, &blocked).await
     }
 
     /// Blocks or unblocks a user.

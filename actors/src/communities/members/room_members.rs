@@ -14,7 +14,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, ErrorChain, ModerationEffect, metadata};
 use serde_json::json;
 
-use super::{Members, rest_member};
+use super::Members;
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
@@ -62,7 +62,7 @@ impl Members {
                     };
                     shown.push(rest::Member {
                         joined_at: None,
-                        ..rest_member(member.as_deref(), user, &policy, self.shared.env.now())
+                        ..self.rest_member(caller, member.as_deref(), user, &policy).await?
                     });
                 }
                 Ok(shown)
@@ -98,6 +98,9 @@ impl Members {
             if count >= GROUP_MEMBERS_MAX as u64 {
                 let message = format!("a group has at most {GROUP_MEMBERS_MAX} members");
                 return Err(Refusal::new(ErrorCode::Conflict, message));
+            }
+            if self.shared.rooms.is_stranger(caller.user, user).await? {
+                self.shared.rooms.set_request(user, room, Some(metadata::RequestState::Open)).await?;
             }
         }
         self.shared.put_room_member(caller.user, &metadata, user).await?;
@@ -136,6 +139,11 @@ impl Members {
         self.shared.rooms.record(room, caller.user, body, effects).await?;
         self.shared.invalidator.metadata_changed(vec![MetadataChange::RoomMember { room, user }]).await;
         self.shared.invalidator.recheck(Scope::Room(room), Some(user)).await;
+        if metadata.is_request_to(user)
+            && let Err(refusal) = self.shared.rooms.set_request(user, room, None).await
+        {
+            tracing::warn!(room.id = %room, %refusal, "a group keeps the message request of somebody who has left");
+        }
         if !own {
             self.audit_room_member(caller.user, &metadata, user, "room.member_removed").await;
         }

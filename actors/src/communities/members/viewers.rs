@@ -7,15 +7,14 @@ use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, UserId},
     permissions::Permissions,
-    rest::{MemberGroup, MemberWindow, MentionSuggestions},
+    rest::{self, MemberGroup, MemberWindow, MentionSuggestions},
     roles::Role,
 };
 use hubbub_storage::metadata::{Room, User};
 
-use super::{Members, rest_member};
+use super::Members;
 use crate::{
     answer::{OrUnavailable, unless_refused},
-    briefs::user_brief,
     caller::Caller,
     permissions::is_open,
 };
@@ -29,7 +28,7 @@ const FEW_VIEWERS: u64 = 1_000;
 
 impl Members {
     /// The groups of a room's member list, and the people at the positions `range`.
-    async fn viewers(
+    pub(crate) async fn viewers(
         &self,
         user: UserId,
         room: &Room,
@@ -82,7 +81,7 @@ impl Members {
                 }
                 None => (None, Arc::default()),
             };
-            members.push(rest_member(member.as_deref(), &user, &policy, self.shared.env.now()));
+            members.push(self.rest_member(caller, member.as_deref(), &user, &policy).await?);
         }
         Ok(MemberWindow { total: groups.iter().map(|group| group.count).sum(), groups, members })
     }
@@ -101,10 +100,17 @@ impl Members {
         let room = self.shared.metadata_cache.above(&room).await?;
         let wanted = prefix.to_lowercase();
         let matches = |name: &str| name.to_lowercase().starts_with(&wanted);
-        let mut users = self.named_viewers(caller.user, &room, &wanted).await?;
-        users.retain(|user| matches(&user.name) || matches(&user.display));
-        users.sort_by_cached_key(|user| (user.name != wanted, user.display.to_lowercase(), user.id));
+        let mut users = Vec::new();
+        for user in self.named_viewers(caller.user, &room, &wanted).await? {
+            users.push(self.shared.metadata_cache.user_brief(caller.user, &user).await?);
+        }
+        let shown = |user: &rest::User| {
+            room.community.and_then(|id| user.nicknames.get(&id)).unwrap_or(&user.display).to_lowercase()
+        };
+        users.retain(|user| matches(&user.name) || matches(&user.display) || matches(&shown(user)));
+        users.sort_by_cached_key(|user| (user.name != wanted, shown(user), user.id));
         users.dedup_by_key(|user| user.id);
+        users.truncate(SUGGESTIONS_MAX);
         let mut roles: Vec<Role> = match room.community {
             Some(id) => self.shared.metadata_cache.policy(id).await?.policy.roles.clone(),
             None => Vec::new(),
@@ -113,10 +119,7 @@ impl Members {
             matches(&role.name) && (role.mentionable || permissions.has(Permissions::MENTION_EVERYONE))
         });
         roles.truncate(SUGGESTIONS_MAX);
-        Ok(MentionSuggestions {
-            users: users.iter().take(SUGGESTIONS_MAX).map(|user| user_brief(user)).collect(),
-            roles,
-        })
+        Ok(MentionSuggestions { users, roles })
     }
 
     /// People who can see a room, among them the first whose names begin with `prefix`, which is in lower case.

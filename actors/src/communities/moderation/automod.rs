@@ -83,8 +83,8 @@ impl Moderation {
         unless_refused(self.time_out_for(&violation, at).await)?;
         let Violation { community, user, room, seq, excerpt, rule, .. } = violation;
         if self.shared.metadata_cache.community(community).await?.is_some() {
-            let report =
-                Report { room: Some(room), seq, excerpt, ..Report::new(community, report, user, rule, at) };
+            let room = Some(room).filter(|room| *room != community.log());
+            let report = Report { room, seq, excerpt, ..Report::new(community, report, user, rule, at) };
             unless_refused(self.add_report(report).await)?;
         }
         Ok(())
@@ -114,6 +114,11 @@ fn check_exemptions(state: &State, settings: &AutomodSettings) -> Result<(), Ref
             "exempt_roles",
             "`exempt_roles` names a role that this community does not have",
         ));
+    }
+    let mut exempt = settings.exempt_roles.iter().filter_map(|role| state.policy().role(*role));
+    if let Some(role) = exempt.find(|role| role.self_assignable) {
+        let message = format!("any member can take the role “{}”: exempt one that moderators give", role.name);
+        return Err(Refusal::field("exempt_roles", message));
     }
     // A room that was deleted since may stay in the list.
     let listed = state.policy().automod.iter().flat_map(|rule| &rule.settings.exempt_rooms);

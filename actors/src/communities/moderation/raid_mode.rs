@@ -1,5 +1,7 @@
 //! Raid mode: while it is on, nobody joins, and members without a role who joined just before may only read.
 
+use std::collections::BTreeSet;
+
 use hubbub_protocol::{
     error::Refusal,
     event::EventBody,
@@ -18,6 +20,7 @@ use crate::{
         Action,
         audited_change::{Audience, Decision, State},
     },
+    peers::wire::{GetAudience, Who},
 };
 
 /// The default length, and the default age below which a member is a newcomer: an hour.
@@ -65,7 +68,19 @@ impl Moderation {
                 },
             }))
         };
-        changed(&self.shared.audited_change(action, action.by, &decide).await?, wanted)
+        let state = self.shared.audited_change(action, action.by, &decide).await?;
+        self.announce_raid_mode(action.community).await;
+        changed(&state, wanted)
+    }
+
+    async fn announce_raid_mode(&self, community: CommunityId) {
+        let mut moderators = BTreeSet::new();
+        for right in [Permissions::BAN, Permissions::KICK, Permissions::TIMEOUT, Permissions::MANAGE_MESSAGES] {
+            let holders = GetAudience { community, who: Who::Holders(right.0), without_sync: false };
+            moderators.extend(self.shared.notifier.audience(holders).await);
+        }
+        let changed = Map::from_iter([("raid_mode_changed".to_owned(), true.into())]);
+        self.shared.push_changed(&Vec::from_iter(moderators), community, changed);
     }
 }
 

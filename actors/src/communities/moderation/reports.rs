@@ -3,17 +3,17 @@
 //! Reports are not in the community's log, and the audit log does not name the reporter. Nobody but the owner sees
 //! or resolves a report about themselves.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, EntryId, UserId},
-    limits::REASON_CHARS_MAX,
+    limits::{PAGE_MAX, REASON_CHARS_MAX},
     permissions::Permissions,
     rest::{self, ReportOutcome},
     text::line,
 };
-use hubbub_storage::{ModerationEffect, metadata::Report};
+use hubbub_storage::{Effect, ModerationEffect, metadata::Report};
 use serde_json::{Map, json};
 
 use super::Moderation;
@@ -26,6 +26,9 @@ const OF_MEMBER_MAX: u64 = 25;
 const OF_AUTOMOD_MAX: u64 = 10_000;
 /// Reports within this time are announced together, since each announcement asks every node who is connected.
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
+
+/// Reports that a ban closes in one transaction; with the longest reasons they fill half a message between nodes.
+const CLOSED_AT_ONCE: usize = 50;
 
 impl Moderation {
     /// Reports a message or a member. Reporting the same thing again adds the new reason to the first report.
@@ -111,7 +114,7 @@ impl Moderation {
     }
 
     async fn reported_text(&self, caller: Caller, report: &Report) -> Result<Option<String>, Refusal> {
-        let Some(room) = report.room else { return Ok(None) };
+        let Some(room) = report.room else { return Ok(report.excerpt.clone()) };
         match self.shared.metadata_cache.access(caller.user, room).await {
             Ok(access) if access.permissions.has(Permissions::HISTORY) => {}
             Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
@@ -123,26 +126,60 @@ impl Moderation {
         Ok(message.filter(|message| !message.deleted && message.by == report.user).map(|message| message.text))
     }
 
-    /// Takes a report off the queue and records the verdict in the audit log.
+    /// Takes a report off the queue, with those of `also` that are in it, and records the verdict in the audit log.
     ///
     /// # Errors
-    /// `forbidden`, `not_found`, `unavailable`.
+    /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
     pub async fn resolve_report(
         &self,
         action: &Action,
         id: EntryId,
+        also: &[EntryId],
         outcome: ReportOutcome,
     ) -> Result<(), Refusal> {
         let (store, community) = (&self.shared.env.store, action.community);
         let hidden = self.hidden_subject(action.by, community).await?;
-        let report = store.report(community, id).await.or_unavailable()?;
-        let report =
-            report.filter(|report| Some(report.user) != hidden).ok_or_else(|| Refusal::not_found("report"))?;
+        if also.len() > PAGE_MAX {
+            return Err(Refusal::field("also", format!("`also` names at most {PAGE_MAX} reports")));
+        }
+        let mut effects = Vec::new();
+        for id in also.iter().copied().chain([id]).collect::<BTreeSet<_>>() {
+            let report = store.report(community, id).await.or_unavailable()?;
+            if let Some(report) = report.filter(|report| Some(report.user) != hidden) {
+                effects.extend(self.verdict(action, &report, outcome));
+            }
+        }
+        if effects.is_empty() {
+            return Err(Refusal::not_found("report"));
+        }
+        store.apply(&effects).await.or_unavailable()
+    }
+
+    /// The effects that uphold the oldest reports about a user.
+    pub(super) async fn upholding(&self, action: &Action, user: UserId) -> Result<Vec<Effect>, Refusal> {
+        self.hidden_subject(action.by, action.community).await?;
+        let reports =
+            self.shared.env.store.reports_about(action.community, user, CLOSED_AT_ONCE).await.or_unavailable()?;
+        Ok(reports.iter().flat_map(|report| self.verdict(action, report, ReportOutcome::Upheld)).collect())
+    }
+
+    /// Upholds all reports about a user.
+    pub(super) async fn uphold_all(&self, action: &Action, user: UserId) -> Result<(), Refusal> {
+        loop {
+            let effects = self.upholding(action, user).await?;
+            if effects.is_empty() {
+                return Ok(());
+            }
+            self.shared.env.store.apply(&effects).await.or_unavailable()?;
+        }
+    }
+
+    fn verdict(&self, action: &Action, report: &Report, outcome: ReportOutcome) -> [Effect; 2] {
         let name = if outcome == ReportOutcome::Upheld { "report.upheld" } else { "report.dismissed" };
         let entry =
             self.shared.env.audit_entry(Some(action.by), name, action.reason.clone()).about_user(report.user);
         let entry = entry.with_values(&json!({"report": report.reason, "room": report.room, "seq": report.seq}));
-        let effects = [ModerationEffect::DeleteReport(id), ModerationEffect::AddAuditEntry(entry)];
-        store.apply(&effects.map(|effect| effect.of(community))).await.or_unavailable()
+        let effects = [ModerationEffect::DeleteReport(report.id), ModerationEffect::AddAuditEntry(entry)];
+        effects.map(|effect| effect.of(action.community))
     }
 }

@@ -19,7 +19,6 @@ use serde_json::json;
 use super::{Moderation, purging::Purge};
 use crate::{
     answer::OrUnavailable as _,
-    briefs::user_brief,
     caller::Caller,
     communities::{
         integrations::Integrations,
@@ -37,7 +36,7 @@ const BAN_S_MAX: u64 = 3_653 * 24 * 3_600;
 const PURGE_S_MAX: u64 = 7 * 24 * 3_600;
 
 /// The right that a kind of sanction needs, and what it is the right to do.
-const fn right_for(kind: SanctionKind) -> (Permissions, &'static str) {
+pub(super) const fn right_for(kind: SanctionKind) -> (Permissions, &'static str) {
     match kind {
         SanctionKind::Ban => (Permissions::BAN, "ban members"),
         SanctionKind::Timeout => (Permissions::TIMEOUT, "time members out"),
@@ -92,13 +91,26 @@ impl Moderation {
         user: UserId,
         wanted: &rest::CreateBan,
     ) -> Result<Vec<EntryId>, Refusal> {
+        self.impose_ban(action, user, wanted, true).await
+    }
+
+    /// Unless it `waits`, the job is left to the queue.
+    pub(super) async fn impose_ban(
+        &self,
+        action: &Action,
+        user: UserId,
+        wanted: &rest::CreateBan,
+        waits: bool,
+    ) -> Result<Vec<EntryId>, Refusal> {
         let length = wanted.for_s.map(|seconds| milliseconds("for_s", seconds, 1, BAN_S_MAX)).transpose()?;
         let purge = milliseconds("purge_s", wanted.purge_s.unwrap_or(0), 0, PURGE_S_MAX)?;
         let exists = self.shared.metadata_cache.user(user).await?.is_some();
         let (by, community, banned_at) = (action.by, action.community, self.shared.env.now());
         let wanted_purge = Purge { community, by, user, since: banned_at.plus_ms(-purge), banned_at };
         let has_work = purge > 0 || !Integrations::new(&self.shared).made_by(community, user).await?.is_empty();
-        let job = has_work.then(|| self.shared.env.jobs.leased_job(&wanted_purge));
+        let jobs = &self.shared.env.jobs;
+        let job = has_work.then(|| if waits { jobs.leased_job(&wanted_purge) } else { jobs.job(&wanted_purge) });
+        let upheld = if wanted.close_reports { self.upholding(action, user).await? } else { Vec::new() };
         let decide = |state: &State| {
             check_may(state, SanctionKind::Ban)?;
             if !exists {
@@ -126,6 +138,7 @@ impl Moderation {
                     .map(|one| one.of(state.id())),
             );
             effects.extend(invite.map(Effect::DeleteInvite));
+            effects.extend_from_slice(&upheld);
             effects.extend(job.clone().map(Box::new).map(Effect::AddJob));
             Ok(Some(Decision {
                 body: EventBody::MemberBanned { user, reason, until },
@@ -136,8 +149,11 @@ impl Moderation {
         };
         self.shared.audited_change(action, user, &decide).await?;
         self.recheck_conversations(user).await;
-        let Some(job) = job else { return Ok(Vec::new()) };
-        let purged = self.shared.env.jobs.run_now::<Purge, _>(job, self.clone().purge(wanted_purge)).await;
+        if wanted.close_reports {
+            self.uphold_all(action, user).await?;
+        }
+        let Some(job) = job.filter(|_| waits) else { return Ok(Vec::new()) };
+        let purged = jobs.run_now::<Purge, _>(job, self.clone().purge(wanted_purge)).await;
         purged.map_err(|error| Refusal {
             message: "the user is banned, but some messages are left: the server keeps deleting them".to_owned(),
             ..error.into()
@@ -220,8 +236,8 @@ impl Moderation {
     ) -> Result<Vec<rest::Sanction>, Refusal> {
         let (right, what) = right_for(kind);
         let now = self.shared.require(caller, id, right, what).await?.now;
-        self.rest_sanctions(self.shared.env.store.sanctions(id, kind, now, after, limit).await.or_unavailable()?)
-            .await
+        let found = self.shared.env.store.sanctions(id, kind, now, after, limit).await.or_unavailable()?;
+        self.rest_sanctions(caller, found).await
     }
 
     /// One user's current ban or timeout. Members may read their own, without the moderator's name.
@@ -239,15 +255,20 @@ impl Moderation {
         let now = self.shared.require(caller, id, if is_own { Permissions::NONE } else { right }, what).await?.now;
         let mut found = self.shared.env.store.sanctions_of(id, user).await.or_unavailable()?;
         found.retain(|sanction| sanction.kind == kind && sanction.is_active(now));
-        let shown = self.rest_sanctions(found).await?.pop().ok_or_else(|| Refusal::not_found("ban or timeout"))?;
+        let shown =
+            self.rest_sanctions(caller, found).await?.pop().ok_or_else(|| Refusal::not_found("ban or timeout"))?;
         Ok(rest::Sanction { by: shown.by.filter(|_| !is_own), ..shown })
     }
 
-    async fn rest_sanctions(&self, sanctions: Vec<Sanction>) -> Result<Vec<rest::Sanction>, Refusal> {
+    async fn rest_sanctions(
+        &self,
+        caller: Caller,
+        sanctions: Vec<Sanction>,
+    ) -> Result<Vec<rest::Sanction>, Refusal> {
         let ids: Vec<UserId> = sanctions.iter().map(|sanction| sanction.user).collect();
-        let users = self.shared.env.store.users(&ids).await.or_unavailable()?;
+        let users = self.shared.metadata_cache.user_briefs(caller.user, &ids).await?;
         let shown = |Sanction { user, by, reason, created_at, until, .. }| {
-            let user = user_brief(users.iter().find(|account| account.id == user)?);
+            let user = users.iter().find(|account| account.id == user)?.clone();
             Some(rest::Sanction { user, by, reason, created_at, until })
         };
         Ok(sanctions.into_iter().filter_map(shown).collect())

@@ -16,7 +16,7 @@ use hubbub_protocol::{
 use hubbub_storage::{ModerationEffect, integrations::IntegrationKind, metadata::Room};
 use serde_json::{Value, json};
 
-use super::Roles;
+use super::{Roles, self_assignable};
 use crate::{
     answer::OrUnavailable as _,
     caller::Caller,
@@ -164,6 +164,9 @@ fn check_may_change(
     let Some(either) = before.or(after).filter(|_| before != after) else { return Ok(()) };
     if let Some(role) = super::find(actor, RoleId::from_raw(either.id.raw())) {
         actor.check_above(role.position)?;
+        if let Some(after) = after.filter(|_| role.self_assignable) {
+            self_assignable::check_permissions("allow", after.allow)?;
+        }
     }
     let sets = |one: Option<&Overwrite>| one.map(|one| (one.allow, one.deny)).unwrap_or_default();
     let (before, after) = (sets(before), sets(after));

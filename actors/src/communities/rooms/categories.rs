@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
-    ids::{CommunityId, SubjectId, UserId},
+    ids::{CommunityId, RoleId, SubjectId, UserId},
     names,
     permissions::Permissions,
     rest::SetOverwrite,
-    roles::Category,
+    roles::{Category, Overwrite, SubjectKind},
     room::RoomKind,
 };
 use hubbub_storage::{ModerationEffect, metadata::Policy};
@@ -49,11 +49,16 @@ impl RoomManager {
             .collect())
     }
 
-    /// Creates a category without rooms or overwrites.
+    /// Creates a category without rooms. With `visible_to`, only those roles and its creator see it.
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn create_category(&self, action: &Action, name: String) -> Result<Category, Refusal> {
+    pub async fn create_category(
+        &self,
+        action: &Action,
+        name: String,
+        visible_to: Option<&[RoleId]>,
+    ) -> Result<Category, Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROOM, "manage rooms")?;
             let wanted = names::folded(&names::checked("name", name.clone())?);
@@ -66,10 +71,9 @@ impl RoomManager {
                     ..Refusal::new(ErrorCode::Conflict, message)
                 });
             }
-            replaced(state, &name, Some(plain(name.clone())), "category.created")
+            replaced(state, &name, Some(created(state, &name, visible_to)?), "category.created")
         };
-        self.shared.audited_change(action, action.by, &decide).await?;
-        Ok(plain(name))
+        created(&self.shared.audited_change(action, action.by, &decide).await?, &name, visible_to)
     }
 
     /// Deletes a category that has no rooms.
@@ -150,6 +154,28 @@ impl RoomManager {
 
 const fn plain(name: String) -> Category {
     Category { name, overwrites: Vec::new() }
+}
+
+/// A new category. It has no rooms yet, so even roles above the actor's may be named.
+fn created(state: &State, name: &str, visible_to: Option<&[RoleId]>) -> Result<Category, Refusal> {
+    let (Some(roles), actor) = (visible_to, &state.actor) else { return Ok(plain(name.to_owned())) };
+    actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
+    if roles.iter().any(|role| state.policy().role(*role).is_none()) {
+        let message = "`visible_to` must name roles of this community, other than that of everyone";
+        return Err(Refusal::field("visible_to", message));
+    }
+    let (view, none) = (Permissions::VIEW, Permissions::NONE);
+    let shown = |id, kind| Overwrite { id, kind, allow: view, deny: none };
+    let mut overwrites =
+        vec![Overwrite { id: state.id().everyone().into(), kind: SubjectKind::Role, allow: none, deny: view }];
+    overwrites.extend(roles.iter().map(|role| shown((*role).into(), SubjectKind::Role)));
+    let has_role = actor.roles().any(|role| roles.contains(&role.id) && !actor.is_suspended(role));
+    if !has_role && !actor.granted().has(Permissions::ADMINISTRATOR) {
+        overwrites.push(shown(actor.user.into(), SubjectKind::Member));
+    }
+    overwrites.sort_by_key(|overwrite| overwrite.id);
+    overwrites.dedup();
+    Ok(Category { name: name.to_owned(), overwrites })
 }
 
 fn find(state: &State, name: &str) -> Result<Category, Refusal> {

@@ -106,6 +106,7 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
         ),
         ("locked", change.locked.is_some() && !is_thread, "threads"),
         ("solved", change.solved.is_some() && !is_thread, "threads"),
+        ("answer", change.answer.is_some() && !is_thread, "threads"),
         (
             "auto_archive_s",
             change.auto_archive_s.is_some() && (is_thread || room.community.is_none()),
@@ -128,7 +129,12 @@ fn apply_to_threads(change: UpdateRoom, room: &mut Room) -> Result<(), Refusal> 
     room.retention_days =
         checked_retention("retention_days", change.retention_days.unwrap_or(room.retention_days))?;
     room.locked = change.locked.unwrap_or(room.locked);
-    room.solved = change.solved.unwrap_or(room.solved);
+    let is_answered = change.answer.map(|answer| answer.is_some());
+    if is_answered.zip(change.solved).is_some_and(|(is_answered, solved)| is_answered != solved) {
+        return Err(Refusal::field("solved", "`answer` sets `solved` too: leave `solved` out"));
+    }
+    room.solved = is_answered.or(change.solved).unwrap_or(room.solved);
+    room.answer = change.answer.unwrap_or(room.answer).filter(|_| room.solved);
     room.auto_archive_s = change.auto_archive_s.or(room.auto_archive_s);
     Ok(())
 }
@@ -154,7 +160,7 @@ pub(crate) fn check_post_tags(forum: &Room, tags: &[String], before: &[String]) 
 }
 
 /// What a request can change, by its names there.
-fn fields(room: &Room) -> [(&'static str, Value); 15] {
+fn fields(room: &Room) -> [(&'static str, Value); 16] {
     [
         ("name", room.name.clone().into()),
         ("topic", room.topic.clone().into()),
@@ -169,6 +175,7 @@ fn fields(room: &Room) -> [(&'static str, Value); 15] {
         ("locked", room.locked.into()),
         ("link_previews", room.link_previews.into()),
         ("solved", room.solved.into()),
+        ("answer", room.answer.map(|seq| seq.0).into()),
         ("auto_archive_s", room.auto_archive_s.into()),
         ("retention_days", room.retention_days.into()),
     ]

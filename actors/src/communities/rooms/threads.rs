@@ -3,6 +3,7 @@
 //! A thread is never archived by a timer: one that has been idle for its room's `auto_archive_s` is merely listed as
 //! archived, so its next message brings it back.
 
+use futures_util::future::try_join_all;
 use hubbub_protocol::{
     error::Refusal,
     ids::{MessageKey, RoomId},
@@ -26,6 +27,8 @@ use crate::{
 
 /// Seconds without a message after which a thread is listed as archived, unless its room says otherwise: a week.
 const AUTO_ARCHIVE_S: u32 = 7 * 24 * 3_600;
+/// Threads of a list whose messages are read at the same time.
+const READS_AT_ONCE: usize = 4;
 
 /// A page of threads, and where the next one begins.
 pub type ThreadPage = (Vec<ListedThread>, ThreadCursor);
@@ -77,32 +80,59 @@ impl RoomManager {
         mut found: Vec<(Room, Timestamp)>,
         limit: usize,
     ) -> Result<ThreadPage, Refusal> {
-        let (store, metadata_cache) = (&self.shared.env.store, &self.shared.metadata_cache);
         let has_more = found.len() > limit;
         found.truncate(limit);
         let next = found.last().filter(|_| has_more).map(|(room, at)| (*at, room.id));
+        Ok((self.listed_threads(caller, &found).await?, next))
+    }
+
+    /// Those of these threads that the caller can see. Each comes with the time of its last activity.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn listed_threads(
+        &self,
+        caller: Caller,
+        found: &[(Room, Timestamp)],
+    ) -> Result<Vec<ListedThread>, Refusal> {
+        let (store, metadata_cache) = (&self.shared.env.store, &self.shared.metadata_cache);
         let ids: Vec<RoomId> = found.iter().map(|(room, _)| room.id).collect();
         let follows = store.follows(&ids, Some(caller.user)).await.or_unavailable()?;
         let markers = self.shared.notifier.read_markers(caller.user).await?;
         let ends = metadata_cache.heads(&ids).await?.into_iter().zip(metadata_cache.newest(&ids).await?);
         let mut threads = Vec::with_capacity(found.len());
         for ((room, active_at), (head, newest)) in found.iter().zip(ends) {
-            let (Some(access), Some(parent)) =
-                (unless_refused(metadata_cache.access(caller.user, room.id).await)?, room.parent)
-            else {
-                continue;
-            };
+            let Some(access) = unless_refused(metadata_cache.access(caller.user, room.id).await)? else { continue };
             let read = markers.get(&room.id).copied().unwrap_or_default();
             threads.push(ListedThread {
                 room: rest_room_with(room, head, metadata_cache.is_archived(room).await?, Some(access.permissions)),
-                message: unless_refused(self.shared.rooms.message(caller, parent.room, parent.seq).await)?,
+                message: None,
                 active_at: *active_at,
                 following: follows.iter().any(|follow| follow.thread == room.id && follow.following),
                 read,
                 unread: newest.for_reader(caller.user) > read,
+                last_reply: None,
+                new_replies: None,
             });
         }
-        Ok((threads, next))
+        for some in threads.chunks_mut(READS_AT_ONCE) {
+            let reads: Vec<_> = some.iter_mut().map(|thread| self.add_messages(caller, thread)).collect();
+            try_join_all(reads).await?;
+        }
+        Ok(threads)
+    }
+
+    /// Adds what needs the right `history`.
+    async fn add_messages(&self, caller: Caller, thread: &mut ListedThread) -> Result<(), Refusal> {
+        let (rooms, room) = (&self.shared.rooms, &thread.room);
+        let Some(parent) = room.parent else { return Ok(()) };
+        thread.message = unless_refused(rooms.message(caller, parent.room, parent.seq).await)?;
+        let read = if thread.unread { thread.read } else { room.head };
+        if let Some(replies) = unless_refused(rooms.replies(caller, room.id, read, room.head).await)? {
+            thread.last_reply = replies.last;
+            thread.new_replies = Some(replies.new).filter(|new| *new > 0);
+        }
+        Ok(())
     }
 
     async fn check_is_thread(&self, caller: Caller, thread: RoomId) -> Result<(), Refusal> {

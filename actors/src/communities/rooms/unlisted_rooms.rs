@@ -15,6 +15,7 @@ use serde_json::{Map, Value, json};
 use super::{RoomManager, settings};
 use crate::{
     answer::{OrUnavailable, busy},
+    claims::Claims,
     communities::shared::changing::TRIES_MAX,
     room::request::Record,
 };
@@ -22,13 +23,13 @@ use crate::{
 type Edit<'a> = dyn Fn(&mut Room) -> Result<Map<String, Value>, Refusal> + Sync + 'a;
 
 /// Whether `change` sets no other fields than these.
-fn sets_only(change: &UpdateRoom, fields: [&str; 2]) -> bool {
+fn sets_only(change: &UpdateRoom, fields: &[&str]) -> bool {
     json!(change).as_object().is_some_and(|set| set.keys().all(|field| fields.contains(&field.as_str())))
 }
 
 impl RoomManager {
     /// Checks that `user` may make this change to any kind of room. Besides those who manage it, every participant
-    /// may name a group, and the author of a thread's first message may tag it and mark it as solved.
+    /// may name a group, and the author of a thread's first message may tag it, mark it as solved and accept an answer.
     pub(crate) async fn check_may_change(
         &self,
         user: UserId,
@@ -38,18 +39,30 @@ impl RoomManager {
     ) -> Result<(), Refusal> {
         let may = match room.parent {
             Some(_) if permissions.has(Permissions::MANAGE_THREADS) => true,
-            Some(parent) if permissions.has(Permissions::SEND) && sets_only(change, ["tags", "solved"]) => {
+            Some(parent)
+                if permissions.has(Permissions::SEND) && sets_only(change, &["tags", "solved", "answer"]) =>
+            {
                 let first = self.shared.env.store.message(parent.room, parent.seq).await.or_unavailable()?;
-                first.is_some_and(|first| first.by == user)
+                let claims = Claims::in_messages(&self.shared.metadata_cache, first.as_slice()).await;
+                first.is_some_and(|first| claims.shown(first.by) == user)
             }
             Some(_) => false,
             None => {
                 permissions.has(Permissions::MANAGE_ROOM)
-                    || room.kind == RoomKind::Group && sets_only(change, ["name", "topic"])
+                    || room.kind == RoomKind::Group && sets_only(change, &["name", "topic"])
             }
         };
         if !may {
             return Err(Refusal::forbidden("change this room"));
+        }
+        if let (Some(_), Some(Some(seq))) = (room.parent, change.answer) {
+            let reply = self.shared.env.store.message(room.id, seq).await.or_unavailable()?;
+            if reply.is_none_or(|reply| reply.deleted) {
+                return Err(Refusal::field(
+                    "answer",
+                    "`answer` must be the seq of a reply in this thread that is not deleted",
+                ));
+            }
         }
         match (room.parent, &change.tags) {
             (Some(parent), Some(tags)) => {

@@ -174,8 +174,8 @@ impl Shared {
             let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new), job };
             if self.record_as_of(action.community, record, effects).await? {
                 self.invalidator.metadata_changed(metadata).await;
-                if may_open && let Err(refusal) = self.start_markers(&state).await {
-                    tracing::warn!(user.id = %subject, %refusal, "rooms that a member has gained look unread");
+                if may_open {
+                    self.start_markers(&state.subject, &state.rooms).await;
                 }
                 self.enforce(action.community, scope, audience).await;
                 return Ok(state);
@@ -184,13 +184,19 @@ impl Shared {
         Err(busy())
     }
 
-    /// The subject begins to read at the end of the rooms that were hidden `before`: what was said there is no news.
-    async fn start_markers(&self, before: &State) -> Result<(), Refusal> {
-        let user = before.subject.user;
+    /// A member begins to read at the end of the rooms that were hidden `before`: what was said there is no news.
+    pub(crate) async fn start_markers(&self, before: &MemberContext, rooms: &[Arc<Room>]) {
+        if let Err(refusal) = self.try_start_markers(before, rooms).await {
+            tracing::warn!(user.id = %before.user, %refusal, "rooms that a member has gained look unread");
+        }
+    }
+
+    async fn try_start_markers(&self, before: &MemberContext, rooms: &[Arc<Room>]) -> Result<(), Refusal> {
+        let user = before.user;
         let was_hidden = |room: &&Arc<Room>| {
-            !room.own_membership() && !before.subject.in_room(room.kind, room, false).has(Permissions::VIEW)
+            !room.own_membership() && !before.in_room(room.kind, room, false).has(Permissions::VIEW)
         };
-        for room in before.rooms.iter().filter(was_hidden) {
+        for room in rooms.iter().filter(was_hidden) {
             if unless_refused(self.metadata_cache.access(user, room.id).await)?.is_some() {
                 self.notifier.first_markers.joined(user, room.id, self.rooms.head(room.id).await?).await;
             }
@@ -263,7 +269,10 @@ fn changed_metadata(effect: &Effect) -> Vec<MetadataChange> {
         _ => return Vec::new(),
     };
     match change {
-        ModerationEffect::PutPolicy(_) => vec![MetadataChange::Community(community)],
+        ModerationEffect::PutNickname(user, _) => vec![MetadataChange::nickname(community, *user)],
+        ModerationEffect::PutPolicy(_) | ModerationEffect::SetSelfAssignable(..) => {
+            vec![MetadataChange::Community(community)]
+        }
         ModerationEffect::PutOverwrites(rooms, _) => {
             rooms.iter().map(|room| MetadataChange::Room { room: *room, community: Some(community) }).collect()
         }
@@ -277,6 +286,8 @@ fn changed_metadata(effect: &Effect) -> Vec<MetadataChange> {
         | ModerationEffect::DeleteInvitesBy(_)
         | ModerationEffect::AddAuditEntry(_)
         | ModerationEffect::AddReport(_)
+        | ModerationEffect::AddNote(_)
+        | ModerationEffect::DeleteNote(_)
         | ModerationEffect::DeleteReport(_) => Vec::new(),
     }
 }

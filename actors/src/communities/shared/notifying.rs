@@ -33,6 +33,13 @@ impl Shared {
         self.notifier.push(&[user], &told, None);
     }
 
+    /// Pushes all of a user's nicknames to their devices. If they cannot be read now, the next `sync` has them.
+    pub(crate) async fn push_nicknames(&self, user: UserId) {
+        if let Ok(nicknames) = self.metadata_cache.nicknames(user, user).await {
+            self.notifier.push_user_field(&[user], "nicknames", serde_json::json!(nicknames));
+        }
+    }
+
     /// Pushes the rooms that this metadata is about to the people who may see them.
     pub(crate) async fn push_rooms_of(&self, metadata: &[MetadataChange]) {
         let mut public: BTreeMap<CommunityId, Vec<Value>> = BTreeMap::new();

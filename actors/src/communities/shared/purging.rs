@@ -40,7 +40,7 @@ impl Shared {
         for seq in seqs {
             let found = self.env.store.message(room, seq).await.or_unavailable()?;
             let Some(message) = found.filter(|found| !found.deleted) else { continue };
-            let body = EventBody::MessageDeleted { target: seq, reason: None };
+            let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: None };
             let deletion = Event { room, seq: head.next(), ts: message.ts, by, key: None, body };
             let side_effects =
                 SideEffects::of(&deletion, Some(&message), |named| self.metadata_cache.cached_name(room, named));

@@ -23,7 +23,7 @@ impl Notifier {
             self.mentions_changed(mention_change, event.seq);
         }
         match &event.body {
-            EventBody::MessageCreated(created) if created.imported.is_none() => {
+            EventBody::MessageCreated(created) if !created.is_backdated() => {
                 self.markers.sent(event.by, event.room, event.seq);
                 let kind = self.metadata_cache.cached_room(event.room).map(|room| room.kind);
                 let conversation = matches!(kind, Some(RoomKind::Dm | RoomKind::Group));
@@ -71,7 +71,7 @@ impl Notifier {
         reasons
     }
 
-    /// Notifies people of a message, unless they cannot see the room or have blocked its author.
+    /// Notifies people of a message, unless they cannot see the room, have declined it or have blocked its author.
     async fn notify(&self, room: RoomId, seq: Seq, author: UserId, mut reasons: Reasons) {
         // In a direct conversation a block has already prevented the message.
         let is_direct = self.metadata_cache.cached_room(room).is_some_and(|room| room.kind == RoomKind::Dm);
@@ -85,7 +85,7 @@ impl Notifier {
             }
         }
         for (user, reason) in reasons {
-            if self.metadata_cache.access(user, room).await.is_ok() {
+            if self.metadata_cache.access(user, room).await.is_ok_and(|access| !access.room.is_declined_by(user)) {
                 self.push(&[user], &Push::Notify { room, seq, reason }, None);
             }
         }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    ids::{RoomId, Seq},
+    ids::{RoomId, Seq, UserId},
     limits::KEY_WINDOW_MS,
 };
 use ractor::ActorRef;
@@ -34,6 +34,7 @@ async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
     let shard = env.shard_of(room);
     let epoch = deps.appenders.of(shard).activate(shard).await?.ok_or(LoadError::NotOwner)?;
     let metadata = metadata_cache.room(room).await.ok().flatten();
+    let may_be_thread = metadata.as_ref().is_none_or(|metadata| metadata.parent.is_some());
     let rules = metadata.map_or(Rules::default(), |metadata| Rules {
         archived: metadata.archived,
         slow_mode_s: metadata.slow_mode_s,
@@ -41,7 +42,14 @@ async fn read(deps: &Dependencies, room: RoomId) -> Result<Loaded, LoadError> {
     let head = metadata_cache.heads.stored(room).await?;
     let keys = read_keys(env, room, rules).await?;
     let last = env.store.events(room, Seq(head.0.saturating_sub(1)), 1).await?;
-    Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules })
+    let accepted_answer = if may_be_thread && head > Seq(0) { read_answer(env, room).await? } else { None };
+    Ok(Loaded { epoch, head, last: last.into_iter().next(), keys, rules, accepted_answer })
+}
+
+/// Asks the store, since the cache may not know yet what the previous owner accepted last.
+async fn read_answer(env: &Env, room: RoomId) -> Result<Option<(Seq, UserId)>, LoadError> {
+    let Some(seq) = env.store.room(room).await?.and_then(|room| room.answer) else { return Ok(None) };
+    Ok(env.store.message(room, seq).await?.map(|message| (seq, message.by)))
 }
 
 async fn read_keys(env: &Env, room: RoomId, rules: Rules) -> Result<KeyWindow, LoadError> {

@@ -40,6 +40,7 @@ impl RoomState {
         self.core = Some(RoomCore::new(self.room, loaded.head, last_ts, loaded.keys, loaded.rules));
         self.deps.tails.loaded(&*env.ports.cache, self.room, loaded.last.as_ref());
         self.committed = loaded.head;
+        self.accepted_answer = loaded.accepted_answer;
         self.has_waited = true;
         metadata_cache.heads.loaded(self.room, loaded.head);
         if let Some(relay) = self.relay.take() {

@@ -96,10 +96,16 @@ impl RoomState {
 
     /// Decides on a change or thread request for a message whose state is known.
     fn change_message(&mut self, seq: Seq, (permit, pending): QueuedRequest) {
+        if matches!(pending.request, RoomRequest::MoveOut { .. }) {
+            return self.move_out((permit, pending));
+        }
         let (Some(core), Some(message)) = (&self.core, self.messages.get(&seq)) else {
             pending.refuse(unavailable());
             return;
         };
+        if matches!(pending.request, RoomRequest::Record { .. }) {
+            return self.record((permit, pending));
+        }
         if let Err(refusal) = core.may_change() {
             pending.refuse(refusal);
             return;
@@ -172,6 +178,8 @@ impl RoomState {
             },
             RoomRequest::Post { .. }
             | RoomRequest::PostWith { .. }
+            | RoomRequest::MoveIn { .. }
+            | RoomRequest::MoveOut { .. }
             | RoomRequest::Record { .. }
             | RoomRequest::Import { .. }
             | RoomRequest::ImportNext(_) => pending.refuse(unavailable()),

@@ -33,7 +33,7 @@ use crate::{
         NewPost, RoomRef,
         core::Decision,
         request::{RoomReply, RoomRequest},
-        side_effects::{SideEffects, file_effects},
+        side_effects::{SideEffects, answer_set_by, file_effects},
     },
 };
 
@@ -57,6 +57,9 @@ impl RoomState {
     /// **Decide**: the rules accept a post, know it already, or refuse it. Some first need something to be read: whether the
     /// log has the post's key, unless it was searched, or the author's permissions.
     pub(super) fn post(&mut self, (permit, pending): QueuedRequest, key_searched: bool) {
+        if matches!(pending.request, RoomRequest::MoveIn { .. }) {
+            return self.move_in((permit, pending), key_searched);
+        }
         let (Some(core), RoomRequest::Post { caller, post }) = (&self.core, &pending.request) else { return };
         if pending.answer.follows_refused() {
             pending.refuse(moving());
@@ -100,10 +103,11 @@ impl RoomState {
     pub(super) fn append_all(
         &mut self,
         asked: Stamp,
-        accepted: Vec<Accepted>,
+        mut accepted: Vec<Accepted>,
         effects: Vec<Effect>,
         is_archive: bool,
     ) {
+        self.withdraw_deleted_answer(&mut accepted);
         let Some(core) = &mut self.core else { return };
         let shard = self.deps.env.shard_of(self.room);
         let appender = self.deps.appenders.of(shard);
@@ -147,6 +151,11 @@ impl RoomState {
         let now = self.deps.env.now();
         for (in_flight, side_effects) in taken {
             core.apply_at(&in_flight.event, now);
+            if let Some(answer) = answer_set_by(&in_flight.event.body) {
+                self.accepted_answer = answer.and_then(|seq| Some((seq, self.messages.get(&seq)?.by)));
+                // A change that was decided earlier would write the old answer back.
+                self.rooms_changed = Some(in_flight.event.seq);
+            }
             if matches!(in_flight.event.body, EventBody::MessagesPurged { .. }) {
                 self.messages.clear();
             } else if let Some(message) = in_flight.event.target().and_then(|seq| self.messages.get_mut(&seq)) {
@@ -174,7 +183,7 @@ impl RoomState {
             self.committed = event.seq;
             self.deps.env.meters.append.observe(handed_in, at);
             frame.set_since(at.raw());
-            if matches!(&event.body, EventBody::MessageCreated(created) if created.imported.is_none()) {
+            if matches!(&event.body, EventBody::MessageCreated(created) if !created.is_backdated()) {
                 newest = newest.merge(NewestMessage { seq: event.seq, by: event.by, by_others: Seq(0) });
             }
             deletes |= event.body.kind().deletes();
@@ -222,7 +231,9 @@ impl RoomState {
 
     /// What has to be done before an event is answered, if anything is.
     fn before_answering(&self, side_effects: SideEffects, seq: Seq) -> Option<BoxFuture<'static, ()>> {
-        if let Some(thread) = side_effects.renamed_thread.map(|renamed| renamed.thread) {
+        if let Some(thread) =
+            side_effects.renamed_thread.map(|renamed| renamed.thread).or(side_effects.unanswered_thread)
+        {
             let community = self.deps.metadata_cache.cached_room(self.room).and_then(|room| room.community);
             let (invalidator, metadata) =
                 (self.deps.invalidator.clone(), vec![MetadataChange::Room { room: thread, community }]);

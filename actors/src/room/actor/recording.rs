@@ -7,7 +7,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{Effect, ModerationEffect};
 
-use super::{RoomState, posting::Accepted};
+use super::{QueuedRequest, RoomState, posting::Accepted};
 use crate::{
     answer::{Answer, busy},
     meter::Stamp,
@@ -16,19 +16,34 @@ use crate::{
         json::Json,
         message::PendingRequest,
         request::{ImportedEvent, Record, RoomReply, RoomRequest},
+        side_effects::answer_set_by,
     },
 };
 
 impl RoomState {
     /// Stores events that have already been validated.
-    pub(super) fn record(&mut self, PendingRequest { request, answer, .. }: PendingRequest) {
+    pub(super) fn record(&mut self, (permit, pending): QueuedRequest) {
+        let PendingRequest { request, answer, access } = *pending;
         let Some(head) = self.core.as_ref().map(RoomCore::head) else { return };
         let rooms_changed = *self.rooms_changed.get_or_insert(head);
         let next = head.next();
         let opened = match request {
             RoomRequest::Record { record, effects } => match open(record, effects) {
                 Ok((record, _)) if record.as_of != Seq(0) && record.as_of < rooms_changed => Err(busy()),
-                Ok((record, effects)) => return self.record_one(record, effects, answer),
+                Ok((record, effects)) => match answer_set_by(&record.body)
+                    .flatten()
+                    .map(|seq| (seq, self.messages.get(&seq)))
+                {
+                    Some((seq, None)) => {
+                        let request =
+                            RoomRequest::Record { record: Json::Value(record), effects: Json::Value(effects) };
+                        return self
+                            .about_message(seq, (permit, Box::new(PendingRequest { request, access, answer })));
+                    }
+                    // Deleted since the request was validated.
+                    Some((_, Some(message))) if message.deleted => Err(Refusal::not_found("message")),
+                    _ => return self.record_one(record, effects, answer),
+                },
                 Err(refusal) => Err(refusal),
             },
             RoomRequest::Import { events, .. } if events.is_empty() => {
@@ -43,6 +58,8 @@ impl RoomState {
             RoomRequest::ImportNext(builder) => Ok(builder.build(next)),
             RoomRequest::Post { .. }
             | RoomRequest::PostWith { .. }
+            | RoomRequest::MoveIn { .. }
+            | RoomRequest::MoveOut { .. }
             | RoomRequest::Change { .. }
             | RoomRequest::Thread { .. } => return,
         };

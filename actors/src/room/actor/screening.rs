@@ -5,14 +5,14 @@
 use hubbub_protocol::{
     automod::AutomodAction,
     error::Refusal,
-    ids::{EntryId, RoomId, Seq},
+    ids::{RoomId, Seq},
 };
 use hubbub_storage::{Effect, ErrorChain, jobs::Job};
 
 use super::{QueuedRequest, RoomState};
 use crate::{
     answer::OrUnavailable as _,
-    automod::{Enforcement, Screening, Violation, excerpt},
+    automod::{Screening, Violation, excerpt},
     room::Dependencies,
 };
 
@@ -82,13 +82,6 @@ impl Dependencies {
     }
 
     fn screened(&self, violation: Violation) -> Screened {
-        let (refusal, Violation { room, user, seq, action, .. }) = (violation.refusal(), &violation);
-        // A flood from one member makes one job for each room.
-        let (key, user) = (format!("{room} {user} {} {action:?}", seq.unwrap_or_default()), Some(*user));
-        let job = (*action != AutomodAction::Block).then(|| {
-            let (report, at) = (EntryId::from_raw(self.env.next_id()), self.env.now());
-            Box::new(Job { key, user, ..self.env.jobs.job(&Enforcement { violation, report, at }) })
-        });
-        Screened { refusal, job }
+        Screened { refusal: violation.refusal(), job: violation.into_job(&self.env).map(Box::new) }
     }
 }

@@ -1,5 +1,6 @@
 //! The account, the personal lists and the followed threads that come with the answer to `sync`.
 
+use hubbub_actors::communities::Action;
 use hubbub_protocol::{
     ids::{RoomId, Seq},
     op::Op,
@@ -70,4 +71,18 @@ async fn a_followed_thread_is_listed_while_it_is_unread_and_may_be_seen() {
     let set = world.hub.roles();
     set.set_overwrite(ada, general, community.everyone().into(), closed, None).await.expect("the owner may");
     assert_eq!(unread().await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_nickname_and_a_warning_change_the_preferences() {
+    let Stage { world, ada, bob, community, .. } = stage().await;
+    let (device, owner) =
+        (Device::open(&world, bob, false).await, Action { by: ada.user, community, reason: None });
+    let first = since(&device, "").await.preferences.expect("the client has none");
+    world.hub.members().set_nickname(&owner, bob.user, "Skipper").await.expect("the owner may");
+    let second = since(&device, &first.cursor).await.preferences.expect("they have changed");
+    assert_eq!((second.me.user.nicknames[&community].as_str(), second.has_warnings), ("Skipper", false));
+    assert_eq!(since(&device, &second.cursor).await.preferences, None);
+    world.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner may");
+    assert!(since(&device, &second.cursor).await.preferences.expect("they have changed").has_warnings);
 }

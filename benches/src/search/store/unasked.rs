@@ -11,7 +11,7 @@ use hubbub_protocol::{
         CommunityId, DeviceId, EntryId, Epoch, FileId, MessageKey, NodeId, RoomId, Seq, SessionId, ShardSeq, UserId,
     },
     message::MessageState,
-    rest::{NotificationSettings, RoomPreference},
+    rest::{Draft, NotificationSettings, RoomPreference},
     shard::ShardId,
     time::Timestamp,
 };
@@ -22,6 +22,7 @@ use hubbub_storage::{
     SecretStore, SecurityLogStore, SessionStore, StoreError, StoredEvent, Window,
     claims::{Claim, ClaimLink, ClaimRequest, ClaimStore},
     credentials::{Credential, CredentialChange},
+    drafts::DraftStore,
     effect::ImportKind,
     files::{File, FileFilter, FileStore, FileUse},
     inbox::{Decisions, Deferred, InboxPlace, InboxStore, Notification},
@@ -29,10 +30,12 @@ use hubbub_storage::{
     jobs::{Backlog, Job, JobStore, Lease},
     locks::LockStore,
     mail::{MailAddress, MailStore},
-    members::{Grants, Person},
+    members::{Grants, MemberCursor, MemberFilter, Person},
     metadata::{
-        Community, Invite, Member, Policy, Report, ResumeState, Room, Sanction, SanctionKind, Session, User,
+        Community, Invite, Member, Note, Policy, Report, Requests, ResumeState, Room, Sanction, SanctionKind,
+        Session, User,
     },
+    notes::{NoteFilter, NoteStore},
     notifications::ChosenLevel,
     preferences::{PreferenceLimits, PreferenceStore, StoredPreferences},
     push::{PushStore, PushSubscription},
@@ -94,6 +97,7 @@ part! { AccountStore {}
     written_by(ShardId, UserId, ShardSeq, ShardSeq, bool) -> Vec<StoredEvent>;
     rewrite_events(&[Event]) -> ();
     erase_reasons(UserId) -> ();
+    erase_profile(UserId) -> ();
     create_user(&User, Option<&str>) -> ();
     password_hash(UserId) -> Option<String>;
     set_password_hash(UserId, &str) -> ();
@@ -146,6 +150,7 @@ part! { MemberStore {}
     member_grants(CommunityId, Option<UserId>, usize) -> Vec<(UserId, Grants)>;
     members_by_name(CommunityId, &str, usize) -> Vec<User>;
     accept_rules(CommunityId, UserId) -> ();
+    find_members(CommunityId, &MemberFilter, Option<&MemberCursor>, usize) -> Vec<(Member, User)>;
     memberships(&[UserId]) -> Vec<Member>;
     member(CommunityId, UserId) -> Option<Member>;
     members(CommunityId, Option<UserId>, usize, Option<&str>) -> Vec<(Member, User)>;
@@ -168,6 +173,7 @@ part! {
     rooms_of(CommunityId, bool) -> Vec<Room>;
     dm_of(UserId, UserId) -> Option<Room>;
     threads_of(RoomId, Option<RoomId>, usize) -> Vec<Room>;
+    swap_requests(RoomId, &Requests, &Requests) -> bool;
     published_rooms(Option<RoomId>, usize) -> Vec<Room>;
 }
 
@@ -215,10 +221,17 @@ part! { ModerationStore {}
     sanctions(CommunityId, SanctionKind, Timestamp, Option<UserId>, usize) -> Vec<Sanction>;
     audit_entries(CommunityId, &AuditFilter, Option<EntryId>, usize) -> Vec<AuditEntry>;
     reports(CommunityId, Option<UserId>, Option<EntryId>, usize) -> Vec<Report>;
+    audit_entries_about(CommunityId, UserId, &[String], Option<EntryId>, usize) -> Vec<AuditEntry>;
+    reports_about(CommunityId, UserId, usize) -> Vec<Report>;
     report(CommunityId, EntryId) -> Option<Report>;
     report_count(CommunityId, Option<UserId>) -> u64;
     rooms_written_in(CommunityId, UserId, Timestamp) -> Vec<RoomId>;
     messages_by(RoomId, UserId, Seq, Seq) -> Vec<(Seq, Timestamp)>;
+}
+
+part! { NoteStore {}
+    notes(NoteFilter, Option<EntryId>, usize) -> Vec<Note>;
+    acknowledge_warning(UserId, EntryId, Timestamp) -> bool;
 }
 
 part! { BlockStore {}
@@ -263,6 +276,13 @@ part! { ScheduledStore {}
     put_scheduled(&Scheduled) -> ();
     delete_scheduled(UserId, MessageKey) -> ();
     lease_scheduled(Lease) -> Vec<Scheduled>;
+}
+
+part! { DraftStore {}
+    drafts(UserId) -> Vec<Draft>;
+    put_draft(UserId, &Draft, usize) -> bool;
+    delete_draft(UserId, RoomId) -> ();
+    delete_old_drafts(RoomId, Timestamp) -> ();
 }
 
 part! { PushStore {}

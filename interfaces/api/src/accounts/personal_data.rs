@@ -18,9 +18,9 @@ use hubbub_protocol::{
     rest,
 };
 use hubbub_storage::{
-    StoreError, StoredEvent,
+    NoteFilter, StoreError, StoredEvent,
     files::FileFilter,
-    metadata::{Member, Session, User},
+    metadata::{Member, Note, Profile, Session, User},
     refusal::store_refusal,
     saved::Saved,
 };
@@ -66,17 +66,33 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
     let (store, id) = (app.store(), user.id);
     let names: HashMap<CommunityId, String> =
         store.communities_of(id).await?.into_iter().map(|one| (one.id, one.name)).collect();
-    let member = |one: &Member| json!({"id": one.community, "name": names.get(&one.community), "joined_at": one.joined_at, "roles": one.roles});
+    let member = |one: &Member| {
+        let Member { community: id, joined_at, roles, nickname, .. } = one;
+        json!({"id": id, "name": names.get(id), "joined_at": joined_at, "roles": roles, "nickname": nickname})
+    };
     let session = |one: &Session| json!({"device": one.device, "address": one.address, "created_at": one.created_at, "used_at": one.used_at});
     let saved = |one: &Saved| json!({"room": one.room, "seq": one.seq, "saved_at": one.saved_at, "remind_at": one.remind_at});
-    let profile = |one: &User| json!({"id": one.id, "name": one.name, "display": one.display, "email": one.email, "created_at": one.created_at});
+    let profile = |one: &User| {
+        let Profile { bio, pronouns, time_zone } = &one.profile;
+        json!({
+            "id": one.id, "name": one.name, "display": one.display, "email": one.email, "created_at": one.created_at,
+            "bio": bio, "pronouns": pronouns, "time_zone": time_zone,
+        })
+    };
+    let note = |one: &Note| {
+        let Note { community, user, text, created_at, .. } = one;
+        json!({"community": community, "user": user, "text": text, "created_at": created_at})
+    };
     Ok(json!({
         "account": profile(user),
         "claimed": store.users(claimed).await?.iter().map(profile).collect::<Value>(),
         "communities": store.memberships(&[id]).await?.iter().map(member).collect::<Value>(),
         "sessions": store.sessions_of(id, app.now()).await?.iter().map(session).collect::<Value>(),
         "saved": store.saved_messages(id).await?.iter().map(saved).collect::<Value>(),
+        "drafts": store.drafts(id).await?,
         "scheduled": store.scheduled_messages(id).await?.iter().map(|one| json!(one.message)).collect::<Value>(),
+        "warnings": store.notes(NoteFilter::WarningsTo(id), None, LIST_MAX).await?.iter().map(note).collect::<Value>(),
+        "notes_written": store.notes(NoteFilter::By(id), None, LIST_MAX).await?.iter().map(note).collect::<Value>(),
         "blocked": store.blocked_by(id, None, LIST_MAX).await?,
         "room_preferences": store.room_preferences(id, None, LIST_MAX).await?,
         "notification_settings": store.notification_settings(&[id]).await?.remove(&id),

@@ -2,16 +2,16 @@
 //!
 //! Any signed-in user may read the public part of any account by id: names appear beside old messages whose authors
 //! left long ago, and an id reveals no more than such a message does. Accounts cannot be enumerated; members are
-//! listed per community.
+//! listed per community. Nicknames and the profile are only for those who know the person.
 
 use axum::{Json, extract::State, http::request::Parts};
 use hubbub_actors::{
-    briefs::{own_account, user_brief},
+    briefs::{own_account, with_profile},
     peers::MetadataChange,
 };
 use hubbub_app::state::App;
-use hubbub_protocol::{error::Refusal, ids::UserId, limits::PAGE_MAX, push::Push, rest};
-use hubbub_storage::metadata::User;
+use hubbub_protocol::{error::Refusal, ids::UserId, push::Push, rest};
+use hubbub_storage::metadata::{Profile, User};
 use serde::Deserialize;
 use serde_json::Value;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -19,7 +19,12 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use super::signing_in::language;
 use crate::{
     error::ApiResult,
-    extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, user_ids},
+        signed_in::SignedIn,
+    },
     guard::audited::note,
 };
 
@@ -32,6 +37,12 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     Ok(user.ok_or_else(|| Refusal::not_found("user"))?)
 }
 
+async fn own(app: &App, id: UserId) -> ApiResult<rest::Me> {
+    let mut me = own_account(&find_user(app, id).await?);
+    me.user.nicknames = app.hub.metadata_cache().nicknames(id, id).await?;
+    Ok(me)
+}
+
 /// The caller's account.
 #[utoipa::path(
     get, path = "/v1/users/@me", tag = "users",
@@ -41,7 +52,7 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
     )
 )]
 async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::Me>> {
-    Ok(Json(own_account(&find_user(&app, caller.user).await?)))
+    Ok(Json(own(&app, caller.user).await?))
 }
 
 /// Updates the caller's account and notifies their devices. Changing the password requires the current one and
@@ -55,6 +66,7 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
         (status = 403, description = "`forbidden`: the password so far is another"),
         (status = 404, description = "`not_found`: there is no such picture"),
         (status = 409, description = "`conflict`, `file_not_ready`"),
+        (status = 422, description = "`blocked_by_automod`"),
     )
 )]
 async fn update_me(
@@ -71,10 +83,18 @@ async fn update_me(
         is_new_address.then_some("address.changed")
     };
     note(&parts, |notes| notes.action = action);
+    let profile =
+        Profile { bio: change.bio.take(), pronouns: change.pronouns.take(), time_zone: change.time_zone.take() };
+    let profile = app.hub.members().check_profile(caller.user, profile).await?;
     app.files.reference(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
+    let stored = match profile {
+        Some(effect) => app.store().apply(&[effect]).await,
+        None => Ok(()),
+    };
     app.hub.changed(vec![MetadataChange::User(user.id)]).await;
-    let me = own_account(&user);
+    stored?;
+    let me = own(&app, user.id).await?;
     if let Ok(Value::Object(changed)) = serde_json::to_value(&me) {
         app.hub.push(user.id, &Push::User { changed });
     }
@@ -84,7 +104,7 @@ async fn update_me(
     Ok(Json(me))
 }
 
-/// The public part of an account.
+/// The public part of an account, with its profile if the caller shares a community or conversation with it.
 #[utoipa::path(
     get, path = "/v1/users/{id}", tag = "users", params(("id" = UserId, Path)),
     responses(
@@ -93,8 +113,16 @@ async fn update_me(
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn user(State(app): State<App>, _: SignedIn, ApiPath(id): ApiPath<UserId>) -> ApiResult<Json<rest::User>> {
-    Ok(Json(user_brief(&find_user(&app, id).await?)))
+async fn user(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<UserId>,
+) -> ApiResult<Json<rest::User>> {
+    let user = find_user(&app, id).await?;
+    let brief = app.hub.metadata_cache().user_brief(caller.user, &user).await?;
+    let shows_profile = user.profile != Profile::default()
+        && (id == caller.user || app.store().acquainted(caller.user, id).await?);
+    Ok(Json(if shows_profile { with_profile(brief, &user) } else { brief }))
 }
 
 /// The accounts to look up.
@@ -116,14 +144,9 @@ pub struct UsersQuery {
 )]
 async fn users(
     State(app): State<App>,
-    _: SignedIn,
+    SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<UsersQuery>,
 ) -> ApiResult<Json<rest::Page<rest::User>>> {
-    let ids: Result<Vec<UserId>, _> = query.ids.split(',').map(str::parse).collect();
-    let ids = ids.ok().filter(|ids| ids.len() <= PAGE_MAX);
-    let ids = ids.ok_or_else(|| {
-        Refusal::field("ids", format!("`ids` are ids of users with commas between them, at most {PAGE_MAX}"))
-    })?;
-    let users = app.store().users(&ids).await?;
-    Ok(Json(rest::Page { items: users.iter().map(user_brief).collect(), next: None }))
+    let ids = Vec::from_iter(user_ids(&query.ids)?);
+    Ok(Json(rest::Page { items: app.hub.metadata_cache().user_briefs(caller.user, &ids).await?, next: None }))
 }

@@ -27,6 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(add_member_role, remove_member_role))
         .routes(routes!(set_personal_permissions))
         .routes(routes!(explain_community))
+        .routes(routes!(role_counts))
 }
 
 /// The roles of a community by id, including the role of everyone.
@@ -116,7 +117,7 @@ async fn delete_role(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Gives a role to a member.
+/// Gives a role to a member. Any member may take a self-assignable one.
 #[utoipa::path(
     put, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
     params(
@@ -142,7 +143,7 @@ async fn add_member_role(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Takes a role from a member.
+/// Takes a role from a member. Any member may drop a self-assignable one.
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
     params(
@@ -210,4 +211,24 @@ async fn explain_community(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
     Ok(Json(app.hub.roles().explain_community(caller, id, user_of(&user, caller.user)?).await?))
+}
+
+/// How many members each role has, by role id.
+#[utoipa::path(
+    get, path = "/v1/communities/{c}/role-counts", tag = "roles",
+    params(("c" = CommunityId, Path), PageQuery),
+    responses(
+        (status = 200, description = "A page of counts", body = Page<rest::RoleCount>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn role_counts(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<Page<rest::RoleCount>>> {
+    Ok(Json(paginate(app.hub.roles().role_counts(caller, id).await?, &query, |count| count.role)?))
 }

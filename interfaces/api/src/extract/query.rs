@@ -2,12 +2,12 @@
 //!
 //! A cursor is opaque to clients: it is whatever the list needs to find its place again.
 
-use std::{fmt, str::FromStr};
+use std::{collections::BTreeSet, fmt, str::FromStr};
 
 use axum::{extract::FromRequestParts, http::request::Parts};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::{RoomId, Seq},
+    ids::{RoomId, Seq, UserId},
     limits::PAGE_MAX,
     rest::{Page, limit_of},
     time::Timestamp,
@@ -153,6 +153,14 @@ where
         page.next = Some(shown.iter().map(ToString::to_string).collect::<Vec<_>>().join("."));
     }
     Ok(page)
+}
+
+/// Parses the parameter `ids`.
+pub(crate) fn user_ids(text: &str) -> Result<BTreeSet<UserId>, Refusal> {
+    let ids: Result<Vec<UserId>, _> = text.split(',').map(str::parse).collect();
+    ids.ok().filter(|ids| ids.len() <= PAGE_MAX).map(BTreeSet::from_iter).ok_or_else(|| {
+        Refusal::field("ids", format!("`ids` are ids of users with commas between them, at most {PAGE_MAX}"))
+    })
 }
 
 fn invalid_cursor() -> Refusal {

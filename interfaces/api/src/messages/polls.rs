@@ -1,6 +1,6 @@
 //! Voting in polls. A poll is created like any other message.
 
-use axum::{extract::State, http::StatusCode};
+use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{
     ids::{RoomId, Seq},
@@ -10,11 +10,16 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
-    extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
 };
 
 pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(vote)).routes(routes!(close_poll))
+    OpenApiRouter::new().routes(routes!(vote)).routes(routes!(close_poll)).routes(routes!(voters))
 }
 
 /// Chooses answers of a poll, in place of the caller's earlier vote.
@@ -58,4 +63,27 @@ async fn close_poll(
 ) -> ApiResult<StatusCode> {
     app.hub.rooms().close_poll(caller, room, Seq(seq)).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Who chose an answer of a poll.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/messages/{seq}/votes/{answer}", tag = "messages",
+    params(("r" = RoomId, Path), ("seq" = u64, Path), ("answer" = u32, Path, description = "From 0"), PageQuery),
+    responses(
+        (status = 200, description = "A page of users", body = rest::Page<rest::User>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn voters(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath((room, seq, answer)): ApiPath<(RoomId, u64, u32)>,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<rest::User>>> {
+    let users = app.hub.rooms().voters(caller, room, Seq(seq), answer).await?;
+    let rest::Page { items, next } = paginate(users, &query, |user| *user)?;
+    let items = app.hub.metadata_cache().user_briefs(caller.user, &items).await?;
+    Ok(Json(rest::Page { items, next }))
 }

@@ -110,7 +110,7 @@ async fn resolve_report(
     ApiJson(verdict): ApiJson<rest::ResolveReport>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: verdict.reason }.action(caller, id)?;
-    app.hub.moderation().resolve_report(&action, entry, verdict.outcome).await?;
+    app.hub.moderation().resolve_report(&action, entry, &verdict.also, verdict.outcome).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -23,6 +23,7 @@ use crate::{
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(list_bans))
+        .routes(routes!(act_on_members))
         .routes(routes!(get_ban, ban, lift_ban))
         .routes(routes!(list_timeouts))
         .routes(routes!(get_timeout, time_out, lift_timeout))
@@ -260,4 +261,26 @@ async fn end_raid_mode(
 ) -> ApiResult<StatusCode> {
     app.hub.moderation().set_raid_mode(&query.action(caller, id)?, None).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Bans, removes or times out several members, or changes one of their roles.
+#[utoipa::path(
+    post, path = "/v1/communities/{c}/member-actions", tag = "moderation",
+    params(("c" = CommunityId, Path)),
+    request_body = rest::MemberActions,
+    responses(
+        (status = 200, description = "The outcome for each member", body = rest::MemberActionResults),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`forbidden`"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn act_on_members(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(id): ApiPath<CommunityId>,
+    ApiJson(wanted): ApiJson<rest::MemberActions>,
+) -> ApiResult<Json<rest::MemberActionResults>> {
+    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
+    Ok(Json(app.hub.moderation().act_on_members(&action, &wanted).await?))
 }

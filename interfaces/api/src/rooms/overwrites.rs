@@ -182,7 +182,12 @@ async fn create_category(
 ) -> ApiResult<(StatusCode, Json<Category>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.room_manager().create_category(&query.action(caller, id)?, wanted.name).await?),
+        Json(
+            app.hub
+                .room_manager()
+                .create_category(&query.action(caller, id)?, wanted.name, wanted.visible_to.as_deref())
+                .await?,
+        ),
     ))
 }
 

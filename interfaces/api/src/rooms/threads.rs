@@ -34,6 +34,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(followed_threads))
         .routes(routes!(is_following, follow_thread, unfollow_thread))
         .routes(routes!(create_post))
+        .routes(routes!(similar_posts))
 }
 
 /// Which threads to list.
@@ -188,4 +189,34 @@ async fn create_post(
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
     let post = app.hub.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, wanted).await?;
     Ok((if post.created { StatusCode::CREATED } else { StatusCode::OK }, Json(post)))
+}
+
+/// The title to compare.
+#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct SimilarQuery {
+    /// The title as typed so far; its first 100 characters count.
+    pub title: String,
+}
+
+/// Up to five posts of a forum whose titles share words with a new one, the most similar first.
+#[utoipa::path(
+    get, path = "/v1/rooms/{r}/similar-posts", tag = "threads",
+    params(("r" = RoomId, Path), SimilarQuery),
+    responses(
+        (status = 200, description = "The only page", body = Page<rest::ListedThread>),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 429, description = "`rate_limited`"),
+        (status = 503, description = "`busy`, `unavailable`"),
+    )
+)]
+async fn similar_posts(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiQuery(query): ApiQuery<SimilarQuery>,
+) -> ApiResult<Json<Page<rest::ListedThread>>> {
+    Ok(shown((app.search.similar_posts(caller, room, &query.title).await?, None)))
 }

@@ -29,7 +29,7 @@ impl Lab {
     }
 
     /// Uploads a file that becomes ready, and returns its id.
-    async fn upload(&self, by: &Value, name: &str, bytes: &[u8]) -> String {
+    pub(super) async fn upload(&self, by: &Value, name: &str, bytes: &[u8]) -> String {
         let slot = self.slot(by, name, bytes.len()).await;
         self.put(&slot, bytes).await;
         let done = self.complete(by, &slot).await;

@@ -27,7 +27,7 @@ use super::rooms::{Lab, id_of};
 use crate::testing::World;
 
 /// A room with previews, a site, and how often that was asked. `/away` leads to `away`.
-async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
+pub(super) async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
     let (listener, asked) = (
         tokio::net::TcpListener::bind(("127.0.0.1", free_port())).await.expect("a port"),
         Arc::<AtomicUsize>::default(),
@@ -52,7 +52,7 @@ async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
     (lab, site, asked)
 }
 
-async fn titles(lab: &Lab, text: String) -> Value {
+pub(super) async fn titles(lab: &Lab, text: String) -> Value {
     let message = lab.message(&lab.bob, &lab.general, json!(text)).await;
     lab.column(&lab.ada, &format!("{message}/previews"), "/title").await
 }

@@ -77,8 +77,9 @@ impl Lab {
     /// The items of a list, which must be the same when it is read in pages of one.
     pub(super) async fn one_by_one(&self, by: &Value, path: &str) -> Vec<Value> {
         let (mut items, mut cursor) = (Vec::new(), String::new());
+        let separator = if path.contains('?') { '&' } else { '?' };
         loop {
-            let page = self.done(by, &format!("GET {path}?limit=1{cursor}"), Value::Null).await;
+            let page = self.done(by, &format!("GET {path}{separator}limit=1{cursor}"), Value::Null).await;
             items.extend(page["items"].as_array().expect("a page").clone());
             let Some(next) = page["next"].as_str() else { break };
             cursor = format!("&cursor={next}");

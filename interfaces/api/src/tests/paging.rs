@@ -1,5 +1,6 @@
 //! Pagination stays consistent while entries are added and removed: one property, tested on every list.
 
+mod moderation;
 mod personal;
 
 use std::collections::BTreeSet;
@@ -88,7 +89,12 @@ const ALL: [(PagedList, &str, &str); 34] = [
 /// Lists whose entries are never added or removed while a node runs.
 const STANDING: [&str; 1] = ["/v1/admin/shards"];
 /// Lists whose entries need an import, a bot, a receiver or a sign-in. Their own tests read them with `Lab::one_by_one`.
-const WITH_THEIR_FEATURES: [&str; 9] = [
+const WITH_THEIR_FEATURES: [&str; 14] = [
+    "/v1/users/@me/warnings",
+    "/v1/communities/{c}/members/{user}/history",
+    "/v1/communities/{c}/role-counts",
+    "/v1/users/@me/drafts",
+    "/v1/rooms/{r}/messages/{seq}/votes/{answer}",
     "/v1/admin/jobs",
     "/v1/admin/security-log",
     "/v1/admin/communities/{c}/people",
@@ -261,29 +267,6 @@ impl<'a> ListUnderTest<'a> {
                 json!(sessions.iter().map(|session| session.id).max().expect("it has begun"))
             }
         }
-    }
-
-    async fn add_as_moderator(&self, at: usize) -> Value {
-        let (ada, user, name) = (&self.cast.ada, id_of(&self.cast.people[at]), format!("entry{at}"));
-        let body = match self.path.rsplit('/').next().unwrap_or_default() {
-            "automod" => json!({"name": name, "links": true}),
-            "overwrites" => json!({"deny": "2"}),
-            "timeouts" => json!({"for_s": 60}),
-            "bans" | "blocks" => json!({}),
-            "reports" => json!({"user": user, "reason": name}),
-            _ => json!({"name": name}),
-        };
-        if self.listed == PagedList::Users {
-            self.ask("PUT", &format!("{}/{user}", self.path), ada, Some(body)).await;
-            return json!(user);
-        }
-        let added = self.ask("POST", &self.path.replace("audit-log", "roles"), ada, Some(body)).await;
-        if let PagedList::Posted(key) = self.listed {
-            return added[key].clone();
-        }
-        let page = self.ask("GET", &self.path, ada, None).await;
-        let ids = page["items"].as_array().into_iter().flatten().filter_map(|item| item["id"].as_str());
-        json!(ids.max())
     }
 
     /// Removes an entry, if this list supports removal.

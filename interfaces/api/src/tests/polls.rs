@@ -31,6 +31,10 @@ async fn a_poll_counts_each_voter_once_until_it_closes() {
     let results = async || lab.done(&lab.ada, &format!("GET {message}"), Null).await["poll"].clone();
     let shown = results().await;
     assert_eq!([&shown["counts"], &shown["voters"], &shown["mine"]], [&json!([0, 2, 0]), &json!(2), &json!([1])]);
+    let voters = lab.one_by_one(&lab.bob, &format!("{message}/votes/1")).await;
+    assert_eq!(voters.iter().map(|user| &user["name"]).collect::<Vec<_>>(), ["ada", "bob"]);
+    assert_eq!(lab.list(&lab.bob, &format!("{message}/votes/0")).await.len(), 0);
+    assert_eq!(lab.code(&lab.bob, &format!("GET {message}/votes/3"), Null).await, "not_found");
     assert_eq!(vote(&lab.ada, &[]).await, "");
     assert_eq!(lab.code(&lab.bob, &format!("PATCH {message}"), json!({"text": "Why?"})).await, "forbidden");
     lab.world.clock.advance(Duration::from_secs(60));

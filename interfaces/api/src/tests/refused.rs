@@ -23,6 +23,8 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
         format!("POST /v1/rooms/{room}/overwrites/copy"),
         format!("DELETE ~/categories/staff/overwrites/{role}"),
         format!("DELETE ~/members/{user}"),
+        format!("GET ~/members/{user}/history"),
+        format!("DELETE ~/members/{user}/notes/{report}"),
         format!("DELETE ~/automod/{rule}"),
         "DELETE ~/emoji/ours".to_owned(),
     ];
@@ -36,6 +38,10 @@ fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, V
         (format!("PUT ~/members/{user}/permissions"), json!({"permissions": P::SEND})),
         (format!("PUT /v1/rooms/{room}/overwrites/{role}"), overwrite.clone()),
         (format!("PUT ~/categories/staff/overwrites/{role}"), overwrite),
+        (format!("PATCH ~/members/{user}"), json!({"nickname": "n"})),
+        (format!("POST ~/members/{user}/notes"), json!({"text": "n"})),
+        (format!("POST ~/members/{user}/warnings"), json!({"text": "n"})),
+        ("POST ~/member-actions".to_owned(), json!({"users": [user], "action": "kick"})),
         ("POST ~/categories".to_owned(), json!({"name": "n"})),
         ("POST ~/emoji".to_owned(), json!({"name": "nn"})),
         ("PUT ~/welcome".to_owned(), json!({"text": "n"})),
@@ -128,6 +134,8 @@ async fn outsiders_reach_nothing_in_rooms_and_a_timeout_leaves_only_reading() {
     let writing = [
         (format!("PUT {poll}/vote"), json!({"answers": [0]})),
         (format!("POST {poll}/close-poll"), Null),
+        (format!("POST {room}/moves"), json!({"seqs": [3], "to": own})),
+        (format!("POST {room}/deletions"), json!({"seqs": [3]})),
         (format!("POST {room}/forwards"), first.clone()),
         (format!("POST {forum}/posts"), json!({"title": "t", "text": "t"})),
         (format!("PATCH {thread}"), json!({"solved": true})),
@@ -137,7 +145,10 @@ async fn outsiders_reach_nothing_in_rooms_and_a_timeout_leaves_only_reading() {
         ),
     ];
     let reading = [
+        (format!("GET {poll}/votes/0"), Null),
+        (format!("PUT /v1/users/@me/drafts/{}", lab.general), json!({"text": "t"})),
         (format!("GET {room}/threads"), Null),
+        (format!("GET {forum}/similar-posts?title=t"), Null),
         (format!("GET {room}/member-list"), Null),
         (format!("GET {room}/mention-suggestions"), Null),
         (format!("GET {thread}/follow"), Null),

@@ -1,6 +1,7 @@
 //! Search from a client's point of view, on an in-memory node with an on-disk index.
 
 mod as_read;
+mod forums;
 mod nodes;
 mod permissions;
 

@@ -243,6 +243,7 @@ fn describe(event: &Event, by: &str) -> String {
     let (seq, ts) = (event.seq, event.ts);
     match &event.body {
         EventBody::MessageCreated(created) => {
+            let ts = created.moved.map_or(ts, |moved| moved.ts);
             let ts = created.imported.as_ref().and_then(|imported| imported.time()).unwrap_or(ts);
             format!("{seq} {ts} {by}: {}", with_files(&created.text, &created.files))
         }

@@ -9,7 +9,7 @@ use hubbub_archive::{
 use super::*;
 
 /// The parts of `text` between each `begin` and the next `end`.
-fn between<'a>(text: &'a str, begin: &str, end: &str) -> Vec<&'a str> {
+pub(super) fn between<'a>(text: &'a str, begin: &str, end: &str) -> Vec<&'a str> {
     text.split(begin).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0)).collect()
 }
 
@@ -120,4 +120,21 @@ async fn headings_of_messages_skip_no_level() {
         let levels = page.split("<h").filter_map(|rest| rest.chars().next().filter(char::is_ascii_digit));
         assert_eq!(levels.collect::<String>(), expected, "{part}");
     }
+}
+
+#[tokio::test]
+async fn a_nickname_is_shown_at_once_unless_its_member_is_unnamed() {
+    let sea = Sea::new().await;
+    let bob = sea.member("bob").await;
+    sea.say(&bob, &sea.room, "hello").await;
+    sea.say(&sea.ada, &sea.room, "hello").await;
+    let names = async || between(&sea.below("").await, "<b><bdi>", "</bdi>").join(", ");
+    assert_eq!(names().await, "bob, ada");
+    for (nickname, expected) in [("Countess", "bob, Countess"), ("Bob", "bob (@bob), Bob (@ada)")] {
+        sea.done("PATCH", &format!("/v1/communities/{}/members/@me", sea.community), json!({"nickname": nickname}))
+            .await;
+        assert_eq!(names().await, expected);
+    }
+    sea.done("PATCH", "/v1/users/@me", json!({"unnamed_on_web": true})).await;
+    assert_eq!(names().await, "bob, a member");
 }

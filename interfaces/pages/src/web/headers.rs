@@ -12,7 +12,7 @@ use hubbub_base::net::proxies::OverHttps;
 /// The policy for responses that are not our pages: opened in a browser, they may do nothing.
 const NOTHING: &str = "default-src 'none'; frame-ancestors 'none'";
 const HEADERS: [(HeaderName, &str); 6] = [
-    (HeaderName::from_static("permissions-policy"), "camera=(), geolocation=(), microphone=(), payment=()"),
+    (HeaderName::from_static("permissions-policy"), "camera=(), geolocation=(), microphone=(self), payment=()"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::REFERRER_POLICY, "no-referrer"),
     (header::CONTENT_SECURITY_POLICY, NOTHING),

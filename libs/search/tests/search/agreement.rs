@@ -148,7 +148,9 @@ impl World {
             }
             Step::Delete(which) => {
                 let Some((room, target)) = message(which) else { return };
-                self.talk.happen(room, by, EventBody::MessageDeleted { target, reason: None }).await;
+                self.talk
+                    .happen(room, by, EventBody::MessageDeleted { target, reason: None, moved_to: None })
+                    .await;
             }
             Step::React(which) => {
                 let Some((room, target)) = message(which) else { return };

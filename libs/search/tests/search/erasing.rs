@@ -70,7 +70,7 @@ async fn index_with_secrets(folder: &Path, others: usize) -> (Talk, RoomId) {
 }
 
 async fn take_secrets_back(talk: &mut Talk, room: RoomId) {
-    talk.happen(room, ANA, EventBody::MessageDeleted { target: Seq(1), reason: None }).await;
+    talk.happen(room, ANA, EventBody::MessageDeleted { target: Seq(1), reason: None, moved_to: None }).await;
     let edit = EventBody::MessageEdited { target: Seq(2), text: "or else".into(), mentions: Mentions::default() };
     talk.happen(room, ANA, edit).await;
     let deleted = [2, 3].map(|room| Effect::DeleteRoom(RoomId::from_raw(room)));

@@ -53,7 +53,7 @@ async fn a_message_is_found_at_once_and_as_it_is_now() {
         talk.happen(room, BOB, said("Which moon?", Some(first))).await;
         assert_eq!(seqs(&searcher, "is:reply from:bob", room).await, [5]);
         tokio::time::sleep(4 * SOON).await;
-        talk.happen(room, ANA, EventBody::MessageDeleted { target: first, reason: None }).await;
+        talk.happen(room, ANA, EventBody::MessageDeleted { target: first, reason: None, moved_to: None }).await;
         assert_eq!(seqs(&searcher, "moon", room).await, [5]);
         let purge = EventBody::MessagesPurged { user: Some(BOB), from: Seq(1), to: Seq(99) };
         talk.happen(room, ANA, purge).await;

@@ -54,6 +54,7 @@ fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
     out.person(&format!("discord:{}{suffix}", user.id("id")), |out| PersonLine {
         person: user.text("name").to_owned(),
         display: Some(user.text("nickname").to_owned()),
+        nickname: Some(user.text("nickname").to_owned()),
         bot: user.flag("isBot"),
         avatar: out.picture(&media(folder, user.text("avatarUrl"))),
         ..PersonLine::default()

@@ -49,11 +49,13 @@ impl Server {
         out.person(&id, |out| PersonLine {
             person: name.to_owned(),
             display: display.map(str::to_owned),
+            nickname: Some(user.text("nickname").to_owned()),
+            bio: Some(user.any_text(&["position", "description"]).to_owned()),
             email: Some(user.text("email").to_owned()),
             bot: bot || user.flag("is_bot"),
             disabled: user["delete_at"].as_i64() > Some(0),
             avatar: out.picture(&avatar),
-            source_id: None,
+            ..PersonLine::default()
         })
     }
 

@@ -137,6 +137,10 @@ impl<'a> Output<'a> {
             return known.person.clone();
         }
         let mut line = details(self);
+        line.nickname.take_if(|nickname| *nickname == line.person);
+        for field in [&mut line.nickname, &mut line.bio, &mut line.pronouns, &mut line.time_zone] {
+            field.take_if(|text| text.trim().is_empty());
+        }
         line.person = free_name(&line.person, "unknown", |name| self.displays.contains_key(name));
         line.display = line
             .display

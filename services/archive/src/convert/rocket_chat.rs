@@ -194,6 +194,8 @@ pub(super) fn convert(out: &mut Output<'_>, root: &str) -> Result<(), ConvertErr
             avatar: avatars.get(user.text("_id")).and_then(|file| out.picture(file)),
             person: user.any_text(&["username", "name"]).to_owned(),
             display: Some(user.text("name").to_owned()),
+            nickname: Some(user.text("nickname").to_owned()),
+            bio: Some(user.text("bio").to_owned()),
             email: user.list("emails").first().map(|email| email.text("address").to_owned()),
             bot: user.text("type") == "bot" || user.text("type") == "app",
             disabled: user["active"] == false,

@@ -63,6 +63,10 @@ fn person(out: &mut Output<'_>, id: &str, user: &Value, profile: &Value) -> Stri
     out.person(&format!("slack:{id}"), |_| PersonLine {
         person: names.into_iter().find(|name| !name.is_empty()).unwrap_or_default().to_owned(),
         display: displays.into_iter().find(|name| !name.is_empty()).map(str::to_owned),
+        nickname: Some(profile.text("display_name").to_owned()),
+        bio: Some(profile.text("title").to_owned()),
+        pronouns: Some(profile.text("pronouns").to_owned()),
+        time_zone: Some(user.text("tz").to_owned()),
         email: Some(profile.text("email").to_owned()),
         bot: user.flag("is_bot") || id == "USLACKBOT",
         disabled: user.flag("deleted"),

@@ -3,11 +3,13 @@
 //! A topic becomes a thread with its title.
 
 mod markup;
+mod profiles;
 
 use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
+use self::profiles::ProfileFields;
 use super::{
     input::{ConvertError, ExportFiles, below, split_name},
     json::{Fields as _, JsonReader},
@@ -74,8 +76,18 @@ impl Realm {
     fn read(out: &mut Output<'_>, root: &str) -> Result<Self, ConvertError> {
         let mut realm = Self { root: root.to_owned(), ..Self::default() };
         let (mut users, mut streams, mut emoji, mut about) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut profiles = ProfileFields::default();
         JsonReader::open(out.files, &format!("{root}realm.json"))?.fields(&mut |table, reader| {
-            let is_read = ["realm", "userprofile", "stream", "recipient", "subscription", "reaction", "submessage"];
+            let is_read = [
+                "realm",
+                "userprofile",
+                "stream",
+                "recipient",
+                "subscription",
+                "reaction",
+                "submessage",
+                "customprofilefield",
+            ];
             let Some(table) =
                 table.strip_prefix("zerver_").filter(|table| is_read.iter().any(|read| table.starts_with(read)))
             else {
@@ -86,6 +98,8 @@ impl Realm {
                     "realm" => about.push(row),
                     "realmemoji" => emoji.push(row),
                     "stream" => streams.push(row),
+                    "customprofilefield" => profiles.add_field(&row),
+                    "customprofilefieldvalue" => profiles.add_value(&row),
                     "recipient" => {
                         _ = realm
                             .recipients
@@ -107,7 +121,8 @@ impl Realm {
                     )),
                     "userprofile" | "userprofile_mirrordummy" | "userprofile_crossrealm" => {
                         // A row has a hundred settings besides.
-                        let kept = ["id", "full_name", "email", "delivery_email", "is_bot", "is_active"];
+                        let kept =
+                            ["id", "full_name", "email", "delivery_email", "is_bot", "is_active", "timezone"];
                         row.as_object_mut()
                             .into_iter()
                             .for_each(|row| row.retain(|field, _| kept.contains(&field.as_str())));
@@ -127,6 +142,9 @@ impl Realm {
             out.person(&realm.id("user", number(user, "id")), |out| PersonLine {
                 avatar: avatars.get(&number(user, "id")).and_then(|file| out.picture(file)),
                 person: Some(user.text("full_name")).filter(|name| !name.is_empty()).unwrap_or("Zulip").to_owned(),
+                bio: profiles.bio(user),
+                pronouns: profiles.pronouns(user),
+                time_zone: Some(user.text("timezone").to_owned()),
                 email: Some(user.any_text(&["delivery_email", "email"]).to_owned()),
                 bot: user.flag("is_bot") || user["full_name"].is_null(),
                 disabled: user["is_active"] == false,

@@ -53,8 +53,8 @@ impl Exporter {
         if self.written_content.insert(sha256.clone(), file.media_type.clone()).is_none() {
             self.write_content(&sha256, out).await?;
         }
-        let Attachment { name, media_type, size, description, .. } = file;
-        Ok(Some(LineFile { name, media_type, size, sha256, description, stored: None }))
+        let Attachment { name, media_type, size, description, voice, .. } = file;
+        Ok(Some(LineFile { name, media_type, size, sha256, description, voice, stored: None }))
     }
 
     async fn write_content(&self, sha256: &str, out: &mpsc::Sender<Bytes>) -> Result<(), Refusal> {

@@ -2,7 +2,7 @@
 //!
 //! In a whole export, a claimed person and their claimant are one person.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -140,12 +140,24 @@ impl Exporter {
         Ok(())
     }
 
+    async fn nicknames(&self) -> Result<HashMap<UserId, String>, Refusal> {
+        let (mut nicknames, mut after) = (HashMap::new(), None);
+        while let page = or_unavailable(self.store.members(self.community, after, PAGE, None).await)?
+            && let Some((last, _)) = page.last()
+        {
+            after = Some(last.user);
+            nicknames.extend(page.into_iter().filter_map(|(member, _)| Some((member.user, member.nickname?))));
+        }
+        Ok(nicknames)
+    }
+
     async fn person_lines(
         &mut self,
         except: Option<UserId>,
         out: &mpsc::Sender<Bytes>,
     ) -> Result<Vec<PersonLine>, Refusal> {
         self.load_members().await?;
+        let mut nicknames = self.nicknames().await?;
         let mut lines = Vec::new();
         for some in
             self.people.iter().copied().filter(|user| Some(*user) != except).collect::<Vec<_>>().chunks(PAGE)
@@ -164,6 +176,10 @@ impl Exporter {
                 let has_name = person != user.name;
                 let line = PersonLine {
                     display: Some(user.display).filter(|display| *display != person && !shows_nothing(&person)),
+                    nickname: nicknames.remove(&user.id),
+                    bio: user.profile.bio,
+                    pronouns: user.profile.pronouns,
+                    time_zone: user.profile.time_zone,
                     // A member gave their address to the installation, not to the community.
                     email: user.email.filter(|_| self.private && user.imported),
                     bot: user.bot,

@@ -11,17 +11,18 @@ use hubbub_protocol::{
     roles::{Overwrite, Role, SubjectKind},
 };
 use hubbub_storage::{
+    NoteFilter,
     integrations::IntegrationKind,
-    metadata::{Policy, Room},
+    metadata::{Note, Policy, Room},
 };
 
 use super::exporter::Exporter;
 use crate::{
-    line::{EVERYONE, LineOverwrite, LineSubject, PolicyLine},
+    line::{EVERYONE, LineNote, LineOverwrite, LineSubject, PolicyLine},
     refusals::or_unavailable,
 };
 
-/// Members read at once.
+/// Members or notes read at once.
 const PAGE: usize = 1_000;
 
 /// Who can be named.
@@ -40,9 +41,27 @@ impl Subjects {
 }
 
 fn role_line(role: &Role) -> PolicyLine {
-    let Role { id: _, name, permissions, colour, position, listed_separately, mentionable, needs_second_factor } =
-        role.clone();
-    PolicyLine::Role { name, permissions, colour, position, listed_separately, mentionable, needs_second_factor }
+    let Role {
+        id: _,
+        name,
+        permissions,
+        colour,
+        position,
+        listed_separately,
+        mentionable,
+        needs_second_factor,
+        self_assignable,
+    } = role.clone();
+    PolicyLine::Role {
+        name,
+        permissions,
+        colour,
+        position,
+        listed_separately,
+        mentionable,
+        needs_second_factor,
+        self_assignable,
+    }
 }
 
 impl Exporter {
@@ -54,6 +73,8 @@ impl Exporter {
         let policy = or_unavailable(store.policy(id).await)?;
         let integrations = or_unavailable(store.integrations(id).await)?;
         let webhooks = integrations.iter().filter(|one| matches!(one.kind, IntegrationKind::Incoming { .. }));
+        // First, since an owner who has written a note is a person of the export.
+        let notes = self.note_lines().await?;
         let silent_owner = Some(community.owner).filter(|owner| !self.people.contains(owner));
         let roles = policy.roles.iter().map(|role| (role.id, role.name.clone()));
         let subjects = Subjects {
@@ -74,8 +95,9 @@ impl Exporter {
             lines.push(PolicyLine::Category { name: category.name.clone(), overwrites });
         }
         lines.extend(self.room_policy_lines(&policy, &subjects).await?);
-        lines.extend(self.thread_lines());
+        lines.extend(self.thread_lines().await?);
         lines.extend(self.rule_lines(policy, &subjects));
+        lines.extend(notes);
         Ok(lines)
     }
 
@@ -158,18 +180,39 @@ impl Exporter {
         Ok(lines)
     }
 
-    fn thread_lines(&self) -> impl Iterator<Item = PolicyLine> {
+    async fn thread_lines(&self) -> Result<Vec<PolicyLine>, Refusal> {
         let marked = self.rooms.values().filter(|room| !room.tags.is_empty() || room.locked || room.solved);
         let mut threads: Vec<_> =
             marked.filter_map(|room| Some(((self.label(room.parent?.room), self.thread(room.id)), room))).collect();
         threads.sort_by(|one, other| one.0.cmp(&other.0));
-        threads.into_iter().map(|((room, thread), Room { tags, locked, solved, .. })| PolicyLine::Thread {
-            room,
-            thread,
-            tags: tags.clone(),
-            locked: *locked,
-            solved: *solved,
-        })
+        let mut lines = Vec::with_capacity(threads.len());
+        for ((room, thread), &Room { id, ref tags, locked, solved, answer, .. }) in threads {
+            let answer = match answer {
+                Some(seq) => Some(self.id_at(id, seq).await?),
+                None => None,
+            };
+            lines.push(PolicyLine::Thread { room, thread, tags: tags.clone(), locked, solved, answer });
+        }
+        Ok(lines)
+    }
+
+    /// Notes and warnings, the oldest first.
+    async fn note_lines(&mut self) -> Result<Vec<PolicyLine>, Refusal> {
+        let (mut lines, mut after) = (Vec::new(), None);
+        while let page = or_unavailable(self.store.notes(NoteFilter::In(self.community), after, PAGE).await)?
+            && let Some(last) = page.last()
+        {
+            after = Some(last.id);
+            let people: Vec<UserId> = page.iter().flat_map(|note| note.by.into_iter().chain([note.user])).collect();
+            self.load_user_names(people.into_iter()).await?;
+            for Note { user, is_warning: warning, by, text, created_at, acknowledged_at, .. } in page {
+                let (about, by) = (self.user(user), by.map(|by| self.user(by)));
+                lines.push(PolicyLine::Note {
+                    note: LineNote { about, by, warning, text, created_at, acknowledged_at },
+                });
+            }
+        }
+        Ok(lines)
     }
 
     fn rule_lines(&self, policy: Policy, subjects: &Subjects) -> Vec<PolicyLine> {

@@ -83,6 +83,10 @@ fn immutable_difference(
     if existing.user.as_ref().is_some_and(|user| *user != line.user) && !line.is_deleted() {
         return Some(SkipReason::Author);
     }
+    // Its place was decided here.
+    if state.moved.is_some() {
+        return None;
+    }
     if home != Some(existing.parent_room) {
         return Some(SkipReason::Moved);
     }
@@ -187,7 +191,7 @@ impl Importer {
         state: &MessageState,
     ) -> Result<bool, SkipReason> {
         let from = state.imported.as_ref();
-        if line.thread.is_none() || from.is_some_and(|from| from.thread == line.thread) {
+        if line.thread.is_none() || state.moved.is_some() || from.is_some_and(|from| from.thread == line.thread) {
             return Ok(false);
         }
         let current = state.thread.as_ref().map(|(thread, _)| *thread);
@@ -243,7 +247,7 @@ impl Importer {
         let stored_emoji = |wanted: &Emoji| state.as_reacted(wanted).clone();
         let user = |name: &String| self.known.user(name).unwrap_or(self.community.owner);
         if changes.deleted {
-            stored.event(state.by, EventBody::MessageDeleted { target, reason: None });
+            stored.event(state.by, EventBody::MessageDeleted { target, reason: None, moved_to: None });
             if let Some((room, name)) = state.thread.clone().filter(|_| state.has_named_thread()) {
                 stored.effects.push(Effect::ForgetName { room, name });
             }

@@ -97,7 +97,10 @@ impl Messages {
             (0..).zip(&self.known.messages).map(|(at, here)| ((here.room, here.seq), at)).collect();
         let unread: HashSet<LogPosition> =
             named.iter().map(|(_, place)| *place).filter(|place| !known.contains_key(place)).collect();
-        let states = read_states(store, unread).await?;
+        let mut states = read_states(store, unread).await?;
+        for state in states.values_mut() {
+            follow_moves(store, state).await?;
+        }
         let rooms: HashSet<RoomId> = states.keys().map(|(room, _)| *room).collect();
         let rooms: Vec<RoomId> = rooms.into_iter().collect();
         let rooms = if rooms.is_empty() { Vec::new() } else { or_unavailable(store.rooms(&rooms).await)? };
@@ -118,7 +121,8 @@ impl Messages {
                 }
                 continue;
             };
-            let metadata = rooms.get(&state.room);
+            // Archives know a moved message by the room that it came into.
+            let metadata = rooms.get(&place.0);
             let is_elsewhere = metadata.is_none_or(|metadata| metadata.community != Some(community));
             if ours && (state.imported.is_some() || is_elsewhere) {
                 self.positions.remove(&name);
@@ -133,13 +137,24 @@ impl Messages {
     }
 }
 
+/// Replaces a message that was moved here with what it has become, so that a later archive can edit or delete it.
+async fn follow_moves(store: &dyn Store, state: &mut MessageState) -> Result<(), Refusal> {
+    for _ in 0..export_names::MOVES_MAX {
+        let Some(to) = state.moved_to else { break };
+        let room = or_unavailable(store.room(to.room).await)?;
+        let Some(copy) = room.and(or_unavailable(store.message(to.room, to.seq).await)?) else { break };
+        *state = copy;
+    }
+    Ok(())
+}
+
 fn existing_message(
     state: &MessageState,
     metadata: Option<&Room>,
     people: &HashMap<UserId, String>,
     ours: bool,
 ) -> ExistingMessage {
-    let above = metadata.and_then(|room| room.parent).map(|parent| parent.room);
+    let above = metadata.map(|room| room.parent.map_or(room.id, |parent| parent.room));
     ExistingMessage {
         room: state.room,
         seq: state.seq,

@@ -66,7 +66,7 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
         }));
         if item.line.is_deleted() {
             // So that it counts neither as a reply nor as unread.
-            let body = EventBody::MessageDeleted { target: seq, reason: None };
+            let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: None };
             events.push(ImportedEvent { by: item.by, ts, key: None, body });
         }
         for (reaction, by) in item.line.reactions.iter().zip(&item.reactors) {

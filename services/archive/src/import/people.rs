@@ -11,9 +11,19 @@ use hubbub_protocol::{
     ids::{Seq, UserId},
     names::beginning_of,
 };
-use hubbub_storage::{Effect, effect::ImportKind, metadata::User};
+use hubbub_storage::{
+    Effect, ModerationEffect,
+    effect::ImportKind,
+    metadata::{Profile, User},
+};
 
-use super::{import_notes, importer::Importer, name_cache::distinct, records::import_record};
+use super::{
+    import_notes,
+    importer::Importer,
+    name_cache::distinct,
+    profiles::{nickname_of, profile_of},
+    records::import_record,
+};
 use crate::{export_names, line::PersonLine, refusals::or_unavailable};
 
 impl Importer {
@@ -81,6 +91,15 @@ impl Importer {
         Ok(())
     }
 
+    /// Whether an earlier archive gave the display name as the nickname too, which would then hide a new display name.
+    async fn is_shown_by_nickname(&self, user: &User, line: &PersonLine) -> Result<bool, Refusal> {
+        if user.display == line.person {
+            return Ok(false);
+        }
+        let member = or_unavailable(self.hub.store().member(self.community.id, user.id).await)?;
+        Ok(member.is_some_and(|member| member.nickname.as_ref() == Some(&user.display)))
+    }
+
     /// Creates or updates the accounts of these people, unless their lines were applied before.
     pub(super) async fn describe_people(&mut self, all: Vec<PersonLine>) -> Result<(), Refusal> {
         let mut lines = Vec::new();
@@ -105,6 +124,7 @@ impl Importer {
         let accounts: HashMap<UserId, User> =
             or_unavailable(store.users(&ids).await)?.into_iter().map(|user| (user.id, user)).collect();
         let mut effects = Vec::new();
+        let mut changes: Vec<_> = ids.into_iter().map(MetadataChange::User).collect();
         for line in &lines {
             let Some(user) =
                 self.known.user(&line.person).and_then(|id| accounts.get(&id)).filter(|user| user.imported)
@@ -116,6 +136,14 @@ impl Importer {
                 known => known.clone(),
             };
             let display = beginning_of(line.display.as_ref().unwrap_or(&line.person), &user.display);
+            let (nickname, profile) = (nickname_of(line), profile_of(line));
+            if nickname.is_some() || display != user.display && self.is_shown_by_nickname(user, line).await? {
+                effects.push(ModerationEffect::PutNickname(user.id, nickname).of(community.id));
+                changes.push(MetadataChange::nickname(community.id, user.id));
+            }
+            if profile != Profile::default() {
+                effects.push(Effect::UpdateProfile(user.id, Box::new(profile)));
+            }
             let email = line.email.clone().or_else(|| user.email.clone());
             effects.push(Effect::PutUser(Box::new(User {
                 display,
@@ -133,7 +161,7 @@ impl Importer {
         }
         if !effects.is_empty() {
             or_unavailable(store.apply(&effects).await)?;
-            self.hub.changed(ids.into_iter().map(MetadataChange::User).collect()).await;
+            self.hub.changed(changes).await;
         }
         Ok(())
     }

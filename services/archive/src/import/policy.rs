@@ -9,20 +9,22 @@ use hubbub_actors::{Caller, communities::Action, peers::MetadataChange, permissi
 use hubbub_protocol::{
     automod::AutomodSettings,
     error::Refusal,
-    ids::{RoleId, RoomId, SubjectId, UserId},
+    ids::{EntryId, RoleId, RoomId, Seq, SubjectId, UserId},
+    limits::{NOTE_CHARS_MAX, NOTES_MAX},
     permissions::Permissions,
     rest::{CreateRole, SetOverwrite, UpdateRole, UpdateRoom, Welcome},
+    text::optional_line,
 };
 use hubbub_storage::{
-    Effect, ModerationEffect,
+    Effect, ModerationEffect, NoteFilter,
     effect::ImportKind,
-    metadata::{Policy, Room},
+    metadata::{Note, Policy, Room},
 };
 
-use super::{import_notes, importer::Importer, name_cache};
+use super::{import_notes, importer::Importer, matching, name_cache};
 use crate::{
     left_out::SkipReason,
-    line::{EVERYONE, LineOverwrite, LineSubject, PolicyLine},
+    line::{EVERYONE, LineNote, LineOverwrite, LineSubject, PolicyLine},
     refusals::or_unavailable,
 };
 
@@ -161,6 +163,7 @@ impl Importer {
                 listed_separately,
                 mentionable,
                 needs_second_factor,
+                self_assignable,
             } => {
                 let change = UpdateRole {
                     name: None,
@@ -170,6 +173,7 @@ impl Importer {
                     listed_separately: Some(listed_separately),
                     mentionable: Some(mentionable),
                     needs_second_factor: Some(needs_second_factor),
+                    self_assignable: Some(self_assignable),
                 };
                 self.put_role(name, change).await
             }
@@ -187,11 +191,20 @@ impl Importer {
                 };
                 hub.room_manager().update_room(owner, room, change).await.map(drop)
             }
-            PolicyLine::Thread { room, thread, tags, locked, solved } => {
+            PolicyLine::Thread { room, thread, tags, locked, solved, answer } => {
                 let thread = self.thread_named(&room, &thread).await?;
+                let answer = match answer {
+                    Some(id) => self.reply_named(&room, thread, id).await?.map(Some),
+                    None => None,
+                };
                 let tags = Some(tags).filter(|tags| !tags.is_empty());
-                let change =
-                    UpdateRoom { tags, locked: Some(locked), solved: Some(solved), ..UpdateRoom::default() };
+                let change = UpdateRoom {
+                    tags,
+                    locked: Some(locked),
+                    solved: Some(solved),
+                    answer,
+                    ..UpdateRoom::default()
+                };
                 hub.room_manager().update_room(owner, thread, change).await.map(drop)
             }
             PolicyLine::Automod { rule, exempt_roles: roles, exempt_rooms: rooms } => {
@@ -209,6 +222,7 @@ impl Importer {
                 let welcome = Welcome { text, rules, rooms: self.rooms_named(&rooms).await? };
                 hub.communities().set_welcome(&action, &welcome).await
             }
+            PolicyLine::Note { note } => self.add_note(note).await,
             PolicyLine::Files { rules } => hub.communities().set_file_rules(&action, &rules).await.map(drop),
         }
     }
@@ -229,7 +243,7 @@ impl Importer {
     async fn put_category(&mut self, name: &str, overwrites: Vec<LineOverwrite>) -> Result<(), Refusal> {
         let (hub, action) = (self.hub.clone(), self.action());
         // It is refused if rooms are in it already.
-        if let Err(refusal) = hub.room_manager().create_category(&action, name.to_owned()).await
+        if let Err(refusal) = hub.room_manager().create_category(&action, name.to_owned(), None).await
             && refusal.retryable
         {
             return Err(refusal);
@@ -258,6 +272,43 @@ impl Importer {
         let community = or_unavailable(hub.store().community(action.community).await)?;
         let room = Room { private: false, ..name_cache::room(&**hub.store(), room).await? };
         Ok(community.is_some_and(|community| !is_open(&room, &community, Permissions::HISTORY)))
+    }
+
+    /// Adds a note, unless the person has it already or their name was removed here.
+    async fn add_note(&mut self, line: LineNote) -> Result<(), Refusal> {
+        let LineNote { mut about, by, warning: is_warning, text, created_at, acknowledged_at } = line;
+        let (store, community) = (self.hub.store().clone(), self.community.id);
+        let (user, text) = (self.person_named(about.clone()).await?, optional_line("text", text, NOTE_CHARS_MAX)?);
+        self.unalias(&mut about);
+        let known = or_unavailable(store.notes(NoteFilter::About(community, user), None, NOTES_MAX).await)?;
+        if self.removed_names.values().any(|name| *name == about)
+            || known
+                .iter()
+                .any(|note| (note.created_at, note.is_warning, &note.text) == (created_at, is_warning, &text))
+        {
+            return Ok(());
+        }
+        if known.len() >= NOTES_MAX {
+            return Err(Refusal::field("note", format!("a person has at most {NOTES_MAX} notes")));
+        }
+        let by = match by {
+            Some(name) => Some(self.person_named(name).await?),
+            None => None,
+        };
+        let id = EntryId::from_raw(self.hub.next_id());
+        let note = Note { is_warning, by, acknowledged_at, ..Note::new(community, id, user, text, created_at) };
+        or_unavailable(store.apply(&[ModerationEffect::AddNote(note).of(community)]).await)
+    }
+
+    /// The seq of the imported message `id`, if it is in this thread of `room` and not deleted.
+    async fn reply_named(&mut self, room: &str, thread: RoomId, id: String) -> Result<Option<Seq>, Refusal> {
+        let names = [matching::in_room(&id, self.room_named(room).await?), id];
+        let store = self.hub.store();
+        let found = or_unavailable(store.imported(self.community.id, ImportKind::Message, &names).await)?;
+        let Some((_, seq)) = found.into_values().filter(|(room, _)| *room == thread.raw()).min() else {
+            return Ok(None);
+        };
+        Ok(or_unavailable(store.message(thread, seq).await)?.filter(|reply| !reply.deleted).map(|reply| reply.seq))
     }
 
     async fn thread_named(&mut self, room: &str, thread: &str) -> Result<RoomId, Refusal> {

@@ -1,7 +1,7 @@
 //! Files in an archive: a message names them by hash, and lines of their own hold their bytes.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use hubbub_protocol::attachment::Attachment;
+use hubbub_protocol::attachment::{Attachment, Voice};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
 
 /// The bytes of one content line: 1 MiB in base64.
@@ -25,6 +25,9 @@ pub struct LineFile {
     /// What it shows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
+    /// Its length and waveform, if it is a voice message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voice: Option<Voice>,
     /// What an import has made of it.
     #[serde(skip)]
     pub stored: Option<Attachment>,

@@ -1,6 +1,6 @@
-//! The lines that carry a community's roles and rules. They name roles, people and rooms, and hold no ids.
+//! The lines that carry a community's roles, rules and moderators' notes. They refer to roles, people and rooms by name.
 
-use hubbub_protocol::{automod::AutomodSettings, permissions::Permissions, rest::FileRules};
+use hubbub_protocol::{automod::AutomodSettings, permissions::Permissions, rest::FileRules, time::Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// The name of the role that all members have. No other role can have it.
@@ -22,6 +22,8 @@ pub enum PolicyLine {
         listed_separately: bool,
         mentionable: bool,
         needs_second_factor: bool,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        self_assignable: bool,
     },
     /// A member's roles and personal permissions.
     Member { name: String, roles: Vec<String>, permissions: Permissions },
@@ -37,14 +39,42 @@ pub enum PolicyLine {
         link_previews: bool,
         auto_archive_s: Option<u32>,
     },
-    /// The state of a thread or post.
-    Thread { room: String, thread: String, tags: Vec<String>, locked: bool, solved: bool },
+    /// The state of a thread or post; `answer` is the id of a message.
+    Thread {
+        room: String,
+        thread: String,
+        tags: Vec<String>,
+        locked: bool,
+        solved: bool,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        answer: Option<String>,
+    },
     /// An automod rule, with its exemptions beside it.
     Automod { rule: AutomodSettings, exempt_roles: Vec<String>, exempt_rooms: Vec<String> },
     /// The welcome page.
     Welcome { text: String, rules: Vec<String>, rooms: Vec<String> },
     /// The file types that may be sent.
     Files { rules: FileRules },
+    /// A moderator's note or warning.
+    Note { note: LineNote },
+}
+
+/// A moderator's note about a person, or a warning to them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LineNote {
+    /// Name of the person.
+    pub about: String,
+    /// Name of the moderator, if known.
+    pub by: Option<String>,
+    /// Whether the person is shown it.
+    pub warning: bool,
+    /// The moderator's words.
+    pub text: String,
+    /// When it was made.
+    pub created_at: Timestamp,
+    /// When the person acknowledged a warning.
+    pub acknowledged_at: Option<Timestamp>,
 }
 
 /// An overwrite.

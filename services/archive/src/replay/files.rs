@@ -41,6 +41,7 @@ impl ReplayedFiles {
             let wanted = CreateFile {
                 name: file.name.clone(),
                 description: file.description.clone(),
+                voice: file.voice.clone().and_then(|voice| voice.checked().ok()),
                 ..CreateFile::default()
             };
             match author.rest().await?.upload_as(&path, wanted, |_, _| {}).await {

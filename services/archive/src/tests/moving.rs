@@ -112,3 +112,36 @@ async fn exports_arrive_with_the_counts_that_they_hold() {
         }
     }
 }
+
+const PROFILE: [&str; 5] = ["person", "nickname", "bio", "pronouns", "time_zone"];
+
+#[tokio::test]
+async fn people_come_with_as_much_of_a_profile_as_their_platform_has() {
+    for (sample, expected) in [
+        (
+            replaced(samples::slack(), &[("real_name", "display_name")]),
+            json!(["ana", "Ana Lima", "Pilot", "she", "Europe/Lisbon"]),
+        ),
+        (samples::discord(), json!(["ana", "Ana", null, null, null])),
+        (samples::mattermost(), json!(["ana", "Ana", "Pilot", null, null])),
+        (samples::rocket_chat(), json!(["ana", "Ana", "Pilot", null, null])),
+        (samples::zulip(), json!(["Ana A", null, "Pilot", "she", "Europe/Lisbon"])),
+    ] {
+        let world = World::new().await;
+        import_sample(&world, &sample).await;
+        let people = columns(&world, &PROFILE).await;
+        assert!(people.as_array().expect("a list").contains(&expected), "{}: {people}", sample[0].0);
+    }
+}
+
+#[tokio::test]
+async fn a_long_bio_is_cut_a_bad_zone_is_left_out_and_a_nickname_can_be_given_up() {
+    let (world, bio) = (World::new().await, "é".repeat(300));
+    let first =
+        json!({"person": "ana", "display": "Ana", "nickname": "Ana", "bio": bio.repeat(2), "time_zone": "?"});
+    for (line, nickname) in [(first, Some("Ana")), (json!({"person": "ana"}), None)] {
+        let message = json!({"id": "1", "room": "a", "user": "ana", "ts": "2015-06-06T10:00:00Z", "text": "hi"});
+        import(&world, format!("{line}\n{message}\n").as_bytes(), 9).await.expect("an import");
+        assert_eq!(columns(&world, &PROFILE).await, json!([["ana", nickname, bio, null, null]]));
+    }
+}

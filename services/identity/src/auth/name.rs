@@ -4,6 +4,7 @@
 //!
 //! * A name that was checked is lower case, so no two accounts differ by case alone.
 
+pub use hubbub_protocol::names::check_not_reserved;
 use hubbub_protocol::{error::Refusal, names};
 use icu_normalizer::ComposingNormalizerBorrowed;
 
@@ -17,20 +18,6 @@ pub const PASSWORD_CHARS_MIN: usize = 10;
 pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Longest mail address, in bytes (RFC 5321 allows 254 between the angle brackets).
 pub const EMAIL_BYTES_MAX: usize = 254;
-
-/// Refuses a name that reads like `@everyone` or `@here` when it is mentioned, signs around it aside.
-///
-/// # Errors
-/// `bad_request` for `field`.
-pub fn check_not_reserved(field: &str, name: &str) -> Result<(), Refusal> {
-    let name = names::folded(name);
-    match name.trim_matches(['@', '.', '_', '-']) {
-        word @ ("everyone" | "here") => {
-            Err(Refusal::field(field, format!("@{word} mentions everyone in a room: choose another name")))
-        }
-        _ => Ok(()),
-    }
-}
 
 /// Checks the name of a new account: 3–32 of `a-z 0-9 _ . -`, and not reserved.
 ///

@@ -135,8 +135,11 @@ impl Mailer {
         let (store, mut quotes) = (self.hub.store(), Vec::new());
         let (markers, own) =
             (store.markers(user).await.or_unavailable()?, self.hub.metadata_cache().own_rooms(user).await?);
-        let conversations: Vec<RoomId> =
-            own.iter().filter(|room| room.community.is_none()).map(|room| room.id).collect();
+        let conversations: Vec<RoomId> = own
+            .iter()
+            .filter(|room| room.community.is_none() && !room.is_request_to(user))
+            .map(|room| room.id)
+            .collect();
         let levels = store.levels_of(&[user], &conversations).await.or_unavailable()?;
         let is_muted = |room| {
             levels

@@ -55,6 +55,7 @@ impl ArchiveFiles for Files {
         let id = FileId::from_raw(self.hub.next_id());
         let attachment = Attachment {
             description: named.description.clone().and_then(|text| description(text).ok().flatten()),
+            voice: named.voice.clone().and_then(|voice| voice.checked().ok()),
             state: FileState::Checking,
             ..Attachment::new(id, file_name::shown(&named.name), media_type::UNKNOWN, size)
         };

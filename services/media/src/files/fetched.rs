@@ -44,6 +44,7 @@ impl Files {
             media_type: String::new(),
             size: 0,
             description: None,
+            voice: None,
             stored: None,
         };
         let mut id = Some(self.add(user, &named, &given).await.ok()??.id.to_string());

@@ -10,7 +10,7 @@ use hubbub_files::{
     storage::{ByteStream, StorageError, key},
 };
 use hubbub_protocol::{
-    attachment::{Attachment, FileState},
+    attachment::{Attachment, FileState, Voice},
     error::{ErrorCode, Refusal},
     file_name,
     ids::{CommunityId, FileId, UserId},
@@ -106,7 +106,8 @@ impl Files {
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `too_large`, `quota_exceeded`, `conflict`, `unavailable`.
     pub async fn create(&self, user: UserId, wanted: CreateFile) -> Result<UploadSlot, Refusal> {
-        let CreateFile { name, media_type, size, description: text, room } = wanted;
+        let CreateFile { name, media_type, size, description: text, room, voice } = wanted;
+        let voice = voice.map(Voice::checked).transpose()?;
         if size == 0 {
             return Err(Refusal::field("size", "this file is empty: choose another one"));
         }
@@ -126,8 +127,11 @@ impl Files {
             essence(&media_type),
             size,
         );
-        let file =
-            File::new(Attachment { description, state: FileState::Uploading, ..named }, user, self.hub.now());
+        let file = File::new(
+            Attachment { description, voice, state: FileState::Uploading, ..named },
+            user,
+            self.hub.now(),
+        );
         // Added before it is counted, so that uploads which begin at the same time cannot all fit.
         self.store().add_file(&file).await.or_unavailable()?;
         if let Err(refusal) = self.check_quota(user).await {

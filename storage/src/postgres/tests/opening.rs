@@ -150,7 +150,7 @@ async fn words_of_what_was_deleted_under_the_release_before_are_taken_out() {
     let bodies = [
         EventBody::MessageCreated(Box::new(created)),
         EventBody::ThreadCreated { target, room, title: SECRET.to_owned() },
-        EventBody::MessageDeleted { target, reason: None },
+        EventBody::MessageDeleted { target, reason: None, moved_to: None },
     ];
     for (seq, body) in (1..).zip(bodies) {
         let event = Event { room: ROOM, seq: Seq(seq), ts: Timestamp(7), by: ADA, key: None, body };

@@ -69,6 +69,8 @@ const FILL: &str = "
     INSERT INTO sanction SELECT g % 400, 1 + g % 2, g, NULL, NULL, g, NULL FROM generate_series(1000, 20000) g;
     INSERT INTO audit_entry SELECT g % 400, g, g, g, 'a', NULL, NULL, NULL, '{}' FROM generate_series(1000, 20000) g;
     INSERT INTO report SELECT g % 400, g, g, g, 0, 0, 'r', NULL, g FROM generate_series(1000, 20000) g;
+    INSERT INTO member_note SELECT g % 400, g, g, true, g, 'n', g, NULL FROM generate_series(1000, 20000) g;
+    INSERT INTO self_assignable_role SELECT g % 4000, g FROM generate_series(1000, 20000) g;
     INSERT INTO user_block SELECT g % 4000, g FROM generate_series(1000, 20000) g;
     INSERT INTO thread_follow SELECT g % 4000, g, true, 1 FROM generate_series(1000, 20000) g;
     INSERT INTO room_preference SELECT g % 900, g, true, NULL FROM generate_series(1000, 20000) g;

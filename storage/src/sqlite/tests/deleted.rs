@@ -29,7 +29,7 @@ fn events() -> Vec<NewEvent> {
     let bodies = [
         EventBody::MessageEdited { target, text: edited, mentions: Mentions::default() },
         EventBody::ThreadCreated { target, room: THREAD, title: SECRET.to_owned() },
-        EventBody::MessageDeleted { target, reason: None },
+        EventBody::MessageDeleted { target, reason: None, moved_to: None },
     ];
     let first = messages(0, 1).shards.remove(0).events.remove(0);
     let later = (2..).zip(bodies).map(|(seq, body)| {

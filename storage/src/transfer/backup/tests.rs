@@ -187,6 +187,9 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
         "room_preference",
         "saved_message",
         "scheduled_message",
+        "member_note",
+        "self_assignable_role",
+        "draft",
         "notification_settings",
         "notification",
         "notification_deferred",
@@ -236,6 +239,12 @@ async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later
                 "link_previews",
                 "invisible",
                 "retention_days",
+                "bio",
+                "pronouns",
+                "time_zone",
+                "nickname",
+                "answer",
+                "requests",
             ];
             let is_community = table["name"] == "community";
             let columns = table["columns"].as_array_mut().expect("columns");

@@ -139,3 +139,34 @@ async fn what_shows_a_picture_forgets_it_when_it_is_removed() {
         assert_eq!(lab.column(&lab.bob, "~/emoji", "/name").await, json!([]));
     }
 }
+
+#[tokio::test]
+async fn only_audio_becomes_a_voice_message() {
+    let lab = Lab::new().await;
+    let voice = json!({"duration_ms": 1_200, "waveform": [0, 128, 255]});
+    let ogg = [&b"OggS"[..], &[0; 60]].concat();
+    for (bytes, shown) in [(&ogg[..], &voice), (b"plain words", &Null)] {
+        let wanted = json!({"name": "voice", "type": "image/png", "size": bytes.len(), "voice": voice});
+        let slot = lab.done(&lab.bob, "POST /v1/files", wanted).await;
+        lab.put(&slot, bytes).await;
+        let file = lab.complete(&lab.bob, &slot).await;
+        assert_eq!(lab.send_file(&lab.bob, file.text("id")).await.body["files"][0]["voice"], *shown);
+    }
+    for voice in [json!({"duration_ms": 1_200_001}), json!({"duration_ms": 1, "waveform": vec![1; 65]})] {
+        let wanted = json!({"name": "voice", "size": 1, "voice": voice});
+        assert_eq!(lab.code(&lab.bob, "POST /v1/files", wanted).await, "bad_request");
+    }
+}
+
+#[tokio::test]
+async fn the_file_of_a_moved_message_is_for_the_readers_of_its_new_room() {
+    let lab = Lab::new().await;
+    let (file, eve) = (lab.upload(&lab.bob, "notes.txt", b"words").await, lab.member("eve").await);
+    let seq = lab.send_file(&lab.bob, &file).await.body["seq"].clone();
+    let staff = lab.make_room(json!({"name": "staff", "private": true})).await;
+    assert_eq!(lab.fetch(&eve, &file).await.bytes, b"words");
+    lab.done(&lab.ada, &format!("POST {}", lab.room("/moves")), json!({"seqs": [seq], "to": staff.text("id")}))
+        .await;
+    assert_eq!(lab.fetch(&lab.ada, &file).await.bytes, b"words");
+    assert_eq!(lab.fetch(&eve, &file).await.code(), "not_found");
+}

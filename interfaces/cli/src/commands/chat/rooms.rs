@@ -111,6 +111,9 @@ mod tests {
             link_previews: false,
             locked: false,
             solved: false,
+            answer: None,
+            request: false,
+            declined: false,
             auto_archive_s: None,
             retention_days: None,
         };

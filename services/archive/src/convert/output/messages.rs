@@ -36,6 +36,7 @@ impl Output<'_> {
             size,
             sha256: sha256.clone(),
             description: None,
+            voice: None,
             stored: None,
         })
     }

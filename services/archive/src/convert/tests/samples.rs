@@ -16,7 +16,8 @@ pub(crate) fn all() -> Vec<Sample> {
 
 pub(crate) fn slack() -> Sample {
     let thread = "1700000001.000200";
-    let ana = json!({"id": "U1", "name": "ana", "profile": {"real_name": "Ana Lima", "email": "ana@example.org"}});
+    let profile = json!({"real_name": "Ana Lima", "email": "ana@example.org", "title": "Pilot", "pronouns": "she"});
+    let ana = json!({"id": "U1", "name": "ana", "tz": "Europe/Lisbon", "profile": profile});
     let joined = json!({"type": "message", "subtype": "channel_join", "ts": "1700000000.000100", "user": "U1", "text": "<@U1> has joined the channel"});
     let first = json!({
         "type": "message", "ts": thread, "thread_ts": thread, "user": "U1", "edited": {"user": "U1"},
@@ -98,7 +99,7 @@ pub(crate) fn mattermost() -> Sample {
         line("team", json!({"name": "b"})),
         line("channel", json!({"team": "a", "name": "town", "display_name": "Town", "type": "O"})),
         line("channel", json!({"team": "b", "name": "town", "display_name": "Town", "type": "O"})),
-        line("user", json!({"username": "ana", "teams": team("a")})),
+        line("user", json!({"username": "ana", "nickname": "Ana", "position": "Pilot", "teams": team("a")})),
         line("user", json!({"username": "bob", "teams": team("b")})),
         line("post", post),
         line(
@@ -113,7 +114,9 @@ pub(crate) fn mattermost() -> Sample {
 pub(crate) fn zulip() -> Sample {
     let realm = json!({
         "zerver_realm": [{"string_id": "tea", "name": "Tea"}],
-        "zerver_userprofile": [{"id": 1, "full_name": "Ana A"}, {"id": 2, "full_name": "Bob B"}],
+        "zerver_userprofile": [{"id": 1, "full_name": "Ana A", "timezone": "Europe/Lisbon"}, {"id": 2, "full_name": "Bob B"}],
+        "zerver_customprofilefieldvalue": [{"field": 1, "user_profile": 1, "value": "Pilot"}, {"field": 2, "user_profile": 1, "value": "she"}],
+        "zerver_customprofilefield": [{"id": 1, "name": "Biography", "field_type": 2}, {"id": 2, "name": "Pronomes", "field_type": 8}],
         "zerver_stream": [{"id": 1, "name": "general"}, {"id": 2, "name": "staff", "invite_only": true}],
         "zerver_recipient": [{"id": 5, "type": 2, "type_id": 1}, {"id": 6, "type": 2, "type_id": 2}, {"id": 7, "type": 1, "type_id": 2}],
         "zerver_subscription": [{"recipient": 6, "user_profile": 1}, {"recipient": 6, "user_profile": 2, "active": false}],
@@ -161,7 +164,10 @@ pub(crate) fn rocket_chat() -> Sample {
     };
     let team = json!({"_id": "r1", "t": "p", "name": "team", "teamMain": true, "teamId": "t1"});
     vec![
-        collection("users.bson", &[json!({"_id": "u1", "username": "ana", "__rooms": ["r1", "r2"]})]),
+        collection(
+            "users.bson",
+            &[json!({"_id": "u1", "username": "ana", "nickname": "Ana", "bio": "Pilot", "__rooms": ["r1", "r2"]})],
+        ),
         collection(
             "rocketchat_room.bson",
             &[team, json!({"_id": "r2", "t": "c", "name": "inner", "teamId": "t1"})],

@@ -1,0 +1,117 @@
+//! Nicknames and profiles.
+//!
+//! No permission rests on them, so they are stored without an event in the community's log, and hold up no other change.
+
+use hubbub_protocol::{
+    automod::AutomodAction,
+    error::{ErrorCode, Refusal},
+    ids::UserId,
+    permissions::Permissions,
+};
+use hubbub_storage::{Effect, ModerationEffect, metadata::Profile, moderation::RENAME_ACTION};
+use serde_json::json;
+
+use super::Members;
+use crate::{
+    answer::OrUnavailable as _,
+    automod::{EXEMPTING_PERMISSION, Screening, Violation, excerpt},
+    communities::shared::Action,
+    peers::MetadataChange,
+    permissions::MemberContext,
+    profiles::{checked_nickname, checked_profile},
+};
+
+impl Members {
+    /// Sets a member's nickname; an empty one removes it.
+    ///
+    /// # Errors
+    /// `bad_request`, `blocked_by_automod`, `conflict`, `forbidden`, `not_found`, `unavailable`.
+    pub async fn set_nickname(&self, action: &Action, user: UserId, nickname: &str) -> Result<(), Refusal> {
+        let (shared, community, is_own) = (&*self.shared, action.community, user == action.by);
+        let actor = shared.context(action.by, community).await?;
+        if is_own {
+            actor.require(Permissions::CHANGE_NAME, "change your nickname")?;
+        } else {
+            actor.require(Permissions::MANAGE_NAMES, "change the nicknames of others")?;
+        }
+        let subject = shared.subject(&actor, user).await?;
+        let before = &subject.member.as_ref().ok_or_else(|| Refusal::not_found("member"))?.nickname;
+        if !is_own {
+            actor.check_outranks(&subject, Permissions::MANAGE_NAMES)?;
+        }
+        let after = checked_nickname(nickname)?;
+        if after == *before {
+            return Ok(());
+        }
+        if shared.metadata_cache.user(user).await?.is_none_or(|account| account.is_erased()) {
+            return Err(Refusal::new(
+                ErrorCode::Conflict,
+                "this person's name was removed, so they get no new one",
+            ));
+        }
+        if let Some(text) = &after {
+            self.screen(&actor, "nickname", text, AutomodAction::Timeout).await?;
+        }
+        let audit = (!is_own).then(|| {
+            let entry = shared.env.audit_entry(Some(action.by), RENAME_ACTION, action.reason.clone());
+            let entry = entry.with_changes(&json!({"nickname": before}), &json!({"nickname": after}));
+            ModerationEffect::AddAuditEntry(entry.about_user(user)).of(community)
+        });
+        let mut effects = vec![ModerationEffect::PutNickname(user, after).of(community)];
+        effects.extend(audit);
+        shared.env.store.apply(&effects).await.or_unavailable()?;
+        shared.invalidator.metadata_changed(vec![MetadataChange::nickname(community, user)]).await;
+        shared.push_nicknames(user).await;
+        Ok(())
+    }
+
+    /// Checks a change of a user's profile, also against the automod rules of all their communities. Returns the effect
+    /// that stores it, unless it changes nothing.
+    ///
+    /// # Errors
+    /// `bad_request`, `blocked_by_automod`, `not_found`, `unavailable`.
+    pub async fn check_profile(&self, user: UserId, change: Profile) -> Result<Option<Effect>, Refusal> {
+        if change == Profile::default() {
+            return Ok(None);
+        }
+        let (metadata_cache, change) = (&self.shared.metadata_cache, checked_profile(change)?);
+        let account = metadata_cache.user(user).await?.ok_or_else(|| Refusal::not_found("user"))?;
+        let Profile { bio, pronouns, .. } = &account.profile;
+        for (field, before, after) in [("bio", bio, &change.bio), ("pronouns", pronouns, &change.pronouns)] {
+            let Some(text) = after.as_ref().filter(|text| !text.is_empty() && before != after) else { continue };
+            for community in metadata_cache.communities_of(user).await? {
+                let Some(author) = metadata_cache.context(user, community.id).await? else { continue };
+                // A profile is not written in any one community, so it earns no timeout there.
+                self.screen(&author, field, text, AutomodAction::Block).await?;
+            }
+        }
+        Ok(Some(Effect::UpdateProfile(user, Box::new(change))))
+    }
+
+    /// Applies a community's automod rules to a text that is in no room, with at most the action `strictest`.
+    async fn screen(
+        &self,
+        author: &MemberContext,
+        field: &str,
+        text: &str,
+        strictest: AutomodAction,
+    ) -> Result<(), Refusal> {
+        let Some(member) = author.member.clone().filter(|_| !author.granted().has(EXEMPTING_PERMISSION)) else {
+            return Ok(());
+        };
+        let (env, community) = (&self.shared.env, &author.community);
+        let screening = Screening {
+            policy: self.shared.metadata_cache.policy(community.id).await?,
+            member,
+            room: community.id.log(),
+        };
+        let Some(found) = screening.check(screening.room, text, 1) else { return Ok(()) };
+        let violation = Violation { excerpt: Some(excerpt(text)), action: found.action.min(strictest), ..found };
+        let refusal = violation.refusal().map(|refusal| {
+            let message = format!("the rule “{}” of {} does not allow this text", violation.rule, community.name);
+            Refusal { message, field: Some(field.to_owned()), ..refusal }
+        });
+        env.jobs.enqueue(Vec::from_iter(violation.into_job(env))).await.or_unavailable()?;
+        refusal.map_or(Ok(()), Err)
+    }
+}

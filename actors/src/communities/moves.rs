@@ -1,0 +1,204 @@
+//! Moving messages to another room or into a thread: who may, and the job that finishes a move after a crash.
+//!
+//! A room has at most one such job. A request that finds another one finishes that first, so a retry after a crash
+//! continues with the copies that exist.
+
+use std::sync::Arc;
+
+use hubbub_jobs::{JobError, Payload, Queue};
+use hubbub_protocol::{
+    audit::AuditEntry,
+    error::{ErrorCode, Refusal},
+    ids::{CommunityId, MessageKey, RoomId, Seq, UserId},
+    message::MessageState,
+    permissions::Permissions,
+    rest::{MessageMove, MoveMessages, Moves},
+    room::RoomKind,
+};
+use hubbub_storage::{ModerationEffect, jobs::Job, metadata::Room};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::{Members, shared::Shared};
+use crate::{
+    answer::{OrUnavailable as _, busy},
+    caller::Caller,
+    metadata_cache::Access,
+    permissions::{is_open, is_published},
+};
+
+/// Moves of others that a request finishes before it reports `busy`.
+const TURNS_MAX: usize = 4;
+
+/// The job that moves messages, each with the key of its copy.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Move {
+    community: CommunityId,
+    by: UserId,
+    from: RoomId,
+    to: RoomId,
+    messages: Vec<(Seq, MessageKey)>,
+    audit: AuditEntry,
+}
+
+impl Payload for Move {
+    const QUEUE: Queue = Queue::new("move", 2);
+}
+
+/// Moves messages between the rooms of a community.
+#[derive(Debug, Clone)]
+pub struct MessageMoves {
+    shared: Arc<Shared>,
+}
+
+impl MessageMoves {
+    pub(crate) fn new(shared: &Arc<Shared>) -> Self {
+        Self { shared: shared.clone() }
+    }
+
+    /// Moves messages out of the room `from`. Repeating the request gives the same result.
+    ///
+    /// # Errors
+    /// `bad_request`, `forbidden`, `not_found`, `archived`, `conflict`, `blocked_by_automod` or `wider_audience`, and
+    /// nothing is moved. After `busy` or `unavailable` the move may still be finished in the background.
+    pub async fn move_messages(
+        &self,
+        caller: Caller,
+        from: RoomId,
+        wanted: MoveMessages,
+    ) -> Result<Moves, Refusal> {
+        let (MoveMessages { seqs, to, confirm }, env) = (wanted, &self.shared.env);
+        let (source, permissions) = self.shared.room_metadata(caller, from).await?;
+        let may_move = permissions.has(Permissions::MOVE_MESSAGES | Permissions::HISTORY);
+        let community =
+            source.community.filter(|_| may_move).ok_or_else(|| Refusal::forbidden("move messages here"))?;
+        let target = self.shared.metadata_cache.access(caller.user, to).await?;
+        self.check_rooms(&source, &target).await?;
+        let messages = self.shared.rooms.selected(from, &seqs).await?;
+        if target.room.kind == RoomKind::Forum && messages.len() > 1 {
+            let text =
+                "a forum holds only posts: move one message, start its thread, and move the others into that";
+            return Err(Refusal::field("to", text));
+        }
+        for message in &messages {
+            self.check_message(message, &target).await?;
+        }
+        if !confirm && self.is_wider(caller.user, community, &source, &target.room).await? {
+            let message =
+                "more people can read that room than this one: to move the messages anyway, set `confirm`";
+            return Err(Refusal::new(ErrorCode::WiderAudience, message));
+        }
+        let now = env.now().0.cast_unsigned();
+        let key = || MessageKey(uuid::Builder::from_unix_timestamp_millis(now, &rand::random()).into_uuid());
+        let messages: Vec<_> = messages.iter().map(|message| (message.seq, key())).collect();
+        // A thread's title may quote a message, which the audit log must not keep.
+        let listed = self.shared.metadata_cache.above(&source).await?;
+        let audit = env.audit_entry(Some(caller.user), "messages.moved", None).about(&listed.id, &listed.name);
+        let audit = audit.with_values(&json!({"room": to, "messages": messages.len()}));
+        Box::pin(self.run_in_turn(Move { community, by: caller.user, from, to, messages, audit })).await
+    }
+
+    async fn check_rooms(&self, source: &Room, target: &Access) -> Result<(), Refusal> {
+        let room = &target.room;
+        if room.id == source.id || room.community != source.community || room.kind == RoomKind::Community {
+            return Err(Refusal::field("to", "`to` must be another room or thread of the same community"));
+        }
+        if !target.permissions.has(Permissions::SEND) {
+            return Err(Refusal::forbidden("send in that room"));
+        }
+        let metadata_cache = &self.shared.metadata_cache;
+        if metadata_cache.is_archived(source).await? || metadata_cache.is_archived(room).await? {
+            return Err(Refusal::new(ErrorCode::Archived, "one of the two rooms is archived: reopen it first"));
+        }
+        Ok(())
+    }
+
+    async fn check_message(&self, message: &MessageState, target: &Access) -> Result<(), Refusal> {
+        let seq = message.seq;
+        match message.moved_to {
+            Some(place) if place.room == target.room.id => return Ok(()),
+            Some(_) => {
+                let text = format!("message {seq} is already in another room: move it from there");
+                return Err(Refusal::new(ErrorCode::Conflict, text));
+            }
+            None if message.deleted => return Err(Refusal::not_found("message")),
+            None => {}
+        }
+        if let Some((thread, _)) = message.thread
+            && self.shared.metadata_cache.room(thread).await?.is_some()
+        {
+            return Err(Refusal::field(
+                "seqs",
+                format!("message {seq} has a thread, which cannot move: leave it out"),
+            ));
+        }
+        if !message.files.is_empty() && !target.permissions.has(Permissions::ATTACH) {
+            return Err(Refusal::forbidden("attach files in that room"));
+        }
+        // A match only refuses the move. The text is not the caller's, so nobody is reported or timed out.
+        let violation =
+            target.screening.as_ref().and_then(|rules| rules.check(target.room.id, &message.words(), 1));
+        violation.and_then(|violation| violation.refusal()).map_or(Ok(()), Err)
+    }
+
+    /// Whether anyone can read `to` who cannot read `from`: a visitor from the web, a future member, or a member.
+    async fn is_wider(
+        &self,
+        user: UserId,
+        community: CommunityId,
+        from: &Arc<Room>,
+        to: &Arc<Room>,
+    ) -> Result<bool, Refusal> {
+        let (metadata_cache, community) = (&self.shared.metadata_cache, self.shared.metadata(community).await?);
+        let (from, to) = (metadata_cache.above(from).await?, metadata_cache.above(to).await?);
+        let is_readable = |room: &Room| is_open(room, &community, Permissions::HISTORY);
+        if is_published(&to, &community) && !is_published(&from, &community)
+            || is_readable(&to) && !is_readable(&from)
+        {
+            return Ok(true);
+        }
+        if from.id == to.id || is_readable(&from) && from.overwrites.is_empty() {
+            return Ok(false);
+        }
+        let members = Members::new(&self.shared);
+        let (_, mut before) = members.viewers(user, &from, 0..u64::MAX).await?;
+        let (_, after) = members.viewers(user, &to, 0..u64::MAX).await?;
+        before.sort_unstable();
+        Ok(after.iter().any(|viewer| before.binary_search(viewer).is_err()))
+    }
+
+    /// Stores the move as its room's job, after finishing any that is there, and runs it.
+    async fn run_in_turn(&self, wanted: Move) -> Result<Moves, Refusal> {
+        let (jobs, store) = (&self.shared.env.jobs, &self.shared.env.store);
+        for _ in 0..TURNS_MAX {
+            let job = Job { key: wanted.from.to_string(), ..jobs.leased_job(&wanted) };
+            jobs.enqueue(vec![job.clone()]).await.or_unavailable()?;
+            let Some(stored) = store.job_by_key(&job.kind, &job.key).await.or_unavailable()? else { continue };
+            if stored.id == job.id {
+                return Ok(jobs.run_now::<Move, _>(job, self.clone().run(wanted)).await?);
+            }
+            self.clone().run(serde_json::from_str(&stored.payload).map_err(|_| busy())?).await?;
+            store.delete_job(stored.id, stored.version).await.or_unavailable()?;
+        }
+        Err(busy())
+    }
+
+    /// Runs a job from its beginning. If the new room has been deleted, the remaining messages stay where they are.
+    pub(crate) async fn run(self, job: Move) -> Result<Moves, JobError> {
+        let (Move { community, by, from, to, messages, audit }, store) = (job, &self.shared.env.store);
+        let (mut moved, mut audit) = (Vec::new(), Some(audit));
+        for (seq, key) in messages {
+            if store.room(to).await?.is_none() {
+                break;
+            }
+            // A repeated request has nothing left to move, and adds no entry.
+            let is_pending = audit.is_some() && store.message(from, seq).await?.is_some_and(|found| !found.deleted);
+            if let Some(entry) = audit.take_if(|_| is_pending) {
+                store.apply(&[ModerationEffect::AddAuditEntry(entry).of(community)]).await?;
+            }
+            let place = Box::pin(self.shared.rooms.move_message(by, (from, seq), to, key)).await?;
+            moved.extend(place.map(|place| MessageMove { from: seq, room: place.room, seq: place.seq }));
+        }
+        Ok(Moves { moved })
+    }
+}

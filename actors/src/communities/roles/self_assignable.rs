@@ -1,0 +1,114 @@
+//! Roles that members take themselves.
+//!
+//! # Invariants
+//!
+//! * Such a role grants nothing beyond [`Permissions::MEMBER`], by itself or by an overwrite, and is exempt from no
+//!   automod rule. Whichever of two conflicting changes comes second is refused.
+//! * It gives no rank, and lifts neither raid mode nor an assigned role's denial; see [`crate::permissions`].
+
+use std::sync::Arc;
+
+use hubbub_protocol::{
+    error::{ErrorCode, Refusal},
+    event::EventBody,
+    permissions::Permissions,
+    roles::{Overwrite, Role},
+};
+use hubbub_storage::{
+    Effect, ModerationEffect,
+    metadata::{Policy, Room},
+};
+
+use super::Roles;
+use crate::{
+    answer::OrUnavailable as _,
+    communities::shared::audited_change::{Audience, State},
+    peers::{MetadataChange, wire::Scope},
+    permissions::MemberContext,
+};
+
+/// The name of the first of `permissions` that ordinary members do not have.
+fn first_privilege(permissions: Permissions) -> Option<&'static str> {
+    let beyond = permissions.without(Permissions::MEMBER);
+    Permissions::NAMES.iter().find(|(bit, _)| beyond.within(*bit) == *bit).map(|(_, name)| *name)
+}
+
+/// Checks that a self-assignable role may be given the `permissions` of a request's field.
+pub(super) fn check_permissions(field: &str, permissions: Permissions) -> Result<(), Refusal> {
+    let Some(name) = first_privilege(permissions) else { return Ok(()) };
+    let message = format!("a role that members choose themselves cannot have `{name}`: use another role for that");
+    Err(Refusal::field(field, message))
+}
+
+fn check_is_harmless(role: &Role, policy: &Policy, rooms: &[Arc<Room>]) -> Result<(), Refusal> {
+    check_permissions("permissions", role.permissions)?;
+    let of_categories = policy.categories.iter().map(|category| &category.overwrites);
+    let mut lists = rooms.iter().map(|room| &room.overwrites).chain(of_categories);
+    // The room is not named, since it may be hidden from the caller.
+    if let Some(name) = lists.find_map(|list| first_privilege(Overwrite::find(list, role.id)?.allow)) {
+        let message = format!("a room or category allows this role `{name}`: remove that overwrite first");
+        return Err(Refusal::field("self_assignable", message));
+    }
+    if policy.automod.iter().any(|rule| rule.settings.exempt_roles.contains(&role.id)) {
+        return Err(Refusal::field("self_assignable", "an automod rule exempts this role: change that rule first"));
+    }
+    Ok(())
+}
+
+/// Checks a change of a role that is, was or becomes self-assignable.
+pub(super) fn check_change(state: &State, before: &Role, after: &Role) -> Result<(), Refusal> {
+    if before.self_assignable {
+        // Also in the change that ends it, because those who chose the role still have it.
+        check_permissions("permissions", after.permissions.without(before.permissions))
+    } else if after.self_assignable {
+        check_is_harmless(after, state.policy(), &state.rooms)?;
+        // The actor could take the role next.
+        MemberContext::check_has(state.actor.in_community(), after.permissions)
+    } else {
+        Ok(())
+    }
+}
+
+/// The effect that stores whether a role is self-assignable, if that changes.
+pub(super) fn effect(state: &State, before: &Role, after: &Role) -> Option<Effect> {
+    let change = ModerationEffect::SetSelfAssignable(after.id, after.self_assignable);
+    (before.self_assignable != after.self_assignable).then(|| change.of(state.id()))
+}
+
+impl Roles {
+    /// A member takes or drops a self-assignable role. Unlike an audited change this is not serialised, or a crowd on
+    /// the welcome page would hold up joins and moderators.
+    pub(super) async fn choose_role(
+        &self,
+        member: &MemberContext,
+        role: &Role,
+        holds: bool,
+    ) -> Result<(), Refusal> {
+        let (shared, community, user) = (&*self.shared, member.community.id, member.user);
+        member.require(Permissions::NONE, "choose roles here")?;
+        if member.timed_out_until().is_some() {
+            return Err(Refusal::new(
+                ErrorCode::Forbidden,
+                "you can choose roles again once your timeout has ended",
+            ));
+        }
+        if member.roles().any(|held| held.id == role.id) == holds {
+            return Ok(());
+        }
+        let rooms = shared.metadata_cache.rooms_of(community).await?;
+        let change = if holds {
+            // A node of an earlier release may have given the role more.
+            check_is_harmless(role, &member.policy, &rooms)?;
+            ModerationEffect::AddRole(user, role.id)
+        } else {
+            ModerationEffect::RemoveRole(user, role.id)
+        };
+        shared.env.store.apply(&[change.of(community)]).await.or_unavailable()?;
+        shared.invalidator.metadata_changed(vec![MetadataChange::RoomsOfMember { rooms: Vec::new(), user }]).await;
+        shared.start_markers(member, &rooms).await;
+        shared.enforce(community, Scope::Community(community), Audience::Member(user)).await;
+        let roles = shared.subject(member, user).await?.roles().map(|role| role.id.to_string()).collect();
+        shared.record_or_warn(community.log(), user, EventBody::MemberUpdated { user, roles }).await;
+        Ok(())
+    }
+}

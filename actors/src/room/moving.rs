@@ -1,0 +1,89 @@
+//! The rules for moving one message: what its copy says, and what the copy lacks of an original that has changed since.
+
+use hubbub_protocol::{
+    emoji::Emoji,
+    event::{EventBody, Forwarded, MessageContent, Moved},
+    ids::{Seq, UserId},
+    message::MessageState,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+
+/// A message on its way into another room.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct MessageCopy {
+    content: MessageContent,
+    /// Reactions that an archive only counted. Adding them twice would count them twice, so they come with the message.
+    unnamed: Vec<(Emoji, u32)>,
+}
+
+impl MessageCopy {
+    /// The copy of `original`, which `by` moves. `reply_to` is a message of the new room.
+    pub(crate) fn of(original: &MessageState, by: UserId, reply_to: Option<Seq>) -> Self {
+        let MessageState { room, seq, edited_at, .. } = *original;
+        let content = MessageContent {
+            text: original.text.clone(),
+            reply_to,
+            files: original.files.clone(),
+            mentions: original.mentions.clone(),
+            imported: original.imported.clone(),
+            poll: original.poll.as_ref().map(|state| state.poll.clone()),
+            forwarded: original.forwarded.map(|from| Forwarded { from_thread: false, ..from }),
+            also_to_room: false,
+            moved: Some(Moved { room, seq, ts: original.written_at(), by, edited_at }),
+        };
+        let counted = original.reactions.iter().filter(|reacted| reacted.unnamed > 0);
+        Self { content, unnamed: counted.map(|reacted| (reacted.emoji.clone(), reacted.unnamed)).collect() }
+    }
+
+    /// The events that create it, the first of which gets the seq `target`.
+    pub(super) fn events(self, target: Seq) -> impl Iterator<Item = EventBody> {
+        let react = move |(emoji, count)| EventBody::ReactionAdded { target, emoji, count: Some(count) };
+        std::iter::once(EventBody::MessageCreated(Box::new(self.content)))
+            .chain(self.unnamed.into_iter().map(react))
+    }
+}
+
+/// A hash of what people can change about a message. The original is deleted only while it has the one that was copied.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fingerprint([u8; 32]);
+
+impl Fingerprint {
+    pub(crate) fn of(message: &MessageState) -> Self {
+        let reactions: Vec<_> = message.reactions.iter().map(|reacted| (&reacted.emoji, &reacted.users)).collect();
+        let poll = message.poll.as_ref().map(|state| (state.poll.closes_at, Vec::from_iter(state.votes())));
+        Self(Sha256::digest(json!([message.text, reactions, poll]).to_string()).into())
+    }
+}
+
+/// The events that `copy` lacks, each with its author. They only add, because people may already be using the copy.
+pub(crate) fn missing_events(original: &MessageState, copy: &MessageState) -> Vec<(UserId, EventBody)> {
+    let (target, mut events) = (copy.seq, Vec::new());
+    if copy.deleted {
+        return events;
+    }
+    if original.text != copy.text && original.edited_at >= copy.edited_at {
+        // The edit of the original has notified whom it newly mentions.
+        let (text, mentions) = (original.text.clone(), copy.mentions.clone());
+        events.push((copy.by, EventBody::MessageEdited { target, text, mentions }));
+    }
+    for reacted in &original.reactions {
+        let users = reacted.users.iter().filter(|user| !copy.has_reacted(&reacted.emoji, **user));
+        let body = EventBody::ReactionAdded { target, emoji: reacted.emoji.clone(), count: None };
+        events.extend(users.map(|user| (*user, body.clone())));
+    }
+    if let (Some(original), Some(mut poll)) = (&original.poll, copy.poll.clone()) {
+        for (user, answers) in original.votes() {
+            if poll.vote_of(user).is_empty() {
+                let (counts, voters) = poll.totals_with(user, answers);
+                poll.vote(user, answers);
+                events.push((user, EventBody::PollVoted { target, answers: answers.to_vec(), counts, voters }));
+            }
+        }
+        if original.poll.closes_at < poll.poll.closes_at {
+            events.push((copy.by, EventBody::PollClosed { target }));
+        }
+    }
+    events
+}

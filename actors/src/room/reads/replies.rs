@@ -1,0 +1,51 @@
+//! The end of a thread, as a list of threads shows it. At most two reads, however long the thread is.
+
+use hubbub_protocol::{
+    error::Refusal,
+    ids::{RoomId, Seq},
+    message::{Message, MessageState},
+};
+use hubbub_storage::Window;
+
+use super::Rooms;
+use crate::{answer::OrUnavailable as _, caller::Caller};
+
+/// The newest messages of a thread that are looked at, and so the highest count of new ones.
+const REACH: u8 = 99;
+
+/// See the module.
+#[derive(Debug, Default)]
+pub(crate) struct Replies {
+    /// The newest message that is not deleted.
+    pub last: Option<Message>,
+    /// How many messages of others are unread.
+    pub new: u32,
+}
+
+impl Rooms {
+    /// The replies of a thread that ends at `head`, for a caller who has read it up to `read`.
+    pub(crate) async fn replies(
+        &self,
+        caller: Caller,
+        thread: RoomId,
+        read: Seq,
+        head: Seq,
+    ) -> Result<Replies, Refusal> {
+        if head == Seq(0) {
+            return Ok(Replies::default());
+        }
+        self.may_read(caller, thread).await?;
+        let limit = u8::try_from(head.0.saturating_sub(read.0)).unwrap_or(REACH).clamp(1, REACH);
+        let mut page = self.store().messages(thread, Window::Newest, limit.into()).await.or_unavailable()?;
+        if limit < REACH && page.more_before && page.messages.iter().all(|message| message.deleted) {
+            page = self.store().messages(thread, Window::Newest, REACH.into()).await.or_unavailable()?;
+        }
+        page.messages.retain(|message| !message.deleted);
+        let is_new = |message: &MessageState| {
+            message.seq > read && message.by != caller.user && message.imported.is_none() && message.moved.is_none()
+        };
+        let new = page.messages.iter().map(|message| u32::from(is_new(message))).sum();
+        let last = self.seen_by(caller.user, Vec::from_iter(page.messages.pop())).await?.pop();
+        Ok(Replies { last, new })
+    }
+}

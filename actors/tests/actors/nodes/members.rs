@@ -1,0 +1,51 @@
+//! Nicknames, warnings and raid mode reach the caches and devices of other nodes.
+
+use hubbub_actors::communities::Action;
+use hubbub_protocol::{
+    op::{Op, Page, WatchTarget},
+    rest::StartRaidMode,
+};
+use serde_json::json;
+
+use super::cluster::Nodes;
+
+#[tokio::test(start_paused = true)]
+async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
+    let nodes = Nodes::new(2).await;
+    let (here, there) = (nodes.node(1), nodes.node(2));
+    let (ada, bob) = (here.user("ada").await, here.user("bob").await);
+    let (community, room) = here.community(ada, &[bob]).await;
+    here.say(bob, room, "hi").await;
+    let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
+    of_ada.ask(2, Op::Watch(WatchTarget::UsersAndList { users: Vec::new(), room })).await;
+    let history = async || {
+        let before = there.store.faults().reads();
+        let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she may");
+        (json!(page.users[0].nicknames), there.store.faults().reads() - before)
+    };
+    let (_, reads) = history().await;
+
+    let own = Action { by: bob.user, community, reason: None };
+    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("a member may");
+    let nicknames = json!({community.to_string(): "Skipper"});
+    assert_eq!(history().await.0, nicknames);
+    of_bob.until("told", |frame| frame["ev"] == "user" && frame["nicknames"] == nicknames).await;
+    let told = of_ada.until("told", |frame| frame["ev"] == "members").await;
+    assert_eq!((&told["changed"], &told["joined"]), (&json!([bob.user]), &json!([])));
+    assert!(history().await.1 <= reads);
+    assert_eq!(there.connect(bob).await.frames()[0]["ok"]["user"]["nicknames"], nicknames);
+}
+
+#[tokio::test(start_paused = true)]
+async fn moderators_are_told_of_raid_mode_and_a_member_of_a_warning() {
+    let nodes = Nodes::new(2).await;
+    let (here, there) = (nodes.node(1), nodes.node(2));
+    let (ada, bob) = (here.user("ada").await, here.user("bob").await);
+    let owner = Action { by: ada.user, community: here.community(ada, &[bob]).await.0, reason: None };
+    let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
+    here.hub.moderation().set_raid_mode(&owner, Some(&StartRaidMode::default())).await.expect("the owner may");
+    of_ada.until("told", |frame| frame["raid_mode_changed"] == true).await;
+    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner may");
+    of_bob.until("told", |frame| frame["warnings_changed"] == true).await;
+    assert!(of_bob.frames().iter().all(|frame| frame["raid_mode_changed"].is_null()));
+}

@@ -1,0 +1,63 @@
+//! Moving and deleting several messages at once.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{ids::RoomId, rest};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    communities::ReasonQuery,
+    error::ApiResult,
+    extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(move_messages)).routes(routes!(delete_messages))
+}
+
+/// Moves messages to another room or into a thread, with their authors, times, files and reactions. It is safe to retry.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/moves", tag = "messages",
+    params(("r" = RoomId, Path)),
+    request_body = rest::MoveMessages,
+    responses(
+        (status = 200, description = "Their new places", body = rest::Moves),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`wider_audience`, `archived`, `conflict`"),
+        (status = 422, description = "`blocked_by_automod`"),
+    )
+)]
+async fn move_messages(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(wanted): ApiJson<rest::MoveMessages>,
+) -> ApiResult<Json<rest::Moves>> {
+    Ok(Json(app.hub.moves().move_messages(caller, room, wanted).await?))
+}
+
+/// Deletes several messages. It is safe to retry.
+#[utoipa::path(
+    post, path = "/v1/rooms/{r}/deletions", tag = "messages",
+    params(("r" = RoomId, Path)),
+    request_body = rest::DeleteMessages,
+    responses(
+        (status = 204, description = "They are deleted"),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`archived`"),
+    )
+)]
+async fn delete_messages(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(wanted): ApiJson<rest::DeleteMessages>,
+) -> ApiResult<StatusCode> {
+    let reason = ReasonQuery { reason: wanted.reason }.checked()?;
+    app.hub.rooms().delete_all(caller, room, &wanted.seqs, reason).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,78 @@
+//! The caller's drafts.
+
+use axum::{Json, extract::State, http::StatusCode};
+use hubbub_app::state::App;
+use hubbub_protocol::{ids::RoomId, rest};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    error::ApiResult,
+    extract::{
+        body::ApiJson,
+        path::ApiPath,
+        query::{ApiQuery, PageQuery, paginate},
+        signed_in::SignedIn,
+    },
+};
+
+pub(super) fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(drafts)).routes(routes!(save_draft, delete_draft))
+}
+
+/// The caller's drafts, by room.
+#[utoipa::path(
+    get, path = "/v1/users/@me/drafts", tag = "users",
+    params(PageQuery),
+    responses(
+        (status = 200, description = "A page of drafts", body = rest::Page<rest::Draft>),
+        (status = 400, description = "`bad_request`"),
+    )
+)]
+async fn drafts(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiQuery(query): ApiQuery<PageQuery>,
+) -> ApiResult<Json<rest::Page<rest::Draft>>> {
+    Ok(Json(paginate(app.hub.personal().drafts(caller.user).await?, &query, |draft| draft.room)?))
+}
+
+/// Saves the draft of a room or thread, and pushes it to the caller's devices.
+#[utoipa::path(
+    put, path = "/v1/users/@me/drafts/{room}", tag = "users",
+    params(("room" = RoomId, Path)),
+    request_body = rest::SaveDraft,
+    responses(
+        (status = 200, description = "It is saved", body = rest::Draft),
+        (status = 400, description = "`bad_request`"),
+        (status = 403, description = "`not_member`, `forbidden`"),
+        (status = 404, description = "`not_found`"),
+        (status = 409, description = "`conflict`"),
+        (status = 422, description = "`too_long`"),
+    )
+)]
+async fn save_draft(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+    ApiJson(wanted): ApiJson<rest::SaveDraft>,
+) -> ApiResult<Json<rest::Draft>> {
+    Ok(Json(app.hub.personal().save_draft(caller.user, room, wanted.text).await?))
+}
+
+/// Removes a draft, if there is one.
+#[utoipa::path(
+    delete, path = "/v1/users/@me/drafts/{room}", tag = "users",
+    params(("room" = RoomId, Path)),
+    responses(
+        (status = 204, description = "The room has no draft"),
+        (status = 404, description = "`not_found`"),
+    )
+)]
+async fn delete_draft(
+    State(app): State<App>,
+    SignedIn(caller): SignedIn,
+    ApiPath(room): ApiPath<RoomId>,
+) -> ApiResult<StatusCode> {
+    app.hub.personal().delete_draft(caller.user, room).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
