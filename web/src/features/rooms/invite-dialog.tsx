@@ -9,7 +9,7 @@ import { useLiveText } from "@/lib/live-text.ts";
 import { usePermissions } from "@/lib/permissions.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { Choices } from "@/parts/roles/choices.tsx";
+import { RolePicker } from "@/parts/roles/role-picker.tsx";
 import { useRank } from "@/parts/roles/use-roles.ts";
 import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
@@ -123,7 +123,7 @@ interface RoleChoicesProps {
 }
 
 function RoleChoices({ community, ...props }: RoleChoicesProps) {
-    return <Choices label={text("invites.roles")} options={useRank(community).lowerRoles} {...props} />;
+    return <RolePicker label={text("invites.roles")} roles={useRank(community).lowerRoles} {...props} />;
 }
 
 /** Reuses one of the person's invites that gives no roles and is valid for most of a day, or creates a new one. */
