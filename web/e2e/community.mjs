@@ -102,7 +102,8 @@ export async function makeCommunity({ url, setupToken }) {
     await as("yuki", "POST", `/v1/rooms/${rooms["boat-shed"]}/messages`, {
         text: "The drill is back. The drill bits are *mostly* back.",
     });
-    const direct = await as("yuki", "POST", "/v1/dms", { users: [people.ana.id] });
+    // Ana begins it, so that it is no message request to her.
+    const direct = await as("ana", "POST", "/v1/dms", { users: [people.yuki.id] });
     await as("yuki", "POST", `/v1/rooms/${direct.id}/messages`, { text: "Do you have the key to the shed?" });
     return { people, community, rooms: { ...rooms, thread: thread.room, direct: direct.id }, said };
 }

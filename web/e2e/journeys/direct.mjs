@@ -7,7 +7,7 @@ export default async function direct({ open }) {
 
     await begin(sol, ["Dmitri Volk"]);
     await write(sol, "Is the ferry late again?");
-    await roomLink(dmitri, /Sol Okafor.*(unread|mention)/).click();
+    await dmitri.getByRole("list", { name: "Message requests" }).getByRole("link", { name: "Sol Okafor" }).click();
     await sees(dmitri, "Is the ferry late again?");
     await write(dmitri, "It has never been early.");
     await sees(sol, "It has never been early.");

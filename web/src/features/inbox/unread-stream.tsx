@@ -1,7 +1,11 @@
 /** Everything unread in one stream, with a bar of commands for the thumb that also names their keys. */
 
+import { isUnread } from "@hubbub/sdk";
 import { ArrowDown, Check, CheckCheck, Reply, Undo2 } from "lucide-react";
 import { type ComponentType, type ReactNode, type RefObject, useLayoutEffect, useRef } from "react";
+import { Link } from "wouter";
+import { useRooms } from "@/lib/client.ts";
+import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { Button } from "@/ui/button.tsx";
 import { Loading } from "@/ui/states.tsx";
@@ -110,12 +114,18 @@ function Command({ letter, label, icon, ...button }: CommandProps) {
 }
 
 function End({ left, onRestart }: { left: number; onRestart: () => void }) {
+    // Requests raise no badge, so this is where one learns of them.
+    const requests = [...useRooms().values()].filter((room) => room.request === "open" && isUnread(room));
+    const [request] = requests;
     const title = text(left ? "inbox.end" : "inbox.done");
     return (
         <section className={css.end} tabIndex={-1} aria-label={title} data-done={!left || undefined}>
             {!left && <CheckCheck size={64} />}
             <h2>{title}</h2>
             {left ? <Button onClick={onRestart}>{text("inbox.restart")}</Button> : <p>{text("inbox.doneNote")}</p>}
+            {request && (
+                <Link href={routes.room(request.id)}>{text("requests.waiting", { count: requests.length })}</Link>
+            )}
         </section>
     );
 }

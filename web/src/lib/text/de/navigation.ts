@@ -192,6 +192,7 @@ export const navigation: Record<keyof typeof english, string> = {
     "page.skip": "Zum Inhalt springen",
 
     "requests.title": "Nachrichtenanfragen",
+    "requests.waiting": "{count|one:# neue Nachrichtenanfrage|other:# neue Nachrichtenanfragen}",
     "requests.one": "Nachrichtenanfrage",
     "requests.from": "{name} möchte dir schreiben",
     "requests.group": "Eine unbekannte Person hat dich zu dieser Gruppe hinzugefügt",

@@ -184,6 +184,7 @@ export const navigation = {
     "page.skip": "Skip to content",
 
     "requests.title": "Message requests",
+    "requests.waiting": "{count|one:# new message request|other:# new message requests}",
     "requests.one": "Message request",
     "requests.from": "{name} wants to message you",
     "requests.group": "Someone you have not talked to added you to this group",
