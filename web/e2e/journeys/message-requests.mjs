@@ -32,6 +32,9 @@ export default function messageRequests({ node, open }) {
         await roomLink(page, "Inbox, 1 unread").waitFor();
         await page.waitForFunction(() => document.title.startsWith("(1)"));
 
+        await roomLink(page, /^Inbox/).click();
+        await page.getByRole("link", { name: "4 new message requests" }).waitFor();
+
         await look("rosa");
         await bar.getByText("Rosa (@rosa) wants to message you").waitFor();
         await assertAccessible(page, "a message request");

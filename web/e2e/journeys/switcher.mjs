@@ -27,7 +27,7 @@ export default async function switcher({ node, visit }) {
     for (const ask of Object.values(by)) await ask("POST", `/v1/invites/${code}`);
     const general = (await by.kim("GET", `/v1/communities/${id}/rooms`)).items[0].id;
     await by.samantha("POST", `/v1/rooms/${general}/messages`, { text: "Oars are in the shed" });
-    const direct = (await by.noor("POST", "/v1/dms", { users: [ids.kim] })).id;
+    const direct = (await by.kim("POST", "/v1/dms", { users: [ids.noor] })).id;
     await by.noor("POST", `/v1/rooms/${direct}/messages`, { text: "Rowing tonight?" });
 
     const between = await standBetween(node, await freePort());

@@ -85,7 +85,8 @@ function useRoomTargets(hasQuery: boolean): Target[] {
             (room) =>
                 room.kind !== "thread" &&
                 !room.archived &&
-                (hasQuery ? !isBlank(room) : isListed(room) && !room.request),
+                !room.request &&
+                (hasQuery ? !isBlank(room) : isListed(room)),
         );
         return places.map((room) => {
             const at = recent.indexOf(room.id);
