@@ -17,6 +17,8 @@ interface RaidActionsProps {
 /** The buttons that are offered while raid mode is on. */
 export function RaidActions({ community, raid, onEnded }: RaidActionsProps) {
     const may = usePermissions({ community });
+    // The banner appears unannounced where the header was, so a stray tap must not end raid mode.
+    const [isAsking, ask] = useState(false);
     const [isBusy, setBusy] = useState(false);
     const newcomers = new URLSearchParams({ joined: raid.joined_after ?? "", status: "registered" });
     const end = () => {
@@ -29,14 +31,16 @@ export function RaidActions({ community, raid, onEnded }: RaidActionsProps) {
     };
     return (
         <>
-            <Button onClick={() => navigate(`${routes.communitySettings(community, "members")}?${newcomers}`)}>
-                {text("raid.review")}
-            </Button>
-            {may("ban") && (
-                <Button busy={isBusy} onClick={end}>
-                    {text("raid.end")}
+            {isAsking ? (
+                <Button kind="danger" busy={isBusy} onClick={end}>
+                    {text("raid.endNow")}
+                </Button>
+            ) : (
+                <Button onClick={() => navigate(`${routes.communitySettings(community, "members")}?${newcomers}`)}>
+                    {text("raid.review")}
                 </Button>
             )}
+            {may("ban") && <Button onClick={() => ask(!isAsking)}>{text(isAsking ? "raid.keep" : "raid.end")}</Button>}
         </>
     );
 }

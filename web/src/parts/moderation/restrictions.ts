@@ -25,7 +25,9 @@ async function restrictionIn({ id, permissions }: Community): Promise<Restrictio
     if (timeout?.until) return { kind: "timeout", until: timeout.until, reason: timeout.reason };
     const { until, joined_after } = await readRaidMode(client.api, id);
     if (!until || !joined_after) return null;
-    const isNewcomer = !roles.length && Date.parse(joined_at ?? "") >= Date.parse(joined_after);
+    const known = client.state.lists.get().get(id)?.roles;
+    const isSelfAssigned = (held: string) => known?.find((role) => role.id === held)?.self_assignable;
+    const isNewcomer = roles.every(isSelfAssigned) && Date.parse(joined_at ?? "") >= Date.parse(joined_after);
     return isNewcomer ? { kind: "raid", until, reason: null } : null;
 }
 

@@ -47,8 +47,9 @@ export default function SanctionDialog({
             isImposed.current = true;
             toast(text(`moderation.${action}Done`, { name }));
         }
-        if (terms.purge_s || values.delete) await deleteQuoted(quoted, terms.reason);
-        if (values.uphold) await closeReports(community, reports, "upheld", terms.reason);
+        // The reason is not passed on: a warning's text is only for its recipient and their history.
+        if (terms.purge_s || values.delete) await deleteQuoted(quoted);
+        if (values.uphold) await closeReports(community, reports, "upheld");
     };
     const [first] = messages;
     return (

@@ -1,3 +1,4 @@
+import type { Role } from "@hubbub/sdk";
 import { screen, waitFor } from "@testing-library/preact";
 import { expect, onTestFinished, test } from "vitest";
 import { blockedPeople } from "@/lib/blocked.ts";
@@ -29,10 +30,11 @@ test("a timeout shows its reason, until the permissions are back", async () => {
     await screen.findByText("No permission.");
 });
 
-test("a newcomer is told about raid mode, without a request for a timeout", async () => {
+test("a newcomer with a self-assigned role is told about raid mode, without a request for a timeout", async () => {
     const timeouts = node.on(`GET ${C}/timeouts/@me`, () => null);
     node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(60_000), joined_after: inMs(-60_000) }));
-    node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: [], joined_at: inMs(0) }));
+    node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: ["rower"], joined_at: inMs(0) }));
+    node.list.roles = [{ id: "rower", self_assignable: true } as Role];
     await showClosed();
     await screen.findByText(/^Raid mode is on/);
     expect(timeouts).toEqual([]);

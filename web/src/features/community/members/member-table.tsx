@@ -121,8 +121,8 @@ const Facts = memo(({ community, member }: { community: CommunityId; member: Mem
                             {isOwner && <Badge kind="accent">{text("members.owner")}</Badge>}
                             <RoleBadges community={community} ids={member.roles} />
                             {member.personal_permissions && <Badge>{text("roles.personal")}</Badge>}
-                            {member.timed_out_until && <Badge kind="danger">{text("members.timedOut")}</Badge>}
-                            {isNew && <Badge kind="warn">{text("members.newAccount")}</Badge>}
+                            {member.timed_out_until && <Badge kind="warn">{text("members.timedOut")}</Badge>}
+                            {isNew && <Badge>{text("members.newAccount")}</Badge>}
                         </p>
                         <small>
                             <bdi>{imported ? text("members.imported") : `@${user.name}`}</bdi>

@@ -21,6 +21,8 @@ export const subjectOf = ({ subject }: Changes): string | undefined =>
 export function linesOf(changes: Changes, nameOf: NameOf): string[] {
     return Object.entries(changes).flatMap(([field, { old, new: now }]) => {
         if (field === "purge_s") return now ? purgeOf(Number(now)) : [];
+        // The heading already names what was created or deleted.
+        if (field === "name" && (old === null || now === null)) return [];
         const difference = differenceOf(field, old, now, nameOf);
         return difference ? `${labelOf(field)}: ${difference}` : [];
     });

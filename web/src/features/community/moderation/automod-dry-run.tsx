@@ -35,6 +35,7 @@ export function DryRun({ community, settings }: { community: CommunityId; settin
             <Button busy={isBusy} onClick={run}>
                 {text("automod.try")}
             </Button>
+            {!trial && !failure && <small>{text("automod.tryHint")}</small>}
             <p role="status">
                 {failure}
                 {trial && text("automod.tried", { matched: trial.matched, count: trial.checked })}

@@ -72,7 +72,7 @@ test("a warning is given once, even if closing its reports takes a second attemp
     await click("button", "Warn");
     await closed();
     expect(warnings.map(({ body }) => body)).toEqual([{ text: "Be kind" }]);
-    expect(resolved[0]?.body).toEqual({ outcome: "upheld", reason: "Be kind", also: ["2"] });
+    expect(resolved[0]?.body).toEqual({ outcome: "upheld", also: ["2"] });
 });
 
 test("a ban is lifted with a reason", async () => {
@@ -149,6 +149,7 @@ test("raid mode can be started and ended", async () => {
     await showSection("raid");
     await click("button", "Start raid mode");
     await click("button", "End raid mode");
+    await click("button", "Yes, end it");
     await screen.findByRole("button", { name: "Start raid mode" });
     expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600 });
 });

@@ -110,6 +110,7 @@ export const moderation: Record<keyof typeof english, string> = {
     "automod.deleteOf": "Die Regel „{name}“ löschen",
     "automod.editOf": "Die Regel „{name}“ bearbeiten",
     "automod.rule": "Regel „{name}“",
+    "automod.tryHint": "Zeigt, was die Regel treffen würde, und ändert nichts.",
 
     "automodPreset.spam": "Spam blockieren",
     "automodPreset.spamHint": "Wiederholte Nachrichten und solche mit mehr als 8 Erwähnungen.",
@@ -399,7 +400,7 @@ export const moderation: Record<keyof typeof english, string> = {
     "moderation.spam": "Spam",
     "moderation.scam": "Betrug",
     "moderation.harassment": "Belästigung",
-    "moderation.offTopic": "Themenfremd",
+    "moderation.offTopic": "Off-Topic",
     "moderation.deleteMessages": "{count|one:Diese Nachricht löschen|other:Diese # Nachrichten löschen}",
     "moderation.purgeQuoted":
         "{count|one:Die zitierte Nachricht wird|other:Die # gemeldeten Nachrichten werden} unabhängig vom Alter gelöscht.",
@@ -432,6 +433,8 @@ export const moderation: Record<keyof typeof english, string> = {
     "raid.banner": "Raid-Modus in {community} bis {until}",
     "raid.bannerHint": "Niemand kann beitreten, und Neue können nur lesen.",
     "raid.review": "Neue prüfen",
+    "raid.endNow": "Ja, beenden",
+    "raid.keep": "Weiterlaufen lassen",
 
     "records.title": "Notizen und Verlauf",
     "records.of": "Notizen und Verlauf von {name}",

@@ -108,6 +108,7 @@ export const moderation = {
     "automod.deleteOf": "Delete the rule “{name}”",
     "automod.editOf": "Edit the rule “{name}”",
     "automod.rule": "Rule “{name}”",
+    "automod.tryHint": "Shows what the rule would match, and changes nothing.",
 
     "automodPreset.spam": "Block spam",
     "automodPreset.spamHint": "Repeated messages, and those with more than 8 mentions.",
@@ -422,6 +423,8 @@ export const moderation = {
     "raid.banner": "Raid mode in {community} until {until}",
     "raid.bannerHint": "Nobody can join, and newcomers can only read.",
     "raid.review": "Review newcomers",
+    "raid.endNow": "Yes, end it",
+    "raid.keep": "Keep it on",
 
     "records.title": "Notes and history",
     "records.of": "Notes and history of {name}",
