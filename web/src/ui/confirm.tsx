@@ -54,6 +54,10 @@ export function Confirm({
         },
         [],
     );
+    useEffect(() => {
+        // The error is at the end of the form, which may be longer than the screen.
+        if (form.errors.form) form.props.ref.current?.scrollIntoView({ block: "end" });
+    }, [form.errors.form]);
     return (
         <Dialog
             title={title}

@@ -1,5 +1,5 @@
 import { ZoomIn, ZoomOut } from "lucide-react";
-import { type KeyboardEvent, type PointerEvent, useId, useRef } from "react";
+import { type KeyboardEvent, type PointerEvent, useEffect, useId, useRef } from "react";
 import { text } from "@/lib/text/text.ts";
 import { type Crop, dragged, ZOOM_MAX, zoomed, zoomOf } from "./crop.ts";
 import css from "./cropper.module.css";
@@ -22,6 +22,8 @@ export function Cropper({ picture, crop, onChange }: CropperProps) {
     const hint = useId();
     const frame = useRef<HTMLDivElement>(null);
     const pointers = useRef(new Map<number, { x: number; y: number }>()).current;
+    // A dialog would start on the slider, where the arrow keys zoom.
+    useEffect(() => frame.current?.parentElement?.focus(), []);
     const move = (right: number, down: number) => onChange((crop) => dragged(picture, crop, right, down));
     const zoomBy = (factor: number) => onChange((crop) => zoomed(picture, crop, zoomOf(picture, crop) * factor));
 

@@ -63,6 +63,7 @@ export default function PersonCard({ user: id, opener, room: roomId }: ShownPers
                 close();
             }}
         >
+            <div className={css.outside} aria-hidden="true" onClick={close} />
             {!shown && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
             {shown && (
                 <ProfileSummary

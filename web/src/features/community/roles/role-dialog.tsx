@@ -41,7 +41,9 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
     const save = ({ reason }: Values) => {
         const { colour, needs_second_factor, ...settings } = draft;
         const permissions = String(permissionsOf(draft));
-        const body = { ...settings, name: name.trim(), permissions };
+        // Sent only if it changes: during an upgrade, the older nodes refuse this field.
+        const self_assignable = draft.self_assignable === !!role?.self_assignable ? undefined : draft.self_assignable;
+        const body = { ...settings, self_assignable, name: name.trim(), permissions };
         if (!role) return createRole(client.api, community, { ...body, colour: colour || undefined }, reason);
         const changes = isEveryone ? { permissions } : { ...body, colour, ...(isOwner && { needs_second_factor }) };
         return updateRole(client.api, community, role.id, changes, reason);
@@ -60,21 +62,18 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
         >
             {(errors) => (
                 <>
-                    <div className={css.columns}>
-                        {!isEveryone && (
-                            <Field
-                                name="name"
-                                label={text("community.name")}
-                                error={errors.name}
-                                value={name}
-                                onChange={(event) => setTyped(event.currentTarget.value)}
-                                maxLength={100}
-                                autoComplete="off"
-                                required
-                            />
-                        )}
-                        <ReasonField errors={errors} />
-                    </div>
+                    {!isEveryone && (
+                        <Field
+                            name="name"
+                            label={text("community.name")}
+                            error={errors.name}
+                            value={name}
+                            onChange={(event) => setTyped(event.currentTarget.value)}
+                            maxLength={100}
+                            autoComplete="off"
+                            required
+                        />
+                    )}
                     <div className={css.sections}>
                         <Segments
                             label={text("roles.section")}
@@ -93,6 +92,7 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
                             <Permissions draft={draft} change={change} group={section} role={role} may={may} />
                         )}
                     </div>
+                    <ReasonField errors={errors} />
                 </>
             )}
         </Confirm>

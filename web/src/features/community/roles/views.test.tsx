@@ -46,7 +46,6 @@ test("only lower roles can be edited, and only with permissions that one has", a
                 permissions,
                 mentionable: false,
                 listed_separately: false,
-                self_assignable: false,
             },
         ]),
     );

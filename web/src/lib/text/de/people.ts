@@ -200,7 +200,6 @@ export const people: Record<keyof typeof english, string> = {
 
     "permissions.place": "Raum oder Kategorie",
     "permissions.category": "Kategorie: {name}",
-    "permissions.newCategory": "Neue Kategorie",
     "permissions.deleteCategory": "Diese leere Kategorie löschen",
     "permissions.overwrites": "Ausnahmen",
     "permissions.roomHint": "Ausnahmen für Mitglieder haben Vorrang vor denen für Rollen, und diese vor @everyone.",

@@ -196,7 +196,6 @@ export const people = {
 
     "permissions.place": "Room or category",
     "permissions.category": "Category: {name}",
-    "permissions.newCategory": "New category",
     "permissions.deleteCategory": "Delete this empty category",
     "permissions.overwrites": "Overwrites",
     "permissions.roomHint": "Member overwrites take priority over role overwrites, and those over @everyone.",

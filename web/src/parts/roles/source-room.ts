@@ -1,1 +1,0 @@
-export { SourceRoom } from "@/lib/client.ts";
