@@ -53,10 +53,10 @@ export function indexOfSeq(messages: readonly { readonly seq: Seq | null }[], se
     return from;
 }
 
-/** Whether the window reaches over this place of the room. */
-export function covers({ loaded, messages, moreBefore, moreAfter }: Timeline, seq: Seq): boolean {
+/** Whether the window reaches over this place of the room. A stored one may end before the room does. */
+export function covers({ loaded, messages, moreBefore, moreAfter, applied }: Timeline, seq: Seq): boolean {
     const [first, last] = [messages[0]?.seq ?? 0, messages.at(-1)?.seq ?? 0];
-    return loaded && (!moreBefore || first <= seq) && (!moreAfter || last >= seq);
+    return loaded && (!moreBefore || first <= seq) && (moreAfter ? last : applied) >= seq;
 }
 
 /** The place of the first new message of somebody else after `read`, or -1. */

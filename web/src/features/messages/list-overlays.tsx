@@ -9,6 +9,7 @@ import type { ListState } from "./list-state.ts";
 import type { NoticesBetween } from "./notices.tsx";
 import { SelectionBar } from "./selection-bar.tsx";
 import { useKeys } from "./use-keys.ts";
+import { useMovedTarget } from "./use-moved-target.ts";
 import { useAuthorsPresence } from "./use-presence.ts";
 
 interface ListOverlaysProps extends ListState {
@@ -26,6 +27,7 @@ interface ListOverlaysProps extends ListState {
 export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ...list }: ListOverlaysProps) {
     const { room, line, entries, me, scroller, rows, autoScroll, unread } = list;
     useKeys(list);
+    useMovedTarget(list);
     // A post that fits on the screen is read to its end without any scrolling.
     useEffect(() => {
         if (list.post?.opensAtTop) autoScroll.arrived();

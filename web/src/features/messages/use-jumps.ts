@@ -54,6 +54,11 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
             loading.current = jump.seq;
             client.timelines
                 .loadAround(room, jump.seq)
+                .then(() => {
+                    // A seq beyond the end of the room means its end.
+                    const { applied } = client.timelines.get(room);
+                    if (applied < jump.seq) setJump((now) => (now === jump ? { ...jump, seq: applied } : now));
+                })
                 .catch((error) => {
                     toast(errorMessage(asRefusal(error)));
                     setJump(null);
@@ -71,7 +76,9 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         const gone = found !== jump.seq && line.messages.find(({ seq }) => seq === jump.seq);
         if (jump.align === "center") {
             if (!gone) setFlashed(found);
-            else attempt(import("./deferred-views.ts").then((later) => later.followMove(gone, gone.seq === target)));
+            // `useMovedTarget` follows the message that the URL names.
+            else if (!gone.moved_to || gone.seq !== target)
+                attempt(import("./deferred-views.ts").then((later) => later.followMove(gone)));
         }
         setJump(null);
         setFirst(false);

@@ -90,6 +90,26 @@ describe("MessageList", () => {
         await waitFor(() => expect(list.textContent).toMatch(/before.*Omar pinned.*after/));
     });
 
+    test("a URL beyond the end of the room opens its end", async () => {
+        node.log.say("last", "yuki");
+        const list = await showRoom(999);
+        await waitFor(() => expect(list.querySelector("[data-flashed]")?.textContent).toContain("last"));
+    });
+
+    test("a URL follows an earlier move that the list learns of late", async () => {
+        const moved_to = { room: "other", seq: 7 };
+        node.rooms.push({ id: "other", name: "ropes" });
+        node.on("GET /v1/rooms/other/messages/7", () => moved_to);
+        node.log.say("Which rope?", "yuki");
+        await showRoom(1);
+        await rowOf("Which rope?");
+        node.push({
+            ...node.log.add("omar", "message.deleted", { target: 1, moved_to }),
+            ts: "2020-01-01T00:00:00.000Z",
+        });
+        await waitFor(() => expect(location.pathname).toBe("/rooms/other/7"));
+    });
+
     test("a URL opens the list at its message, and sending a message returns to the present", async () => {
         fillRoom();
         await showRoom(10);
