@@ -47,7 +47,14 @@ export default function ForumPage({ room, path: [first, second, third] }: { room
             {open && (
                 <div id="composer" className={css.open} data-region="pane">
                     {post ? (
-                        <PostPage key={post} forum={room} thread={post} target={seqOf(third)} back={back} />
+                        // The key also reopens a post at its top when a search result names its question.
+                        <PostPage
+                            key={`${post} ${isSearch && seq}`}
+                            forum={room}
+                            thread={post}
+                            target={seqOf(third)}
+                            back={back}
+                        />
                     ) : details.value ? (
                         <NewPost forum={details.value} />
                     ) : details.refusal ? (

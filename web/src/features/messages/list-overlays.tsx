@@ -43,8 +43,11 @@ export default function ListOverlays({ seen, isWaiting, onPresent, onNotices, ..
                     onDismiss={unread.onDismiss}
                 />
             )}
-            <PresentPill autoScroll={autoScroll} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
-            {isSelecting && <SelectionBar room={room} line={line} scroller={scroller} />}
+            {isSelecting ? (
+                <SelectionBar room={room} line={line} scroller={scroller} />
+            ) : (
+                <PresentPill autoScroll={autoScroll} news={countAfter(line.messages, seen, me)} onGo={onPresent} />
+            )}
             <Announcer room={room} />
             <RoomNotices room={room} line={line} onChange={onNotices} />
         </>

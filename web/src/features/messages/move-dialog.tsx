@@ -112,15 +112,22 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                 </>
             }
         >
-            <form {...form.props} id={id} className={css.form} onInputCapture={() => setWider(false)}>
+            <form
+                {...form.props}
+                id={id}
+                className={css.form}
+                onInput={(event) => {
+                    form.props.onInput(event);
+                    setWider(false);
+                }}
+            >
                 {count > 0 && <Excerpts messages={movable} />}
                 <Select
                     label={text("move.room")}
                     value={room}
-                    onChange={({ currentTarget }) => {
+                    onInput={({ currentTarget }) => {
                         setRoom(currentTarget.value);
                         setTags([]);
-                        setWider(false);
                     }}
                 >
                     {writableRooms(home).map((entry) => (
@@ -129,7 +136,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                         </option>
                     ))}
                 </Select>
-                <MoveTargets key={room} room={room} source={source} error={form.errors.title}>
+                <MoveTargets key={room} room={room} source={source} count={count} error={form.errors.title}>
                     {isForum && (
                         <TagChoices
                             label={text("forum.tags")}

@@ -20,13 +20,14 @@ interface MoveTargetsProps {
     room: RoomId;
     /** Where the messages are now. */
     source: RoomId;
+    count: number;
     error: string | undefined;
     /** Further fields for a new thread. */
     children: ReactNode;
 }
 
 /** The form fields `target` and `title`. What is typed both filters the room's threads and names a new one. */
-export function MoveTargets({ room, source, error, children }: MoveTargetsProps) {
+export function MoveTargets({ room, source, count, error, children }: MoveTargetsProps) {
     const [entry, may] = [useRoomMetadata(room), usePermissions({ room })];
     const [typed, setTyped] = useState("");
     const [picked, setPicked] = useState("");
@@ -44,7 +45,13 @@ export function MoveTargets({ room, source, error, children }: MoveTargetsProps)
             room !== source &&
             !title &&
             may("send") && { id: room, Icon: Hash, label: text("move.directly", { place: nameOfRoom(entry) }) },
-        may("createThread") && { id: NEW_THREAD, Icon: Plus, label: text(`move.new${kind}`) + (title && `: ${title}`) },
+        // A thread on a single message in its own room would move nothing.
+        may("createThread") &&
+            (room !== source || count > 1 || kind === "Post") && {
+                id: NEW_THREAD,
+                Icon: Plus,
+                label: text(`move.new${kind}`) + (title && `: ${title}`),
+            },
     ].filter((option) => option !== false);
     const existing = [...threads.values()]
         .filter(({ id, archived }) => id !== source && !archived)
@@ -76,6 +83,7 @@ export function MoveTargets({ room, source, error, children }: MoveTargetsProps)
                         />
                     </label>
                 ))}
+                {list.value && !options.length && <p>{text("threads.none")}</p>}
                 {list.refusal && <p role="alert">{errorMessage(list.refusal)}</p>}
                 {list.value?.next && (
                     <Button kind="quiet" onClick={() => attempt(list.more())}>

@@ -1,5 +1,5 @@
 import { BULK_MESSAGES_MAX } from "@hubbub/sdk";
-import { CornerUpRight, Trash2, X } from "lucide-react";
+import { FolderInput, Trash2, X } from "lucide-react";
 import { useEffect } from "react";
 import { useValue } from "@/lib/client.ts";
 import { usePermissions } from "@/lib/permissions.ts";
@@ -44,7 +44,7 @@ export function SelectionBar({ room, line, scroller }: Pick<ListState, "room" | 
             </p>
             {may.move && (
                 <Button disabled={!count} onClick={() => actOnSelection("move")}>
-                    <CornerUpRight size={16} className="pointing" />
+                    <FolderInput size={16} className="pointing" />
                     {text("move.open")}
                 </Button>
             )}

@@ -5,8 +5,8 @@ import {
     Bookmark,
     CircleCheck,
     Copy,
-    CornerUpRight,
     Flag,
+    FolderInput,
     Forward,
     History,
     Link,
@@ -157,7 +157,7 @@ export function useMenuItems(message: Message, list: RoomId): (Item | null)[] {
                 },
             mayMove(message) && {
                 label: text("move.open"),
-                icon: <CornerUpRight size={size} className="pointing" />,
+                icon: <FolderInput size={size} className="pointing" />,
                 shortcut: "M",
                 run: open("move"),
             },

@@ -42,7 +42,8 @@ export function Forum({ room, details, open }: ForumProps) {
         previous.current = open;
         if (!left || left === open) return;
         const asRead = (post: ListedThread) => (post.room.id === left ? { ...post, new_replies: 0 } : post);
-        list.change((page) => ({ ...page, items: page.items.map(asRead) }));
+        // A post counts as read only if the reader got to its end.
+        if (client.timelines.get(left).following) list.change((page) => ({ ...page, items: page.items.map(asRead) }));
         if (open || document.activeElement !== document.body) return;
         box.current
             ?.querySelector<HTMLElement>(left === "new" ? `.${css.write}` : `[data-thread-card="${CSS.escape(left)}"]`)

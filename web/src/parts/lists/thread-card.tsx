@@ -65,7 +65,11 @@ export function ThreadCard({ thread, showsRoom, isOpen, isNew }: ThreadCardProps
                             )}
                             {showsRoom && <bdi>{parentName}</bdi>}
                             {message && <Ago message={message} />}
-                            {news && <span className={css.news}>{news}</span>}
+                            {news && (
+                                <span className={css.news} data-followed={thread.following || undefined}>
+                                    {news}
+                                </span>
+                            )}
                         </p>
                         <Link
                             href={routes.thread(parent, room.id, target)}

@@ -101,7 +101,7 @@ export const messages: Record<keyof typeof english, string> = {
     "messages.came": "{name}: {words}",
     "messages.cameMany": "{count|one:# neue Nachricht|other:# neue Nachrichten}",
 
-    "move.open": "Verschieben …",
+    "move.open": "Verschieben…",
     "move.title": "{count|one:Diese Nachricht|other:# Nachrichten} verschieben",
     "move.action": "Verschieben",
     "move.room": "In den Raum",
@@ -252,7 +252,7 @@ export const messages: Record<keyof typeof english, string> = {
     "selection.full": "{count} gewählt (Maximum)",
     "selection.hint": "Umschalt-Klick wählt einen Bereich",
     "selection.more": "und {count} weitere",
-    "selection.delete": "Löschen …",
+    "selection.delete": "Löschen…",
     "selection.helpToggle": "Auswählen (Moderation)",
     "selection.helpExtend": "Auswahl erweitern",
     "selection.helpMove": "In einen Raum oder Thread verschieben",
