@@ -119,7 +119,7 @@ export class RowWindow {
         const from = indexOfSeq(entries, first);
         const to = this.autoScroll.isStaying || last === Infinity ? length : indexOfSeq(entries, last + 1);
         const isKnown = this.entries.length > 0 && from < to;
-        if (this.goal) {
+        if (this.goal && length) {
             const at = Math.min(indexOfSeq(entries, this.goal.seq), length - 1);
             if (isKnown && at >= from && at < to) return [from, to];
             return [fillUp(entries, at, viewPx / 2), fillDown(entries, at, viewPx)];
