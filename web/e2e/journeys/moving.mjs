@@ -73,6 +73,7 @@ export default async function moving({ node, open, as }) {
     const account = { name: "lutra", display: "Lutra", password: PASSWORD };
     await call(node.url, null, "POST", "/v1/auth/register", account);
     await as("lutra", "PUT", `${api}/members/@me`);
+    await as("lutra", "PATCH", `${api}/members/@me`, { nickname: "Lutra of the reeds" });
     const lutra = await open("lutra", { path: `/rooms/${room}` });
     await article(lutra, "As in").getByText("imported", { exact: true }).waitFor();
     await button(article(lutra, "As in"), "Otter of old").click();
@@ -83,7 +84,7 @@ export default async function moving({ node, open, as }) {
     await ana.getByRole("dialog").getByText("Imported person").waitFor();
     await confirm(ana, "Accept");
     await lutra.goto(`${node.url}/rooms/${room}`);
-    await article(lutra, "As in").getByText("Lutra").waitFor();
+    await article(lutra, "As in").getByText("Lutra of the reeds").waitFor();
     const published = async () => (await fetch(`${node.url}/c/${settings.split("/")[2]}/${room}`)).text();
     assert.match(await published(), /Lutra/);
 
@@ -95,12 +96,12 @@ export default async function moving({ node, open, as }) {
     await article(lutra, "As in").getByText("Otter of old").waitFor();
     assert.doesNotMatch(await published(), /Lutra/);
 
-    // The owner needs nobody's consent.
+    // The owner needs nobody's consent. Having no nickname, she gets the imported one.
     await ana.goto(`${node.url}/rooms/${room}`);
     await button(article(ana, "As in"), "Otter of old").click();
     await button(ana, "This is me").click();
     await confirm(ana, "This is me");
-    await button(article(ana, "As in"), "Ana Ferreira").waitFor();
+    await article(ana, "As in").getByTitle("@ana").getByText("Otter of old").waitFor();
 
     await lutra.goto(`${node.url}/settings/data`);
     const [download] = await Promise.all([lutra.waitForEvent("download"), button(lutra, "Download").click()]);
