@@ -110,6 +110,8 @@ async fn a_reply_whose_deletion_is_on_its_way_to_the_disk_is_not_accepted() {
     let lab = Lab::new().await;
     let post = ask(&lab, &forum(&lab).await, "Crash").await;
     let (seq, faults) = (reply(&lab, &lab.ada, &post, "Upgrade").await, lab.world.store.faults());
+    // The first change of settings after a room is loaded waits for all events, so it could not overtake one.
+    lab.done(&lab.ada, &format!("PATCH {post}"), json!({"name": "Crash at start"})).await;
     faults.hold_appends();
     let accept = async {
         faults.until_held(1).await;
