@@ -1,5 +1,6 @@
 //! Roles, who holds them, and personal permissions.
 
+mod choosing;
 mod explaining;
 pub(super) mod overwrites;
 mod self_assignable;

@@ -1,4 +1,4 @@
-//! Roles that members take themselves.
+//! The limits of roles that members take themselves. Pure.
 //!
 //! # Invariants
 //!
@@ -9,8 +9,7 @@
 use std::sync::Arc;
 
 use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
-    event::EventBody,
+    error::Refusal,
     permissions::Permissions,
     roles::{Overwrite, Role},
 };
@@ -19,13 +18,7 @@ use hubbub_storage::{
     metadata::{Policy, Room},
 };
 
-use super::Roles;
-use crate::{
-    answer::OrUnavailable as _,
-    communities::shared::audited_change::{Audience, State},
-    peers::{MetadataChange, wire::Scope},
-    permissions::MemberContext,
-};
+use crate::{communities::shared::audited_change::State, permissions::MemberContext};
 
 /// The name of the first of `permissions` that ordinary members do not have.
 fn first_privilege(permissions: Permissions) -> Option<&'static str> {
@@ -40,7 +33,8 @@ pub(super) fn check_permissions(field: &str, permissions: Permissions) -> Result
     Err(Refusal::field(field, message))
 }
 
-fn check_is_harmless(role: &Role, policy: &Policy, rooms: &[Arc<Room>]) -> Result<(), Refusal> {
+/// Checks that a role gives no privilege, by itself or through the settings that name it.
+pub(super) fn check_is_harmless(role: &Role, policy: &Policy, rooms: &[Arc<Room>]) -> Result<(), Refusal> {
     check_permissions("permissions", role.permissions)?;
     let of_categories = policy.categories.iter().map(|category| &category.overwrites);
     let mut lists = rooms.iter().map(|room| &room.overwrites).chain(of_categories);
@@ -73,42 +67,4 @@ pub(super) fn check_change(state: &State, before: &Role, after: &Role) -> Result
 pub(super) fn effect(state: &State, before: &Role, after: &Role) -> Option<Effect> {
     let change = ModerationEffect::SetSelfAssignable(after.id, after.self_assignable);
     (before.self_assignable != after.self_assignable).then(|| change.of(state.id()))
-}
-
-impl Roles {
-    /// A member takes or drops a self-assignable role. Unlike an audited change this is not serialised, or a crowd on
-    /// the welcome page would hold up joins and moderators.
-    pub(super) async fn choose_role(
-        &self,
-        member: &MemberContext,
-        role: &Role,
-        holds: bool,
-    ) -> Result<(), Refusal> {
-        let (shared, community, user) = (&*self.shared, member.community.id, member.user);
-        member.require(Permissions::NONE, "choose roles here")?;
-        if member.timed_out_until().is_some() {
-            return Err(Refusal::new(
-                ErrorCode::Forbidden,
-                "you can choose roles again once your timeout has ended",
-            ));
-        }
-        if member.roles().any(|held| held.id == role.id) == holds {
-            return Ok(());
-        }
-        let rooms = shared.metadata_cache.rooms_of(community).await?;
-        let change = if holds {
-            // A node of an earlier release may have given the role more.
-            check_is_harmless(role, &member.policy, &rooms)?;
-            ModerationEffect::AddRole(user, role.id)
-        } else {
-            ModerationEffect::RemoveRole(user, role.id)
-        };
-        shared.env.store.apply(&[change.of(community)]).await.or_unavailable()?;
-        shared.invalidator.metadata_changed(vec![MetadataChange::RoomsOfMember { rooms: Vec::new(), user }]).await;
-        shared.start_markers(member, &rooms).await;
-        shared.enforce(community, Scope::Community(community), Audience::Member(user)).await;
-        let roles = shared.subject(member, user).await?.roles().map(|role| role.id.to_string()).collect();
-        shared.record_or_warn(community.log(), user, EventBody::MemberUpdated { user, roles }).await;
-        Ok(())
-    }
 }
