@@ -21,6 +21,8 @@ use crate::{
 
 /// People who are few enough to be read and sorted, which takes some milliseconds.
 const FEW: usize = 2_000;
+/// The same for a prefix in the order by name. Its matches lie together, so the walk would first pass all earlier names.
+const FEW_BY_NAME: usize = 20_000;
 
 /// Appends `sql`, in which every `?` stands for `value`.
 fn with(statement: Statement, sql: &str, value: impl Into<Value>) -> Statement {
@@ -54,12 +56,17 @@ fn supersets(community: CommunityId, filter: &MemberFilter) -> Vec<Statement> {
 }
 
 /// The ids of the first superset that is small.
-async fn few<D: Database>(database: &D, supersets: Vec<Statement>) -> Result<Option<Vec<i64>>, StoreError> {
-    for superset in supersets {
-        let sql = format!("SELECT string_agg(CAST(id AS text), ',') FROM ({} LIMIT {FEW}) found", superset.sql);
+async fn few<D: Database>(
+    database: &D,
+    community: CommunityId,
+    filter: &MemberFilter,
+) -> Result<Option<Vec<i64>>, StoreError> {
+    let max = if filter.prefix.is_some() && filter.sort == Some(MemberSort::Name) { FEW_BY_NAME } else { FEW };
+    for superset in supersets(community, filter) {
+        let sql = format!("SELECT string_agg(CAST(id AS text), ',') FROM ({} LIMIT {max}) found", superset.sql);
         let found = database.read("members", Statement { sql: sql.into(), ..superset }.uncached()).await?;
         let mut ids: Vec<i64> = rows::listed(&found.first().map(|row| row.text(0)).unwrap_or_default()).collect();
-        if ids.len() < FEW {
+        if ids.len() < max {
             ids.sort_unstable();
             ids.dedup();
             return Ok(Some(ids));
@@ -130,7 +137,7 @@ pub(super) async fn page<D: Database>(
     let shown = ["lower(coalesce(m.nickname, u.display))", "m.user_id"];
     let ids = match &filter.users {
         Some(users) => Some(users.iter().map(|user| user.to_sql()).collect()),
-        None => few(database, supersets(community, filter)).await?,
+        None => few(database, community, filter).await?,
     };
     let sources = match ids {
         Some(ids) => {
