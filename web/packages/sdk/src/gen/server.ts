@@ -2,6 +2,18 @@
 
 export type Page<T> = { items: T[]; next: string | null };
 
+/** The accepted answer to a question that was found. */
+export type AcceptedAnswer = {
+    /** Its author. */
+    by: UserId;
+    /** The question's thread. */
+    room: RoomId;
+    /** Its place there. */
+    seq: Seq;
+    /** Its text now. */
+    text: string;
+};
+
 /** An account, as an operator sees it. */
 export type Account = User & {
     /** Whether it may no longer sign in. */
@@ -12,6 +24,12 @@ export type Account = User & {
     imported: boolean;
     /** Whether it owns this installation. */
     owner: boolean;
+};
+
+/** `PUT /v1/rooms/{r}/request`. */
+export type AnswerRequest = {
+    /** Whether to accept the conversation or decline it. */
+    accept: boolean;
 };
 
 /** The result of checking a batch of lines. */
@@ -128,7 +146,6 @@ export type AssignClaim = {
 
 /** A file that is attached to a message. */
 export type Attachment = {
-    voice?: Voice;
     /** Whether a picture has several frames. */
     animated?: boolean;
     /** What it shows, for those who cannot see it. */
@@ -147,6 +164,8 @@ export type Attachment = {
     state?: FileState;
     /** Its media type, such as `image/png`. */
     type: string;
+    /** Present if it is a voice message. */
+    voice?: Voice;
     /** The width of an image or video, in pixels. */
     width?: number;
 };
@@ -525,6 +544,7 @@ export type CreateBackup = {
 
 /** `PUT /v1/communities/{c}/bans/{user}`. */
 export type CreateBan = {
+    /** Whether to uphold all open reports about the user; this needs `manage_messages`. */
     close_reports?: boolean | undefined;
     /** Its length in seconds; permanent when absent. */
     for_s?: number | undefined;
@@ -546,9 +566,10 @@ export type CreateBot = {
 
 /** `POST /v1/communities/{c}/categories`. */
 export type CreateCategory = {
-    visible_to?: RoleId[] | undefined;
     /** Its name, 1–100 characters. */
     name: string;
+    /** Makes it private: only these roles see its rooms. This needs `manage_roles`. */
+    visible_to?: RoleId[] | undefined;
 };
 
 /** `POST /v1/communities`. */
@@ -579,7 +600,6 @@ export type CreateEmoji = {
 
 /** `POST /v1/files`. */
 export type CreateFile = {
-    voice?: Voice | undefined;
     /** What it shows, at most 1,500 characters. */
     description?: string | undefined;
     /** The name to show. */
@@ -590,6 +610,8 @@ export type CreateFile = {
     size: number;
     /** The media type that the upload will be sent with. The file's own type is determined from its content. */
     type?: string | undefined;
+    /** Makes it a voice message, if it turns out to be audio. */
+    voice?: Voice | undefined;
 };
 
 /** `POST /v1/communities/{c}/invites`. */
@@ -610,6 +632,12 @@ export type CreateJoinToken = {
     ttl_ms: number;
     /** How many nodes it admits, 1 to 1,000. */
     uses: number;
+};
+
+/** `POST /v1/communities/{c}/members/{user}/notes` and `…/warnings`. */
+export type CreateNote = {
+    /** 1–1,000 characters. */
+    text: string;
 };
 
 /** `POST /v1/rooms/{r}/posts`; the key comes in the header `Idempotency-Key`. */
@@ -638,7 +666,6 @@ export type CreateReport = {
 
 /** `POST /v1/communities/{c}/roles`. */
 export type CreateRole = {
-    self_assignable?: boolean | undefined;
     /** Its colour, as `#rrggbb`. */
     colour?: string | undefined;
     /** Whether its members have a group of their own in member lists. */
@@ -651,6 +678,8 @@ export type CreateRole = {
     permissions?: string | undefined;
     /** Its rank, from 1; below all other roles when absent. */
     position?: number | undefined;
+    /** Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank. */
+    self_assignable?: boolean | undefined;
 };
 
 /** `POST /v1/communities/{c}/rooms`. */
@@ -750,6 +779,14 @@ export type CustomEmoji = {
 /** The rule that decided about a right. */
 export type DecidingRule = "not_granted" | "not_member" | "owner" | "administrator" | "role" | "personal" | "everyone_overwrite" | "private_room" | "role_overwrite" | "member_overwrite" | "room_kind" | "timeout" | "raid_mode" | "rules_not_accepted" | "locked" | "hidden" | "conversation" | "blocked";
 
+/** `POST /v1/rooms/{r}/deletions`. */
+export type DeleteMessages = {
+    /** The reason, for the audit log. */
+    reason?: string | undefined;
+    /** From 1 to 100 messages. */
+    seqs: Seq[];
+};
+
 /** How far a delivery is. */
 export type DeliveryState = "pending" | "delivered" | "failed";
 
@@ -769,6 +806,16 @@ export type DoctorReport = {
     running: boolean;
     /** The worst of the findings. */
     state: State;
+};
+
+/** The unsent text of a user in a room. */
+export type Draft = {
+    /** The room or thread. */
+    room: RoomId;
+    /** The text. */
+    text: string;
+    /** When it was saved. */
+    updated_at: Timestamp;
 };
 
 /** A drill that has begun. */
@@ -1394,8 +1441,6 @@ export type ListChange = {
 
 /** A room in a list: what [`crate::room::Room`] has, without what changes with every event. */
 export type ListedRoom = {
-    request?: boolean;
-    declined?: boolean;
     /** Whether it is closed to new messages. */
     archived: boolean;
     /** Seconds without a message after which its threads are listed as archived. */
@@ -1404,6 +1449,8 @@ export type ListedRoom = {
     category: string | null;
     /** When it was created. */
     created_at: Timestamp;
+    /** Whether the user has declined that request. */
+    declined?: boolean;
     /** Its id. */
     id: RoomId;
     /** What it is for. */
@@ -1422,6 +1469,8 @@ export type ListedRoom = {
     private: boolean;
     /** Whether it is marked as readable on the web. */
     published: boolean;
+    /** Whether a stranger began this conversation, and the user has not accepted it. */
+    request?: boolean;
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean;
     /** Whether an overwrite hides it from members without a role. */
@@ -1438,14 +1487,16 @@ export type ListedRoom = {
 
 /** A thread in a list. */
 export type ListedThread = {
-    last_reply?: Message;
-    new_replies?: number;
     /** When its newest message was sent, or else when it was started. */
     active_at: Timestamp;
     /** Whether the caller follows it. */
     following: boolean;
+    /** Its newest message that is not deleted; absent without the right `history`. */
+    last_reply?: Message;
     /** The message that it was started from, with the number of replies; null without the right `history`. */
     message: Message | null;
+    /** How many messages of others the caller has not read, at most 99; absent if there is none. */
+    new_replies?: number;
     /** The newest seq that the caller has read. */
     read: Seq;
     /** The thread's room, whose name is its title. */
@@ -1551,11 +1602,12 @@ export type Me = User & {
 
 /** A member of a community or room. */
 export type Member = {
-    nickname?: string;
     /** True for an author of an imported archive, who cannot sign in; absent otherwise. */
     imported?: boolean;
     /** When the member joined, for a community. */
     joined_at?: Timestamp;
+    /** The name that is shown in this community in place of the display name. */
+    nickname?: string;
     /** Permissions that the member has personally, besides those of roles; absent if there are none. */
     personal_permissions?: string;
     /** Roles held. */
@@ -1566,6 +1618,35 @@ export type Member = {
     user: User;
 };
 
+/** What is done to several members. */
+export type MemberAction = "ban" | "kick" | "timeout" | "add_role" | "remove_role";
+
+/** The outcome for each of several members. */
+export type MemberActionResults = {
+    /** Those for whom the action succeeded. */
+    done: UserId[];
+    /** The others. */
+    refused: RefusedMember[];
+};
+
+/** `POST /v1/communities/{c}/member-actions`. */
+export type MemberActions = {
+    /** What to do. */
+    action: MemberAction;
+    /** For a ban: whether to uphold all open reports about them. */
+    close_reports?: boolean | undefined;
+    /** The length of the timeout or ban, in seconds. */
+    for_s?: number | undefined;
+    /** For a ban: deletes their messages of the last so many seconds, in the background. */
+    purge_s?: number | undefined;
+    /** The reason, for the audit log; at most 512 characters. */
+    reason?: string | undefined;
+    /** The role to give or take. */
+    role?: RoleId | undefined;
+    /** From 1 to 100 users. */
+    users: UserId[];
+};
+
 /** A heading of a member list. */
 export type MemberGroup = {
     /** How many members are listed under it. */
@@ -1573,6 +1654,25 @@ export type MemberGroup = {
     /** The role; null for the members who have no role that is listed separately. */
     role: RoleId | null;
 };
+
+/** An entry in a member's history, as moderators see it. */
+export type MemberRecord = {
+    /** When the member acknowledged a warning. */
+    acknowledged_at?: Timestamp;
+    /** The moderator; null for automod. */
+    by: UserId | null;
+    /** When it was made. */
+    created_at: Timestamp;
+    /** Its id. */
+    id: EntryId;
+    /** What it is. */
+    kind: MemberRecordKind;
+    /** The text of a note or warning, or the reason that was given. */
+    text: string | null;
+};
+
+/** What an entry in a member's history is. */
+export type MemberRecordKind = "note" | "warning" | "timeout" | "kick" | "ban" | "unban";
 
 /** A member. */
 export type MemberView = {
@@ -1638,8 +1738,6 @@ export type Mentions = {
 
 /** A message as returned by history. */
 export type Message = {
-    moved?: Moved;
-    moved_to?: MovedMessage;
     /** In a thread: whether a copy appears in the thread's parent room. */
     also_to_room?: boolean;
     /** Its author. */
@@ -1660,6 +1758,10 @@ export type Message = {
     key: string | null;
     /** Whom it mentions. */
     mentions: Mentions;
+    /** Where it was before, if it was moved here. */
+    moved?: Moved;
+    /** Where it is now, if it was deleted by a move. */
+    moved_to?: MovedMessage;
     /** Whether it is pinned. */
     pinned: boolean;
     /** Its poll; the text is the question. */
@@ -1682,7 +1784,6 @@ export type Message = {
 
 /** The content of `message.created`. */
 export type MessageContent = {
-    moved?: Moved;
     /** In a thread: whether a copy appears in the thread's parent room. */
     also_to_room?: boolean;
     /** Its files. */
@@ -1693,12 +1794,24 @@ export type MessageContent = {
     imported?: Imported;
     /** Whom it mentions. */
     mentions: Mentions;
+    /** Where it was before, if it was moved here. */
+    moved?: Moved;
     /** Its poll; the text is the question. */
     poll?: Poll;
     /** The message it replies to, in the same room. */
     reply_to?: Seq;
     /** The text as it was sent. */
     text: string;
+};
+
+/** The old and the new place of a message. */
+export type MessageMove = {
+    /** Its position in the old room. */
+    from: Seq;
+    /** Its new room. */
+    room: RoomId;
+    /** Its position there. */
+    seq: Seq;
 };
 
 /** A report that waits for a moderator. */
@@ -1721,18 +1834,48 @@ export type ModerationReport = {
     user: UserId;
 };
 
+/** `POST /v1/rooms/{r}/moves`. */
+export type MoveMessages = {
+    /** Moves them even if more people can read them there. */
+    confirm?: boolean | undefined;
+    /** From 1 to 100 messages. They keep the order that they have in their room. */
+    seqs: Seq[];
+    /** A room or thread of the same community. */
+    to: RoomId;
+};
+
 /** Where to move a shard. */
 export type MoveShard = {
     /** The node. */
     to: NodeId;
 };
 
-/** Where an imported message is now. */
+/** The origin of a message that was moved from another room. */
+export type Moved = {
+    /** Who moved it. */
+    by: UserId;
+    /** When it was last edited before the move. */
+    edited_at?: Timestamp;
+    /** The room that it was in. */
+    room: RoomId;
+    /** Its position in that room. */
+    seq: Seq;
+    /** When it was written. */
+    ts: Timestamp;
+};
+
+/** Where a moved or imported message is now. */
 export type MovedMessage = {
     /** Its room. */
     room: RoomId;
     /** Its position in that room. */
     seq: Seq;
+};
+
+/** The result of a move. */
+export type Moves = {
+    /** The messages in order, without any that were deleted during the move. */
+    moved: MessageMove[];
 };
 
 /** A room, and where people find it. */
@@ -2016,14 +2159,16 @@ export type PostMessage = {
 
 /** A user's account and choices, as the routes below `/v1/users/@me` have them. A list of more than 1,000 entries is null, and has to be read from its route. */
 export type Preferences = {
-    drafts?: Draft[] | null;
-    has_warnings?: boolean;
     /** The blocked users. */
     blocks: UserId[] | null;
     /** Names these contents. */
     cursor: string;
+    /** The drafts; null if there are 25 or more, or their texts exceed 16 KiB. */
+    drafts: Draft[] | null;
     /** The 25 followed threads that were active last, by id. */
     followed_threads: RoomId[];
+    /** Whether `GET /v1/users/@me/warnings` has any. */
+    has_warnings?: boolean;
     /** The account. */
     me: Me;
     /** The chosen notification levels. */
@@ -2111,7 +2256,7 @@ export type ProviderLink = {
 };
 
 /** Any push other than a room event. */
-export type Push = { ev: "draft"; room: RoomId; text: string; updated_at: Timestamp } | {
+export type Push = {
     ev: "hello";
     heartbeat_ms: number;
     limits: Limits;
@@ -2168,6 +2313,11 @@ export type Push = { ev: "draft"; room: RoomId; text: string; updated_at: Timest
     ev: "reminder";
     room: RoomId;
     seq: Seq;
+} | {
+    ev: "draft";
+    room: RoomId;
+    text: string;
+    updated_at: Timestamp;
 } | {
     ev: "file";
     file: File;
@@ -2302,6 +2452,16 @@ export type Refusal = {
     trace_id?: string;
 };
 
+/** Why an action failed for one member. */
+export type RefusedMember = {
+    /** The error that a request for this member alone would have got. */
+    code: ErrorCode;
+    /** Its message. */
+    message: string;
+    /** The member. */
+    user: UserId;
+};
+
 /** `POST /v1/auth/register`. */
 export type Register = {
     /** The name that is shown; `name` when absent. */
@@ -2410,6 +2570,7 @@ export type ResetPassword = {
 
 /** `POST /v1/communities/{c}/reports/{id}/resolve`. */
 export type ResolveReport = {
+    /** Up to 100 more reports that get the same verdict; those that are not open are skipped. */
     also?: EntryId[] | undefined;
     /** The verdict. */
     outcome: ReportOutcome;
@@ -2469,7 +2630,6 @@ export type RightDecision = {
 
 /** A named set of permissions that members can be given. */
 export type Role = {
-    self_assignable?: boolean;
     /** Its colour, as `#rrggbb`. */
     colour: string | null;
     /** Its id; that of the community for the role of everyone. */
@@ -2486,6 +2646,16 @@ export type Role = {
     permissions: string;
     /** Its rank: a role manages those with a lower position. The role of everyone has 0. */
     position: number;
+    /** Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank. */
+    self_assignable?: boolean;
+};
+
+/** How many members have a role. */
+export type RoleCount = {
+    /** The number of its members. */
+    members: number;
+    /** The role. */
+    role: RoleId;
 };
 
 /** An opaque id: 13 characters of Crockford base32. */
@@ -2493,9 +2663,8 @@ export type RoleId = string;
 
 /** A room, as returned by REST. */
 export type Room = {
+    /** The reply that was accepted as the answer to this thread's question. */
     answer?: Seq;
-    request?: boolean;
-    declined?: boolean;
     /** Whether it is closed to new messages. */
     archived: boolean;
     /** Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when absent. */
@@ -2506,6 +2675,8 @@ export type Room = {
     community: CommunityId | null;
     /** When it was created. */
     created_at: Timestamp;
+    /** Whether the user has declined that request. */
+    declined?: boolean;
     /** The seq of its newest event; 0 when there is none. */
     head: Seq;
     /** The room's id. */
@@ -2528,6 +2699,8 @@ export type Room = {
     private: boolean;
     /** Whether anyone may read it on the web, as long as its community is open to everybody and it is not archived. */
     published: boolean;
+    /** Whether a stranger began this conversation, and the user has not accepted it. */
+    request?: boolean;
     /** Whether a forum's posts need a tag. */
     require_tag?: boolean;
     /** Whether an overwrite hides it from members without a role. */
@@ -2662,6 +2835,12 @@ export type Sanction = {
     user: User;
 };
 
+/** `PUT /v1/users/@me/drafts/{room}`. */
+export type SaveDraft = {
+    /** The text, at most as long as a message. An empty one removes the draft. */
+    text: string;
+};
+
 /** `PUT /v1/users/@me/saved/{r}/{seq}`. */
 export type SaveMessage = {
     /** When to be reminded of it, at most a year from now. */
@@ -2754,7 +2933,9 @@ export type SearchHint = {
 
 /** A message that was found. */
 export type SearchHit = {
+    /** Whether it is the accepted answer of its thread. */
     accepted?: boolean;
+    /** The accepted answer of the thread that it began. */
     answer?: AcceptedAnswer;
     /** Its author. */
     by: UserId;
@@ -2797,6 +2978,7 @@ export type SearchStatus = {
 
 /** A thread in which messages were found. */
 export type SearchedThread = {
+    /** Its accepted answer. */
     answer?: Seq;
     /** The message that it grew out of. */
     parent: Parent;
@@ -3250,11 +3432,10 @@ export type UpdateMailSettings = {
 
 /** `PATCH /v1/users/@me`. */
 export type UpdateMe = {
-    bio?: string | undefined;
-    pronouns?: string | undefined;
-    time_zone?: string | undefined;
     /** The id of a picture that the caller has uploaded; empty for none. */
     avatar?: string | undefined;
+    /** A few lines about oneself, at most 300 characters; empty for none. */
+    bio?: string | undefined;
     /** The password so far. */
     current_password?: string | undefined;
     /** The name that is shown. */
@@ -3265,13 +3446,22 @@ export type UpdateMe = {
     keep_sessions?: boolean | undefined;
     /** A new password; `current_password` must come with it. */
     password?: string | undefined;
+    /** One's pronouns, at most 40 characters; empty for none. */
+    pronouns?: string | undefined;
+    /** An IANA time zone such as `Europe/Berlin`; empty for none. */
+    time_zone?: string | undefined;
     /** Whether pages of published rooms call one "a member". */
     unnamed_on_web?: boolean | undefined;
 };
 
+/** `PATCH /v1/communities/{c}/members/{user}`. */
+export type UpdateMember = {
+    /** The member's name in this community, at most 100 characters; empty or `null` for none. */
+    nickname?: string | null | undefined;
+};
+
 /** `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed. */
 export type UpdateRole = {
-    self_assignable?: boolean | undefined;
     /** Its colour, as `#rrggbb`; empty for none. */
     colour?: string | undefined;
     /** Whether its members have a group of their own in member lists. */
@@ -3286,11 +3476,14 @@ export type UpdateRole = {
     permissions?: string | undefined;
     /** Its rank, from 1. */
     position?: number | undefined;
+    /** Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank. */
+    self_assignable?: boolean | undefined;
 };
 
 /** `PATCH /v1/rooms/{r}`. */
 export type UpdateRoom = {
-    answer?: Seq | null | undefined;
+    /** The reply that answers this thread's question, which marks it as solved; `null` takes both back. */
+    answer?: Seq | undefined;
     /** Whether it takes no more messages. */
     archived?: boolean | undefined;
     /** Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never. */
@@ -3371,13 +3564,10 @@ export type Usage = {
 
 /** An account as others see it. */
 export type User = {
-    nicknames?: Record<string, string>;
-    imported?: boolean;
-    bio?: string;
-    pronouns?: string;
-    time_zone?: string;
     /** File id of a picture. */
     avatar: string | null;
+    /** What the person says about themselves. Like `pronouns` and `time_zone`, it is never in a list, and only for callers who share a community or conversation with them. */
+    bio?: string;
     /** Whether it is a bot or a webhook. */
     bot?: boolean;
     /** When it was made. */
@@ -3386,8 +3576,16 @@ export type User = {
     display: string;
     /** Its id. */
     id: UserId;
+    /** Whether it is an author of an imported archive, who cannot sign in. */
+    imported?: boolean;
     /** Its unique name. */
     name: string;
+    /** Its nicknames by community, in those that the caller belongs to. */
+    nicknames?: Record<string, string>;
+    /** Their pronouns. */
+    pronouns?: string;
+    /** Their IANA time zone. */
+    time_zone?: string;
 };
 
 /** The actors of a user. */
@@ -3401,10 +3599,30 @@ export type UserActors = {
 /** An opaque id: 13 characters of Crockford base32. */
 export type UserId = string;
 
+/** What a player shows of a voice message before it loads the audio, as the recording client measured it. */
+export type Voice = {
+    /** Its length, at most 20 minutes. */
+    duration_ms: number;
+    /** Its loudness over time: at most 64 values from 0 to 255. */
+    waveform: number[];
+};
+
 /** `PUT /v1/rooms/{r}/messages/{seq}/vote`. */
 export type Vote = {
     /** The positions of the chosen answers, from 0; none withdraws the vote. */
     answers: number[];
+};
+
+/** A warning as the member sees it, without the moderator. */
+export type Warning = {
+    /** The community whose moderators gave it. */
+    community: CommunityId;
+    /** When it was given. */
+    created_at: Timestamp;
+    /** Its id. */
+    id: EntryId;
+    /** Their words. */
+    text: string;
 };
 
 /** A webhook. An incoming one has a `room`, an outgoing one a `url`. */
@@ -3499,9 +3717,9 @@ export type EventData = {
         target: Seq;
         text: string;
     };
-    /** A message was deleted; it keeps its position. */
+    /** A message was deleted, or moved to another room; it keeps its position. */
     "message.deleted": {
-        moved_to?: MovedMessage;
+        moved_to?: MovedMessage | undefined;
         reason?: string | undefined;
         target: Seq;
     };
@@ -3630,80 +3848,4 @@ export type EventData = {
         reason: string;
         target: Seq;
     };
-};
-
-export type UpdateMember = {
-    nickname?: string | null | undefined;
-};
-
-export type MemberRecord = {
-    id: EntryId;
-    kind: "note" | "warning" | "timeout" | "kick" | "ban" | "unban";
-    by: UserId | null;
-    text: string | null;
-    created_at: Timestamp;
-    acknowledged_at?: Timestamp;
-};
-
-export type Warning = {
-    id: EntryId;
-    community: CommunityId;
-    text: string;
-    created_at: Timestamp;
-};
-
-export type MemberActions = {
-    users: UserId[];
-    action: "ban" | "kick" | "timeout" | "add_role" | "remove_role";
-    role?: RoleId | undefined;
-    for_s?: number | undefined;
-    purge_s?: number | undefined;
-    close_reports?: boolean | undefined;
-    reason?: string | undefined;
-};
-
-export type MemberActionResults = {
-    done: UserId[];
-    refused: { user: UserId, code: ErrorCode, message: string }[];
-};
-
-export type RoleCount = {
-    role: RoleId;
-    members: number;
-};
-
-export type AcceptedAnswer = {
-    room: RoomId;
-    seq: Seq;
-    by: UserId;
-    text: string;
-};
-
-export type MoveMessages = {
-    seqs: Seq[];
-    to: RoomId;
-    confirm?: boolean | undefined;
-};
-
-export type Moves = {
-    moved: { from: Seq, room: RoomId, seq: Seq }[];
-};
-
-export type Moved = {
-    room: RoomId;
-    seq: Seq;
-    ts: Timestamp;
-    by: UserId;
-    edited_at?: Timestamp;
-};
-
-export type Draft = {
-    room: RoomId;
-    text: string;
-    updated_at: Timestamp;
-};
-
-export type Voice = {
-    duration_ms: number;
-    waveform: number[];
 };
