@@ -71,7 +71,7 @@ const FILL: &str = "
     INSERT INTO report SELECT g % 400, g, g, g, 0, 0, 'r', NULL, g FROM generate_series(1000, 20000) g;
     INSERT INTO member_note SELECT g % 400, g, g, true, g, 'n', g, NULL FROM generate_series(1000, 20000) g;
     INSERT INTO self_assignable_role SELECT g % 4000, g FROM generate_series(1000, 20000) g;
-    INSERT INTO draft SELECT g % 900, g, 't', g FROM generate_series(10000, 30000) g;
+    INSERT INTO draft SELECT g % 900, g, 't', g FROM generate_series(1000, 20000) g;
     INSERT INTO user_block SELECT g % 4000, g FROM generate_series(1000, 20000) g;
     INSERT INTO thread_follow SELECT g % 4000, g, true, 1 FROM generate_series(1000, 20000) g;
     INSERT INTO room_preference SELECT g % 900, g, true, NULL FROM generate_series(1000, 20000) g;

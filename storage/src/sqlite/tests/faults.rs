@@ -82,7 +82,7 @@ async fn on_a_full_disk_nothing_is_acknowledged_until_there_is_room() {
 }
 
 async fn fill_up_and_make_room(size: u64) {
-    let (store, _folder) = ours(&[("max_page_count", "140")]).await;
+    let (store, _folder) = ours(&[("max_page_count", "170")]).await;
     let mut committed = 0;
     let error = loop {
         match store.append(&messages(committed, size)).await {
@@ -90,7 +90,7 @@ async fn fill_up_and_make_room(size: u64) {
             Err(error) => break error,
         }
         committed += size;
-        assert!(committed < 10_000, "140 pages hold fewer events than were acknowledged");
+        assert!(committed < 10_000, "170 pages hold fewer events than were acknowledged");
     };
     assert!(committed > 0, "the first appends had room");
     assert_eq!(error.aftermath(), Aftermath::Unknown);
