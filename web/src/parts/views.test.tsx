@@ -149,7 +149,11 @@ test("a command shows that it waits, then that the bot is silent, and still take
 test("a thread's card draws its community's emoji, also outside that community", async () => {
     node.on("GET /v1/communities/c/emoji", () => page([{ name: "ferris", image: "f" }]));
     const room = { id: "t", name: "Hello :ferris:", parent: { room: "r" } };
-    const thread = { room, message: { by: "me", text: "Bye :ferris:", files: [] }, active_at: ME.created_at };
+    const thread = {
+        room,
+        message: { by: "me", text: "Bye :ferris:", files: [], ts: ME.created_at },
+        active_at: ME.created_at,
+    };
     await show(<ThreadCard thread={thread as unknown as ListedThread} />);
     await waitFor(() => expect(screen.getAllByAltText(":ferris:")).toHaveLength(2));
 });

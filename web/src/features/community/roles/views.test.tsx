@@ -94,10 +94,10 @@ test("members can be removed only from above", async () => {
     await showSection("members");
     await screen.findByText("Captain");
     await click("button", "Manage Bo");
-    await waitFor(() => expect(textsOf("menuitem")).toEqual(["Roles…", "Remove…"]));
+    await waitFor(() => expect(textsOf("menuitem")).toEqual(["Notes and history", "Roles…", "Warn…", "Remove…"]));
     await click("button", "Manage Bo");
     await click("button", "Manage Cy");
-    expect(textsOf("menuitem")).toEqual(["Roles…"]);
+    expect(textsOf("menuitem")).toEqual(["Notes and history", "Roles…"]);
 });
 
 test("an overwrite never allows and denies the same permission, and a changed room is no longer synced", async () => {
