@@ -6,6 +6,7 @@ import { button, confirm, inOwnCommunity } from "../club.mjs";
 import { chooseFiles, picture } from "../files.mjs";
 import { until } from "../node.mjs";
 import { article, choose, holds, pane, sees, write } from "../room.mjs";
+import { holdBack } from "../stage.mjs";
 
 const item = (page, name) => page.getByRole("menuitem", { name, exact: true });
 const TITLE = "The tiller squeaks";
@@ -35,9 +36,12 @@ export default function forum({ node, open }) {
         await fabian.keyboard.press("Enter");
         await fabian.keyboard.type("Since Tuesday.\n@fri");
         await fabian.getByRole("option", { name: /Frida/ }).click();
+        // The post is sent before its file is there, and waits for it.
+        const finishUpload = await holdBack(fabian, "**/v1/files/*/complete");
         await chooseFiles(fabian, "Attach files", picture("tiller.png", 120, 80));
         await form.getByLabel("bug").check();
         await button(form, "Post").click();
+        finishUpload();
         await post(fabian).getByRole("heading", { name: TITLE }).waitFor();
         await post(fabian).getByRole("button", { name: "Follow", pressed: true }).waitFor();
         const [{ room: thread, message: question }] = (await as("frida", "GET", `/v1/rooms/${help}/threads`)).items;

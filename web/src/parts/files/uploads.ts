@@ -112,8 +112,23 @@ export function sendWithFiles(message: WaitingMessage): void {
     advance();
 }
 
-/** The draft files of a room with their descriptions, for a form that sends by itself; null until all are uploaded. */
+/** Whether a room's draft files are on their way, and none has failed or lost its connection. */
+function isUploading(room: RoomId): boolean {
+    const open = draftFiles(room).filter(({ state }) => state !== "done");
+    return open.length > 0 && open.every(({ state }) => state === "queued" || state === "sending");
+}
+
+/** Waits for the draft files of a room, for a form that sends by itself; null if one cannot be uploaded now. */
 export async function finishedFiles(room: RoomId): Promise<Attachment[] | null> {
+    if (isUploading(room)) {
+        await new Promise<void>((resolve) => {
+            const stop = uploads.subscribe(() => {
+                if (isUploading(room)) return;
+                stop();
+                resolve();
+            });
+        });
+    }
     const files = draftFiles(room);
     return files.every(({ state }) => state === "done") ? Promise.all(files.map(described)) : null;
 }
