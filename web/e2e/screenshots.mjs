@@ -65,6 +65,7 @@ try {
         const page = await open(name, { path, phone, ...(phone ? {} : { viewport }) });
         await page.getByRole("heading").first().waitFor();
         if (isRoom) await toEnd(page);
+        if (file === "chat") await page.locator("pre code span").first().waitFor();
         await page.waitForLoadState("networkidle");
         await page.evaluate(() => document.activeElement?.blur());
         for (const colorScheme of ["light", "dark"]) {
