@@ -1,6 +1,7 @@
 /** All German texts. */
 
 import { accounts } from "./de/accounts.ts";
+import { community } from "./de/community.ts";
 import { core } from "./de/core.ts";
 import { messages } from "./de/messages.ts";
 import { moderation } from "./de/moderation.ts";
@@ -12,6 +13,7 @@ import type { Key } from "./en.ts";
 
 const german: Record<Key, string> = {
     ...accounts,
+    ...community,
     ...core,
     ...messages,
     ...moderation,

@@ -1,6 +1,7 @@
 /** All English texts. This file is not part of the first script. */
 
 import { accounts } from "./en/accounts.ts";
+import { community } from "./en/community.ts";
 import { messages } from "./en/messages.ts";
 import { moderation } from "./en/moderation.ts";
 import { navigation } from "./en/navigation.ts";
@@ -12,6 +13,7 @@ import { coreEnglish } from "./en-core.ts";
 export const english = {
     ...coreEnglish,
     ...accounts,
+    ...community,
     ...messages,
     ...moderation,
     ...navigation,
