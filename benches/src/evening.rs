@@ -7,6 +7,7 @@ mod aims;
 pub(crate) mod args;
 mod audience;
 mod ban;
+mod builds;
 mod closed_rooms;
 mod connection;
 pub(crate) mod frames;
@@ -69,22 +70,31 @@ async fn isolated<T>(run: impl Future<Output = T>) -> T {
 }
 
 async fn evenings(args: &EveningArgs) -> Result<()> {
-    let (targets, json) = (args.targets.list()?, args.targets.json);
+    let (mut targets, json) = (args.targets.list()?, args.targets.json);
     let print = |evening: &Evening| if json { output::json("evening", evening) } else { tables::print(evening) };
-    let mut evenings = Vec::new();
-    for members in &args.members {
-        for target in &targets {
-            match isolated(run::evening(target, *members as usize, args, print)).await {
-                Ok(evening) => evenings.push(evening),
-                Err(error) => output::note(&format!("{} has failed: {error:#}", target.name())),
+    let (listed, mut rounds) = (targets.clone(), Vec::new());
+    for _ in 0..args.rounds {
+        let mut evenings = Vec::new();
+        for members in &args.members {
+            for target in &targets {
+                match isolated(run::evening(target, *members as usize, args, print)).await {
+                    Ok(evening) => evenings.push(evening),
+                    Err(error) => output::note(&format!("{} has failed: {error:#}", target.name())),
+                }
             }
         }
+        rounds.push(evenings);
+        // A machine that gets slower or faster then favours no build.
+        targets.reverse();
     }
     if !json {
         output::say("\n## Aims\n\n")?;
     }
-    report::figures("aim", &aims::figures(&evenings), json)?;
-    let invalid = args.members.len() * targets.len() - evenings.iter().filter(|evening| evening.is_valid).count();
+    let mut figures: Vec<Figure> = rounds.iter().flat_map(|evenings| aims::figures(evenings)).collect();
+    figures.extend(args.members.iter().flat_map(|members| builds::figures(&listed, *members as usize, &rounds)));
+    report::figures("aim", &figures, json)?;
+    let valid = rounds.iter().flatten().filter(|evening| evening.is_valid).count();
+    let invalid = rounds.len() * args.members.len() * targets.len() - valid;
     ensure!(invalid == 0, "runs that failed or are invalid: {invalid}");
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Sets evenings beside their aims and beside each other: builds, clusters and the Socket.IO peer.
+//! Sets evenings beside their aims and beside each other: sizes, clusters and the Socket.IO peer.
 
 use super::{meter::Phase, run::Evening};
 use crate::report::Figure;
@@ -15,11 +15,6 @@ pub(crate) fn figures(evenings: &[Evening]) -> Vec<Figure> {
         figures.extend(own(&label, evening));
         let is_smaller = |other: &&Evening| other.name == evening.name && other.members < evening.members;
         figures.extend(evenings.iter().find(is_smaller).map(|smaller| beside_smaller(&label, evening, smaller)));
-        if let Some(first) = others().find(|other| other.peer == evening.peer && other.build == evenings[0].build)
-            && first.build != evening.build
-        {
-            figures.extend(beside_build(&label, evening, first));
-        }
         let singles = || others().filter(|other| other.build == evening.build && other.nodes() == 1);
         if let Some(one) = singles().find(|one| one.peer.starts_with(POSTGRES) && evening.nodes() > 1) {
             figures.extend(beside_one_node(&label, evening, one));
@@ -64,15 +59,6 @@ fn beside_smaller(label: &str, evening: &Evening, smaller: &Evening) -> Figure {
     let kib = evening.talk.node_rss_kib as f64 - smaller.talk.node_rss_kib as f64;
     let what = format!("{label}: memory after the talk for each member beyond {}", smaller.members);
     Figure::new(what, kib / (evening.members - smaller.members) as f64, "KiB").at_most(10.0)
-}
-
-fn beside_build(label: &str, evening: &Evening, first: &Evening) -> Vec<Figure> {
-    let compare = |(phase, theirs): (&Phase, &Phase)| {
-        let what = format!("{label}: {}, CPU time of nodes and database beside {}", phase.name, first.build);
-        let figure = ratio(what, phase.cpu_s(), theirs.cpu_s())?;
-        Some(if matches!(phase.name, "open" | "talk") { figure.at_most(0.2) } else { figure })
-    };
-    busy_phases(evening, first).filter_map(compare).collect()
 }
 
 fn beside_one_node(label: &str, cluster: &Evening, one: &Evening) -> Vec<Figure> {

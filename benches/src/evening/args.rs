@@ -62,6 +62,9 @@ pub(crate) struct EveningArgs {
     pub(crate) rooms: u32,
     #[arg(long, default_value_t = 2_000)]
     pub(crate) threads: usize,
+    /// Repeat all runs this often, in alternating order, and compare builds over all rounds
+    #[arg(long, default_value_t = 1, value_parser = value_parser!(u32).range(1..))]
+    pub(crate) rounds: u32,
     /// Seconds of talk
     #[arg(long, default_value_t = 20, value_parser = value_parser!(u64).range(1..))]
     talk: u64,
