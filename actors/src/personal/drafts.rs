@@ -14,9 +14,14 @@ use crate::answer::{OrUnavailable as _, unless_refused};
 
 impl Personal {
     /// The drafts of `user` by room: those in rooms that the user can see, and the others.
-    async fn drafts_by_access(&self, user: UserId) -> Result<(Vec<Draft>, Vec<Draft>), Refusal> {
+    async fn drafts_by_access(
+        &self,
+        user: UserId,
+        with_removed: bool,
+    ) -> Result<(Vec<Draft>, Vec<Draft>), Refusal> {
         let (mut visible, mut hidden) = (Vec::new(), Vec::new());
-        for draft in self.env.store.drafts(user).await.or_unavailable()? {
+        let stored = self.env.store.drafts(user).await.or_unavailable()?;
+        for draft in stored.into_iter().filter(|draft| with_removed || !draft.text.is_empty()) {
             match unless_refused(self.access(user, draft.room).await)? {
                 Some(_) => visible.push(draft),
                 None => hidden.push(draft),
@@ -25,12 +30,12 @@ impl Personal {
         Ok((visible, hidden))
     }
 
-    /// The drafts of `user` in the rooms that the user can see, by room.
+    /// The drafts of `user` in the rooms that the user can see, by room. A removed one has an empty text.
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn drafts(&self, user: UserId) -> Result<Vec<Draft>, Refusal> {
-        Ok(self.drafts_by_access(user).await?.0)
+    pub async fn drafts(&self, user: UserId, with_removed: bool) -> Result<Vec<Draft>, Refusal> {
+        Ok(self.drafts_by_access(user, with_removed).await?.0)
     }
 
     /// Saves a draft, or removes it if `text` is blank.
@@ -56,11 +61,11 @@ impl Personal {
         let (store, updated_at) = (&self.env.store, self.env.now());
         let draft = Draft { room, text: text.clone(), updated_at };
         if text.is_empty() {
-            store.delete_draft(user, room).await.or_unavailable()?;
+            store.delete_draft(user, room, updated_at).await.or_unavailable()?;
         } else if !store.put_draft(user, &draft, DRAFTS_MAX).await.or_unavailable()? {
             // The user cannot reach these to clear them.
-            for hidden in self.drafts_by_access(user).await?.1 {
-                store.delete_draft(user, hidden.room).await.or_unavailable()?;
+            for hidden in self.drafts_by_access(user, false).await?.1 {
+                store.delete_draft(user, hidden.room, updated_at).await.or_unavailable()?;
             }
             if !store.put_draft(user, &draft, DRAFTS_MAX).await.or_unavailable()? {
                 let message = format!("you have {DRAFTS_MAX} drafts: send or delete some first");

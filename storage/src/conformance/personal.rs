@@ -18,6 +18,7 @@ use crate::{
     inbox::Decisions,
     jobs::Lease,
     metadata::{RequestState, Requests, Room, User},
+    preferences::PreferenceLimits,
     saved::Saved,
     scheduled::Scheduled,
     threads::{Follow, ThreadFilter},
@@ -136,10 +137,19 @@ pub async fn drafts_are_limited_and_go_with_their_age_their_room_and_their_user(
     let of = async |user| store.drafts(user).await.expect("a read");
     assert_eq!(of(ADA).await, [draft(ROOM, 9), draft(thread, 2)]);
     store.delete_old_drafts(ROOM, Timestamp(9)).await.expect("a write");
-    store.delete_draft(BOB, ROOM).await.expect("a write");
+    store.delete_draft(BOB, ROOM, Timestamp(9)).await.expect("a write");
     assert_eq!([of(ADA).await, of(BOB).await], [[draft(ROOM, 9)], [draft(OTHER_ROOM, 1)]]);
     apply(&store, &[Effect::DeleteRoom(ROOM), Effect::EraseUser(BOB)]).await;
     assert_eq!([of(ADA).await, of(BOB).await], [[], []]);
+
+    let removed = |at: u8| Draft { text: String::new(), ..draft(RoomId::from_raw(at.into()), at.into()) };
+    for Draft { room, updated_at, .. } in (1..=22).map(removed) {
+        assert!(store.put_draft(ADA, &draft(room, 0), 1).await.expect("a write"), "removed drafts take no place");
+        store.delete_draft(ADA, room, updated_at).await.expect("a write");
+    }
+    assert_eq!(of(ADA).await, Vec::from_iter((3..=22).map(removed)));
+    let preferences = store.preferences(&[ADA], Timestamp(1), PreferenceLimits { entries: 9, threads: 9 }).await;
+    assert_eq!(preferences.expect("a read").remove(&ADA).unwrap_or_default().drafts, []);
 }
 
 pub async fn message_requests_change_only_from_the_state_that_was_read(store: Arc<dyn Store>) {

@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 
 use super::MemStore;
-use crate::{DraftStore, error::StoreError};
+use crate::{DraftStore, drafts::REMOVALS_MAX, error::StoreError};
 
 #[async_trait]
 impl DraftStore for MemStore {
@@ -20,15 +20,25 @@ impl DraftStore for MemStore {
 
     async fn put_draft(&self, user: UserId, draft: &Draft, max: usize) -> Result<bool, StoreError> {
         let all = &mut self.write("a draft").await?.metadata.drafts;
-        let fits = all.keys().filter(|(of, room)| *of == user && *room != draft.room).count() < max;
+        let others = all.iter().filter(|((of, room), _)| *of == user && *room != draft.room);
+        let fits = others.filter(|(_, other)| !other.text.is_empty()).count() < max;
         if fits {
             all.insert((user, draft.room), draft.clone());
         }
         Ok(fits)
     }
 
-    async fn delete_draft(&self, user: UserId, room: RoomId) -> Result<(), StoreError> {
-        self.write("a draft").await?.metadata.drafts.remove(&(user, room));
+    async fn delete_draft(&self, user: UserId, room: RoomId, now: Timestamp) -> Result<(), StoreError> {
+        let all = &mut self.write("a draft").await?.metadata.drafts;
+        if let Some(draft) = all.get_mut(&(user, room)).filter(|draft| !draft.text.is_empty()) {
+            *draft = Draft { room, text: String::new(), updated_at: now };
+        }
+        let removed = all.iter().filter(|((of, _), draft)| *of == user && draft.text.is_empty());
+        let mut removed: Vec<_> = removed.map(|(key, draft)| (draft.updated_at, *key)).collect();
+        removed.sort_unstable();
+        for (_, key) in removed.iter().rev().skip(REMOVALS_MAX) {
+            all.remove(key);
+        }
         Ok(())
     }
 

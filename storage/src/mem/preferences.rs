@@ -25,7 +25,7 @@ fn preferences(metadata: &Metadata, user: UserId, now: Timestamp, limits: Prefer
     threads.sort_unstable();
     let drafts = metadata.drafts.iter().filter(|((of, _), _)| *of == user).map(|(_, draft)| draft.clone());
     StoredPreferences {
-        drafts: drafts.take(limits.threads).collect(),
+        drafts: drafts.filter(|draft| !draft.text.is_empty()).take(limits.threads).collect(),
         blocks: blocks.take(limits.entries).collect(),
         levels: levels.take(limits.entries).copied().collect(),
         notification_settings: metadata.notification_settings.get(&user).map(|of| of.0.clone()).unwrap_or_default(),

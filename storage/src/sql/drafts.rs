@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 
 use super::{Database, columns::Columns, limit_of, statement::Statement};
-use crate::{DraftStore, error::StoreError};
+use crate::{DraftStore, drafts::REMOVALS_MAX, error::StoreError};
 
 #[async_trait]
 impl<D: Database> DraftStore for D {
@@ -24,15 +24,20 @@ impl<D: Database> DraftStore for D {
 
     async fn put_draft(&self, user: UserId, draft: &Draft, max: usize) -> Result<bool, StoreError> {
         let sql = "INSERT INTO draft (user_id, room_id, body, updated_at) SELECT $1, $2, $3, $4 \
-                   WHERE (SELECT count(*) FROM draft WHERE user_id = $1 AND room_id <> $2) < $5 \
+                   WHERE (SELECT count(*) FROM draft WHERE user_id = $1 AND room_id <> $2 AND body <> '') < $5 \
                    ON CONFLICT (user_id, room_id) DO UPDATE SET body = excluded.body, updated_at = excluded.updated_at";
         let put = Statement::of(sql).bind(user.to_sql()).bind(draft.room.to_sql()).bind(draft.text.as_str());
         Ok(self.write("a draft", vec![put.bind(draft.updated_at.0).bind(limit_of(max))]).await?.affected > 0)
     }
 
-    async fn delete_draft(&self, user: UserId, room: RoomId) -> Result<(), StoreError> {
-        let delete = Statement::of("DELETE FROM draft WHERE user_id = $1 AND room_id = $2");
-        self.write("a draft", vec![delete.bind(user.to_sql()).bind(room.to_sql())]).await.map(drop)
+    async fn delete_draft(&self, user: UserId, room: RoomId, now: Timestamp) -> Result<(), StoreError> {
+        let clear =
+            "UPDATE draft SET body = '', updated_at = $3 WHERE user_id = $1 AND room_id = $2 AND body <> ''";
+        let prune = "DELETE FROM draft WHERE user_id = $1 AND body = '' AND room_id NOT IN \
+                     (SELECT room_id FROM draft WHERE user_id = $1 AND body = '' ORDER BY updated_at DESC LIMIT $2)";
+        let [clear, prune] = [clear, prune].map(|sql| Statement::of(sql).bind(user.to_sql()));
+        let statements = vec![clear.bind(room.to_sql()).bind(now.0), prune.bind(limit_of(REMOVALS_MAX))];
+        self.write("a draft", statements).await.map(drop)
     }
 
     async fn delete_old_drafts(&self, room: RoomId, before: Timestamp) -> Result<(), StoreError> {

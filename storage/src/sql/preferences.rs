@@ -75,9 +75,16 @@ fn preferences_sql<D: Database>() -> String {
             " AND t.following",
             &format!("{active_at} DESC NULLS LAST, t.room_id DESC"),
         ),
-        rows(DRAFT, "t.room_id, t.updated_at, t.body", "draft", "", "t.room_id"),
-        rows(WARNING, "0, NULL, ''", "member_note", UNACKNOWLEDGED, "t.user_id"),
-        rows(SETTINGS, "0, NULL, t.body", "notification_settings", "", "t.user_id"),
+        rows(DRAFT, "t.room_id, t.updated_at, t.body", "draft", " AND t.body <> ''", "t.room_id"),
+        // These two have one row for a user at most. Numbering rows would need a sort.
+        format!(
+            "SELECT {WARNING}, wanted.value, 0, NULL, '', 1 FROM {wanted} \
+             WHERE EXISTS (SELECT 1 FROM member_note t WHERE t.user_id = wanted.value{UNACKNOWLEDGED})"
+        ),
+        format!(
+            "SELECT {SETTINGS}, t.user_id, 0, NULL, t.body, 1 \
+             FROM {wanted} CROSS JOIN notification_settings t WHERE t.user_id = wanted.value"
+        ),
     ];
     format!(
         "SELECT kind, user_id, id, number, words FROM ({}) found \

@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use crate::{
     AppendBatch, AuditFilter, Effect, ModerationEffect, NewEvent, ShardAppend, Store, Window, effect::ImportKind,
-    metadata::SanctionKind, threads::ThreadFilter,
+    metadata::SanctionKind, notes::NoteFilter, threads::ThreadFilter,
 };
 
 pub(crate) const ROOM: RoomId = RoomId::from_raw(5_000);
@@ -74,6 +74,8 @@ async fn notify(store: &impl Store) {
     store.lease_reminders(lease).await.expect("a read");
     store.lease_scheduled(lease).await.expect("a read");
     store.room_preferences(ADA, None, 9).await.expect("a read");
+    store.drafts(ADA).await.expect("a read");
+    store.delete_draft(ADA, ROOM, now).await.expect("a write");
 }
 
 /// Collects the statements that the driver tells of.
@@ -201,6 +203,9 @@ async fn moderate(store: &impl Store) {
     store.reports(community, None, None, 5).await.expect("a read");
     store.report(community, id).await.expect("a read");
     store.report_count(community, None).await.expect("a read");
+    for filter in [NoteFilter::About(community, ADA), NoteFilter::Unacknowledged(ADA)] {
+        store.notes(filter, None, 5).await.expect("a read");
+    }
     store.rooms_of(community, false).await.expect("a read");
     store.rooms_written_in(community, ADA, Timestamp(1)).await.expect("a read");
     store.file_bytes_of_community(community).await.expect("a read");

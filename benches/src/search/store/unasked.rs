@@ -281,7 +281,7 @@ part! { ScheduledStore {}
 part! { DraftStore {}
     drafts(UserId) -> Vec<Draft>;
     put_draft(UserId, &Draft, usize) -> bool;
-    delete_draft(UserId, RoomId) -> ();
+    delete_draft(UserId, RoomId, Timestamp) -> ();
     delete_old_drafts(RoomId, Timestamp) -> ();
 }
 

@@ -89,7 +89,7 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
         "communities": store.memberships(&[id]).await?.iter().map(member).collect::<Value>(),
         "sessions": store.sessions_of(id, app.now()).await?.iter().map(session).collect::<Value>(),
         "saved": store.saved_messages(id).await?.iter().map(saved).collect::<Value>(),
-        "drafts": store.drafts(id).await?,
+        "drafts": Vec::from_iter(store.drafts(id).await?.into_iter().filter(|draft| !draft.text.is_empty())),
         "scheduled": store.scheduled_messages(id).await?.iter().map(|one| json!(one.message)).collect::<Value>(),
         "warnings": store.notes(NoteFilter::WarningsTo(id), None, LIST_MAX).await?.iter().map(note).collect::<Value>(),
         "notes_written": store.notes(NoteFilter::By(id), None, LIST_MAX).await?.iter().map(note).collect::<Value>(),

@@ -3,6 +3,7 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, rest};
+use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
@@ -19,10 +20,18 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(drafts)).routes(routes!(save_draft, delete_draft))
 }
 
+/// Which drafts to list.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct DraftQuery {
+    /// Also lists the 20 drafts that were removed last, with an empty text and the time of their removal.
+    with_removed: Option<bool>,
+}
+
 /// The caller's drafts, by room.
 #[utoipa::path(
     get, path = "/v1/users/@me/drafts", tag = "users",
-    params(PageQuery),
+    params(PageQuery, DraftQuery),
     responses(
         (status = 200, description = "A page of drafts", body = rest::Page<rest::Draft>),
         (status = 400, description = "`bad_request`"),
@@ -32,8 +41,10 @@ async fn drafts(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
+    ApiQuery(DraftQuery { with_removed }): ApiQuery<DraftQuery>,
 ) -> ApiResult<Json<rest::Page<rest::Draft>>> {
-    Ok(Json(paginate(app.hub.personal().drafts(caller.user).await?, &query, |draft| draft.room)?))
+    let drafts = app.hub.personal().drafts(caller.user, with_removed == Some(true)).await?;
+    Ok(Json(paginate(drafts, &query, |draft| draft.room)?))
 }
 
 /// Saves the draft of a room or thread, and pushes it to the caller's devices.

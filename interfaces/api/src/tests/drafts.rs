@@ -30,6 +30,10 @@ async fn a_draft_is_kept_as_typed_for_its_author_while_its_room_is_visible() {
     assert_eq!(lab.list(&lab.ada, DRAFTS).await.len(), 0);
     save(&thread, " ").await;
     assert_eq!(lab.column(&lab.bob, DRAFTS, "/room").await, json!([lab.general]));
+    assert_eq!(
+        lab.column(&lab.bob, &format!("{DRAFTS}?with_removed=true"), "/text").await,
+        json!([" <b>two\n", ""])
+    );
     lab.done(&lab.bob, "DELETE ~/members/@me", Null).await;
     assert_eq!(lab.list(&lab.bob, DRAFTS).await.len(), 0);
     lab.done(&lab.bob, &format!("DELETE {DRAFTS}/{}", lab.general), Null).await;
@@ -46,9 +50,12 @@ async fn drafts_that_cannot_be_reached_make_room_and_old_ones_expire_with_their_
         app.store().put_draft(bob, &draft, DRAFTS_MAX).await.expect("a write");
     }
     lab.done(&lab.bob, &format!("PUT {DRAFTS}/{}", lab.general), json!({"text": "new"})).await;
-    assert_eq!(app.store().drafts(bob).await.expect("a read").len(), 1);
+    let stored = async || {
+        app.store().drafts(bob).await.expect("a read").iter().filter(|draft| !draft.text.is_empty()).count()
+    };
+    assert_eq!(stored().await, 1);
     lab.done(&lab.ada, "PATCH ~", json!({"retention_days": 1})).await;
     lab.world.clock.advance(Duration::from_hours(25));
     app.runner().run_due().await.expect("the store answers");
-    assert_eq!(app.store().drafts(bob).await.expect("a read"), []);
+    assert_eq!(stored().await, 0);
 }

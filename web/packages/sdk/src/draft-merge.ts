@@ -1,11 +1,9 @@
 /**
  * Decides between a device's draft and the server's, by comparing both with the text that they last agreed on.
  *
- * Invariant: text that the server has not seen is never replaced.
+ * Invariant: text that was not sent to the server is never replaced, and text whose write went unanswered only by a later
+ * change.
  */
-
-/** A page that is back within this time was reloaded: its last write may still be on its way. */
-const RELOAD_MS = 15_000;
 
 /** What a device knows of the server's draft for a room. Times are the server's, in milliseconds. */
 export interface DraftBase {
@@ -23,6 +21,7 @@ export interface DraftBase {
 
 export interface RemoteDraft {
     text: string;
+    /** When it was saved or removed; 0 if that is not known. */
     at: number;
 }
 
@@ -34,9 +33,7 @@ export function mergeDraft(local: string, base: DraftBase, remote: RemoteDraft, 
     if (remote.text === local || unconfirmed.includes(remote.text)) return "keep";
     if (remote.text && remote.text === base.text) return "keep";
     // A closing page does not see the answer to its last write. Repeating it would bring back a draft sent since.
-    // For a first write, an empty server may also mean that it is not there yet.
-    const hasArrived =
-        unconfirmed[0] === local && writtenAt !== undefined && (!!base.text || now - writtenAt > RELOAD_MS);
+    const hasArrived = unconfirmed[0] === local && writtenAt !== undefined && remote.at > writtenAt;
     if (!local) {
         const isSameDraft = !!base.text && remote.text.startsWith(base.text) && remote.at <= clearedAt;
         return isSameDraft ? "keep" : "take";

@@ -143,7 +143,11 @@ export class DraftSync {
         // The list includes what these pushes told.
         for (const progress of this.rooms.values()) progress.pushes = [];
         const synced = this.hasLateWrite ? null : this.client.state.preferences.get()?.drafts;
-        const drafts = synced ?? (await listDrafts(this.client.api));
+        // A write that was not answered and left no draft has either failed or been followed by a removal.
+        const isInDoubt = (room: RoomId) =>
+            this.store.base(room).writtenAt && this.store.text(room) && !synced?.some((draft) => draft.room === room);
+        const withRemoved = this.store.rooms().some(isInDoubt);
+        const drafts = synced && !withRemoved ? synced : await listDrafts(this.client.api, { withRemoved });
         this.hasLateWrite = false;
         return drafts;
     }

@@ -11,6 +11,8 @@ export class DraftWorld extends World {
     readonly drafts = new Map<string, Draft>();
     /** The text of each write that was attempted, and "list" for each read. */
     readonly calls: string[] = [];
+    /** The last write for each room, also if it was a removal. */
+    private readonly written = new Map<string, Draft>();
     private readonly sockets = new Set<FakeSocket>();
     private readonly begun = this.timers.now;
     private version = 0;
@@ -25,6 +27,7 @@ export class DraftWorld extends World {
     /** Saves a draft, as any device may. */
     put(text: string, room = "r"): Draft {
         const draft = { room, text, updated_at: this.time(++this.version) };
+        this.written.set(room, draft);
         if (text) this.drafts.set(room, draft);
         else this.drafts.delete(room);
         this.publish();
@@ -49,7 +52,7 @@ export class DraftWorld extends World {
             this.calls.push(text ?? "list");
             const run = () =>
                 text === undefined
-                    ? { items: [...this.drafts.values()] }
+                    ? { items: [...(String(url).includes("with_removed") ? this.written : this.drafts).values()] }
                     : this.put(text, String(url).split("/").at(-1));
             const body = await (lines.shift()?.(run) ?? run());
             const ok = !("error" in body);

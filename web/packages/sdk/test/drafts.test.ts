@@ -125,21 +125,22 @@ describe.each([true, false])("after a time offline and a reload (drafts in sync:
     });
 });
 
-test("a draft that was saved by a closing page and sent elsewhere stays gone", async () => {
+test.each([0, LONG])("a draft saved by a closing page and sent elsewhere is gone %i ms later", async (ms) => {
     const { world, desk, phone } = await twoDevices();
     await desk.type("High tide");
     desk.hold("answer");
     await desk.close();
     expect(phone.text()).toBe("High tide");
-    await phone.type("", LONG);
+    await phone.type("", ms);
     expect((await world.device(desk.storage)).text()).toBe("");
 });
 
-test("a draft whose write a reload has cut off is saved afterwards", async () => {
+test.each([0, LONG])("a draft whose write a closing page has cut off is saved %i ms later", async (ms) => {
     const { world, desk } = await twoDevices();
     await desk.type("High tide");
     desk.hold("request");
     await desk.close();
+    await world.pass(ms);
     await world.device(desk.storage);
     await world.pass(IDLE);
     expect(world.saved()).toBe("High tide");

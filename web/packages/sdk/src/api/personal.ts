@@ -14,7 +14,9 @@ export const setUnreadFrom = (api: Api, room: RoomId, seq: Seq | null): Promise<
         ? api.call("DELETE", `/v1/rooms/${room}/unread`)
         : api.call("PUT", `/v1/rooms/${room}/unread`, { seq });
 
-export const listDrafts = (api: Api): Promise<Draft[]> => api.list("/v1/users/@me/drafts");
+/** `withRemoved` adds the drafts that were removed last, with an empty text and the time of their removal. */
+export const listDrafts = (api: Api, { withRemoved = false } = {}): Promise<Draft[]> =>
+    api.list(`/v1/users/@me/drafts${withRemoved ? "?with_removed=true" : ""}`);
 
 /** Replaces the draft on the server; an empty text removes it. `DraftSync` does this for `client.drafts`. */
 export const saveDraft = (api: Api, room: RoomId, text: string, options?: CallOptions): Promise<Draft> =>
