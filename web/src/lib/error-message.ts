@@ -3,6 +3,9 @@ import { text } from "./text/core.ts";
 
 /** A refusal as a sentence for the reader. Codes without a text of their own use the server's message. */
 export function errorMessage(refusal: Refusal): string {
+    // Only the server's sentence has the name of the rule, and for a profile that of the community.
+    const [, rule, name] = refusal.message.match(/rule “(.*)”(?: of (.*))? does not/) ?? [];
+    if (rule) return name ? text("error.automodOf", { rule, name }) : text("error.automod", { rule });
     switch (refusal.code) {
         case "offline":
         case "timeout":

@@ -8,7 +8,11 @@ use hubbub_protocol::{
     ids::UserId,
     permissions::Permissions,
 };
-use hubbub_storage::{Effect, ModerationEffect, metadata::Profile, moderation::RENAME_ACTION};
+use hubbub_storage::{
+    Effect, ModerationEffect,
+    metadata::{Profile, User},
+    moderation::RENAME_ACTION,
+};
 use serde_json::json;
 
 use super::Members;
@@ -88,6 +92,43 @@ impl Members {
         Ok(Some(Effect::UpdateProfile(user, Box::new(change))))
     }
 
+    /// The profile of `user` without the texts that automod blocks in a community shared with `viewer`. A text may be
+    /// older than the rule or the membership. Those who are exempt from automod see it, so that they can act on it.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn screened_profile(&self, viewer: UserId, user: &User) -> Result<Profile, Refusal> {
+        let (metadata_cache, mut profile) = (&self.shared.metadata_cache, user.profile.clone());
+        for community in metadata_cache.communities_of(user.id).await? {
+            if let Some(reader) = metadata_cache.context(viewer, community.id).await?
+                && self.screening(&reader).await?.is_some()
+                && let Some(author) = metadata_cache.context(user.id, community.id).await?
+                && let Some(screening) = self.screening(&author).await?
+            {
+                for text in [&mut profile.bio, &mut profile.pronouns] {
+                    let violation = text.as_ref().and_then(|text| screening.check(screening.room, text, 1));
+                    if violation.is_some_and(|violation| violation.action != AutomodAction::Alert) {
+                        *text = None;
+                    }
+                }
+            }
+        }
+        Ok(profile)
+    }
+
+    /// The automod rules for a member's texts that are in no room; `None` for who is exempt or no member.
+    async fn screening(&self, context: &MemberContext) -> Result<Option<Screening>, Refusal> {
+        let Some(member) = context.member.clone().filter(|_| !context.granted().has(EXEMPTING_PERMISSION)) else {
+            return Ok(None);
+        };
+        let community = context.community.id;
+        Ok(Some(Screening {
+            policy: self.shared.metadata_cache.policy(community).await?,
+            member,
+            room: community.log(),
+        }))
+    }
+
     /// Applies a community's automod rules to a text that is in no room, with at most the action `strictest`.
     async fn screen(
         &self,
@@ -96,15 +137,8 @@ impl Members {
         text: &str,
         strictest: AutomodAction,
     ) -> Result<(), Refusal> {
-        let Some(member) = author.member.clone().filter(|_| !author.granted().has(EXEMPTING_PERMISSION)) else {
-            return Ok(());
-        };
+        let Some(screening) = self.screening(author).await? else { return Ok(()) };
         let (env, community) = (&self.shared.env, &author.community);
-        let screening = Screening {
-            policy: self.shared.metadata_cache.policy(community.id).await?,
-            member,
-            room: community.id.log(),
-        };
         let Some(found) = screening.check(screening.room, text, 1) else { return Ok(()) };
         let violation = Violation { excerpt: Some(excerpt(text)), action: found.action.min(strictest), ..found };
         let refusal = violation.refusal().map(|refusal| {

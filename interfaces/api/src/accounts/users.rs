@@ -118,10 +118,13 @@ async fn user(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<UserId>,
 ) -> ApiResult<Json<rest::User>> {
-    let user = find_user(&app, id).await?;
+    let mut user = find_user(&app, id).await?;
     let brief = app.hub.metadata_cache().user_brief(caller.user, &user).await?;
     let shows_profile = user.profile != Profile::default()
         && (id == caller.user || app.store().acquainted(caller.user, id).await?);
+    if shows_profile && id != caller.user {
+        user.profile = app.hub.members().screened_profile(caller.user, &user).await?;
+    }
     Ok(Json(if shows_profile { with_profile(brief, &user) } else { brief }))
 }
 

@@ -114,6 +114,25 @@ async fn automod_screens_nicknames_and_profiles() {
 }
 
 #[tokio::test]
+async fn a_bio_that_is_older_than_the_rule_against_it_is_hidden_from_members() {
+    let lab = Lab::new().await;
+    let eve = lab.member("eve").await;
+    lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"bio": "Cheap crypto", "pronouns": "he"})).await;
+    for (word, action) in [("crypto", "block"), ("he", "alert")] {
+        lab.done(
+            &lab.ada,
+            "POST ~/automod",
+            json!({"name": word, "words": [word], "enabled": true, "action": action}),
+        )
+        .await;
+    }
+    for (viewer, bio) in [(&eve, None), (&lab.ada, Some("Cheap crypto")), (&lab.bob, Some("Cheap crypto"))] {
+        let shown = lab.done(viewer, &format!("GET /v1/users/{}", id_of(&lab.bob)), Null).await;
+        assert_eq!((shown["bio"].as_str(), shown["pronouns"].as_str()), (bio, Some("he")));
+    }
+}
+
+#[tokio::test]
 async fn a_claim_brings_the_nickname_and_notes_and_removing_a_name_takes_them() {
     let moved = Moved::new().await;
     let (lab, ana) = (&moved.lab, moved.ana.as_str());

@@ -67,6 +67,8 @@ export const coreEnglish = {
 
     "error.offline": "The server cannot be reached. Check your connection, then try again.",
     "error.rateLimited": "Too many requests. Try again in {seconds|one:# second|other:# seconds}.",
+    "error.automod": "This community's rule “{rule}” does not allow this text.",
+    "error.automodOf": "The rule “{rule}” of {name} does not allow this text.",
     "error.busy": "The server is busy. Try again in a moment.",
     "error.internal": "Something went wrong on the server. Try again, or contact its administrator.",
     "error.signedOut": "You were signed out. Sign in again.",

@@ -15,6 +15,8 @@ export const core: Record<keyof typeof coreEnglish, string> = {
 
     "error.offline": "Der Server ist nicht erreichbar. Prüfe deine Verbindung und versuche es noch einmal.",
     "error.rateLimited": "Zu viele Anfragen. Versuche es in {seconds|one:# Sekunde|other:# Sekunden} noch einmal.",
+    "error.automod": "Die Regel „{rule}“ dieser Community erlaubt diesen Text nicht.",
+    "error.automodOf": "Die Regel „{rule}“ von {name} erlaubt diesen Text nicht.",
     "error.busy": "Der Server ist ausgelastet. Versuche es gleich noch einmal.",
     "error.internal":
         "Auf dem Server ist etwas schiefgegangen. Versuche es noch einmal oder wende dich an die Administration.",
