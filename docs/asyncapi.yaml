@@ -136,6 +136,7 @@ channels:
       CommandAnswerPush: {$ref: "#/components/messages/CommandAnswerPush"}
       CommandPush: {$ref: "#/components/messages/CommandPush"}
       ThreadPush: {$ref: "#/components/messages/ThreadPush"}
+      NicknamePush: {$ref: "#/components/messages/NicknamePush"}
       DraftPush: {$ref: "#/components/messages/DraftPush"}
       ReminderPush: {$ref: "#/components/messages/ReminderPush"}
       UserPush: {$ref: "#/components/messages/UserPush"}
@@ -410,6 +411,7 @@ operations:
       - {$ref: "#/channels/socket/messages/CommandAnswerPush"}
       - {$ref: "#/channels/socket/messages/CommandPush"}
       - {$ref: "#/channels/socket/messages/ThreadPush"}
+      - {$ref: "#/channels/socket/messages/NicknamePush"}
       - {$ref: "#/channels/socket/messages/DraftPush"}
       - {$ref: "#/channels/socket/messages/ReminderPush"}
       - {$ref: "#/channels/socket/messages/UserPush"}
@@ -1055,6 +1057,17 @@ components:
           ev: {const: thread}
           room: {"$ref": "#/components/schemas/RoomId"}
           seq: {"$ref": "#/components/schemas/Seq"}
+    NicknamePush:
+      name: NicknamePush
+      summary: "Somebody whose presence is watched has a new nickname in one of the user's communities, or none."
+      payload:
+        type: object
+        required: [ev, community, user, nickname]
+        properties:
+          ev: {const: nickname}
+          community: {"$ref": "#/components/schemas/CommunityId"}
+          user: {"$ref": "#/components/schemas/UserId"}
+          nickname: {type: [string, "null"]}
     DraftPush:
       name: DraftPush
       summary: "One of the user's devices has saved a draft, or removed it if `text` is empty."

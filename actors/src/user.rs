@@ -5,7 +5,7 @@
 //! which have watchers. Those of other nodes are *remote* ([`remote`]): they report what they have and are told the
 //! presence. A change is told to watchers at once, and further changes within two seconds are told together.
 //!
-//! * [`state`] devices, watchers and what they are told.
+//! * [`state`] devices, watchers and what they are told; `nicknames` tells them of a new nickname.
 //! * [`presence`] what nodes tell each other; [`crate::peers::reports`] sends it.
 //! * [`rehoming`] what is reported anew when homes move and links break.
 //!
@@ -23,6 +23,7 @@
 mod dependencies;
 mod home;
 pub mod message;
+mod nicknames;
 pub mod presence;
 mod rehoming;
 mod remote;

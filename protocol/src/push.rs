@@ -131,6 +131,8 @@ pub enum Push {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         changed: Vec<UserId>,
     },
+    /// Somebody whose presence is watched has a new nickname in one of the user's communities, or none.
+    Nickname { community: CommunityId, user: UserId, nickname: Option<String> },
     /// A room followed in `unread` mode has new events.
     Unread { room: RoomId, head: Seq, mentions: u64 },
     /// The user's read marker moved on another device.

@@ -41,7 +41,7 @@ use crate::{
     session::{SessionMessage, SessionRegistry},
     slots::Slots,
     sync::Syncer,
-    user::UserRegistry,
+    user::{UserMessage, UserRegistry},
 };
 
 /// How long a node that is cut off from another believes what it has read: with the 4 s after which a silent link is
@@ -110,7 +110,12 @@ impl Invalidator {
                 MetadataChange::Member { community, user } => metadata_cache.forget_member(*community, *user),
                 MetadataChange::RoomMember { room, user } => metadata_cache.forget_room_member(*room, *user),
                 MetadataChange::RoomsOfMember { rooms, user } => {
-                    metadata_cache.forget_rooms_of_member(rooms, *user)
+                    metadata_cache.forget_rooms_of_member(rooms, *user);
+                    // See `MetadataChange::nickname`. Whoever is not here is watched by nobody here.
+                    if let [log] = rooms[..] {
+                        let _ =
+                            self.users.send(*user, UserMessage::NicknameChanged { community: log.as_community() });
+                    }
                 }
             }
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hubbub_protocol::{
     emoji::Emoji,
     frame::Frame,
-    ids::{Epoch, NodeId, SessionId, UserId},
+    ids::{CommunityId, Epoch, NodeId, SessionId, UserId},
     op::Intents,
     push::{Presence, Status},
 };
@@ -39,6 +39,8 @@ pub enum UserMessage {
     Unwatch { session: SessionId },
     /// The user has left a community: watchers who share none with them any more are removed, and then `done` is dropped.
     RecheckWatchers { done: oneshot::Sender<()> },
+    /// The user's nickname has changed: watchers who are members of that community are told.
+    NicknameChanged { community: CommunityId },
     /// Removes these watchers, and then drops `done`.
     RemoveWatchers { sessions: Vec<SessionId>, done: oneshot::Sender<()> },
     /// Send to every device but that of one session.

@@ -103,6 +103,7 @@ impl ActorState for UserState {
             UserMessage::Watch { session, connection, answer } => self.watch(session, connection, answer),
             UserMessage::Unwatch { session } => self.unwatch(session),
             UserMessage::RecheckWatchers { done } => self.recheck_watchers(done),
+            UserMessage::NicknameChanged { community } => self.push_nickname(community),
             UserMessage::RemoveWatchers { sessions, done } => {
                 sessions.into_iter().for_each(|session| self.unwatch(session));
                 drop(done);

@@ -21,6 +21,12 @@ export default function nicknames({ node, open }) {
         await confirm(quentin, "Save");
         await author(quentin, "Skipper").waitFor();
 
+        // Others see a change at once, without the member list.
+        await as("nadia", "PATCH", `${api}/members/@me`, { nickname: "Captain" });
+        await button(article(quentin, "Thanks,"), "Captain").waitFor();
+        await as("nadia", "PATCH", `${api}/members/@me`, { nickname: null });
+        await button(article(quentin, "Thanks,"), "Nadia").waitFor();
+
         const nadia = await open("nadia", { path: "/inbox/mentions" });
         await nadia.getByRole("main").getByText("Skipper", { exact: true }).waitFor();
         await nadia.goto(`${node.url}/rooms/${direct.id}`);

@@ -31,6 +31,13 @@ export class Pushes {
             case "presence":
                 this.people.present(push.users);
                 break;
+            case "nickname": {
+                const user = this.state.users.get(push.user);
+                const { [push.community]: _, ...nicknames } = user?.nicknames ?? {};
+                if (push.nickname) nicknames[push.community] = push.nickname;
+                if (user) this.people.learn([{ ...user, nicknames }]);
+                break;
+            }
             case "unread":
                 this.state.changeRoom(push.room, (room) => withHead(room, push.head, push.mentions));
                 if (this.timelines.unreadHeads.get(push.room) !== push.head) this.inThread(push.room);

@@ -1838,7 +1838,7 @@ export type ModerationReport = {
 export type MoveMessages = {
     /** Moves them even if more people can read them there. */
     confirm?: boolean | undefined;
-    /** From 1 to 100 messages. They keep the order that they have in their room. */
+    /** From 1 to 100 messages. They keep the order that they have in their room, and take their threads along. */
     seqs: Seq[];
     /** A room or thread of the same community. */
     to: RoomId;
@@ -2280,6 +2280,11 @@ export type Push = {
     joined: UserId[];
     left: UserId[];
     room: RoomId;
+} | {
+    community: CommunityId;
+    ev: "nickname";
+    nickname: string | null;
+    user: UserId;
 } | {
     ev: "unread";
     head: Seq;
