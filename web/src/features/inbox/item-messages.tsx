@@ -2,6 +2,7 @@ import type { Message, Outgoing, RoomEntry, Seq, TimelineMessage } from "@hubbub
 import { type ComponentType, type ReactNode, useEffect, useLayoutEffect, useState } from "react";
 import { client, useAccess, useTimeline, useValue } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
+import { useHeldRoles } from "@/parts/roles/author-name.tsx";
 import { attempt } from "@/ui/attempt.ts";
 import { Failed, Loading } from "@/ui/states.tsx";
 import { shownOf } from "./shown-messages.ts";
@@ -42,6 +43,7 @@ export function ItemMessages({ stream, item, room, addressed, limit, isLive, Mes
         { after: item.after, until: until ?? 0, limit },
         addressed,
     );
+    useHeldRoles([...mentions, ...newest].map(({ by }) => by));
     // Reactions and edits after the last message are on screen too, and would otherwise leave the room unread.
     const seen = until === undefined || newer || !hasEnd ? until : line.applied;
     useLayoutEffect(() => {

@@ -10,7 +10,7 @@ import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
-import { PersonName } from "@/parts/person/person-name.tsx";
+import { AuthorName } from "@/parts/roles/author-name.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import own from "./inbox.module.css";
 
@@ -41,7 +41,7 @@ export function MessageCard({ room, message, place = "", parent, note, isUnread 
                         <Link href={routes.message(room, message.seq)} className={css.title ?? ""}>
                             <span className={own.byline}>
                                 <PersonAvatar id={message.by} size={24} />
-                                <PersonName id={message.by} />{" "}
+                                <AuthorName id={message.by} />{" "}
                                 <bdi className={own.place}>
                                     <EmojiText text={name} />
                                 </bdi>

@@ -11,7 +11,7 @@ import { Attachments } from "@/parts/files/attachments.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
-import { nameColours } from "@/parts/roles/name-colours.ts";
+import { useNameColour } from "@/parts/roles/name-colours.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Boundary } from "@/ui/boundary.tsx";
 import { openedTool } from "./actions.ts";
@@ -58,7 +58,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
     const by = message?.by ?? me;
     const user = useUser(by);
     const name = user?.display;
-    const color = useValue(nameColours)[by];
+    const color = useNameColour(by);
     const ts = timeOfEntry(entry);
     const replyTo = isMessage(entry) ? entry.reply_to : entry.replyTo;
     const time = timeOf(ts);

@@ -8,7 +8,8 @@ import { text } from "@/lib/text/text.ts";
 import { FileNames } from "@/parts/files/file-names.tsx";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
-import { Name, PersonName } from "@/parts/person/person-name.tsx";
+import { PersonName } from "@/parts/person/person-name.tsx";
+import { AuthorName } from "@/parts/roles/author-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
 import css from "./hit.module.css";
@@ -47,7 +48,7 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
             <span className={css.words}>
                 <span className={css.head}>
                     <b>
-                        <Name name={name} />
+                        <AuthorName id={by} />
                     </b>{" "}
                     <time dateTime={ts} title={momentOf(ts)}>
                         {timeOf(ts)}

@@ -13,7 +13,7 @@ import { useFileUrl } from "@/parts/files/use-file-url.ts";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
-import { PersonName } from "@/parts/person/person-name.tsx";
+import { AuthorName } from "@/parts/roles/author-name.tsx";
 import { useRoomName } from "@/parts/room/room-name.ts";
 import css from "./thread-card.module.css";
 import { ThreadLabels } from "./thread-labels.tsx";
@@ -60,7 +60,7 @@ export function ThreadCard({ thread, showsRoom, isOpen, isNew }: ThreadCardProps
                             {message && <PersonAvatar id={message.by} size={24} />}
                             {message && (
                                 <b>
-                                    <PersonName id={message.by} />
+                                    <AuthorName id={message.by} />
                                 </b>
                             )}
                             {showsRoom && <bdi>{parentName}</bdi>}
@@ -104,7 +104,7 @@ export function ThreadCard({ thread, showsRoom, isOpen, isNew }: ThreadCardProps
                             <PersonAvatar id={reply.by} size={16} />
                             <span className={css.words}>
                                 <b>
-                                    <PersonName id={reply.by} />
+                                    <AuthorName id={reply.by} />
                                 </b>{" "}
                                 <bdi>
                                     <EmojiText text={wordsIn(reply)} />

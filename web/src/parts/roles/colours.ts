@@ -3,7 +3,7 @@
 import type { Role, RoomId } from "@hubbub/sdk";
 import { useEffect, useLayoutEffect } from "react";
 import { useLocation } from "wouter";
-import { useValue } from "@/lib/client.ts";
+import { client, useValue } from "@/lib/client.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { followAuthors, heldRoles } from "./held-roles.ts";
 import { themedColour } from "./legible.ts";
@@ -20,12 +20,15 @@ export function colourOf(roles: readonly Role[] = [], held: readonly string[] = 
     return colours.get(role);
 }
 
-/** Colours the authors of a room and of its open thread. A community without coloured roles makes no request. */
+/**
+ * Colours all whose roles are known, and reads those of the authors in a room and its open thread. A community without
+ * coloured roles makes no request.
+ */
 export function useAuthorColours(room: RoomId): void {
     const thread = useLocation()[0].match(/\/thread\/([^/]+)/)?.[1] ?? null;
     const community = useRoomMetadata(room)?.community ?? "";
     const roles = useRoles(community);
-    const held = useValue(heldRoles)[community];
+    const [held, lists] = [useValue(heldRoles), useValue(client.state.lists)];
     const hasColours = !!roles?.some(({ colour }) => colour);
     useEffect(
         () => (hasColours ? followAuthors(community, room, thread) : undefined),
@@ -33,12 +36,15 @@ export function useAuthorColours(room: RoomId): void {
     );
     useLayoutEffect(() => {
         const before = nameColours.get();
-        const next = [...(held ?? [])]
-            .map(([user, ids]) => [user, colourOf(roles, ids)] as const)
-            .filter(([, colour]) => colour);
+        const next = Object.entries(held).flatMap(([id, members]) =>
+            [...members].flatMap(([user, ids]) => {
+                const colour = colourOf(lists.get(id)?.roles, ids);
+                return colour ? [[`${id} ${user}`, colour] as const] : [];
+            }),
+        );
         // A new value redraws every message.
         const isSame =
-            next.length === Object.keys(before).length && next.every(([user, colour]) => before[user] === colour);
+            next.length === Object.keys(before).length && next.every(([key, colour]) => before[key] === colour);
         if (!isSame) nameColours.set(Object.fromEntries(next));
-    }, [held, roles]);
+    }, [held, lists]);
 }

@@ -6,9 +6,9 @@ import { defer } from "@/lib/deferred.ts";
 import { createStore } from "@/lib/store.ts";
 
 /** More than the authors of all loaded messages. Beyond it, those who were read longest ago are forgotten. */
-const KEPT_MAX = 2_000;
+export const KEPT_MAX = 2_000;
 /** The server's limit for one look-up. */
-const LOOKED_UP_MAX = 100;
+export const LOOKED_UP_MAX = 100;
 /** The pause between two look-ups, however many people start to write. */
 const PAUSE_MS = 10_000;
 

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { click, ME, node, page, refusal, show, user } from "@/testing/views.ts";
 import { client, SourceRoom } from "../../lib/client.ts";
 import { PersonName } from "../person/person-name.tsx";
+import { AuthorName } from "./author-name.tsx";
 import { useAuthorColours } from "./colours.ts";
 import { themedColour } from "./legible.ts";
 import { nameColours } from "./name-colours.ts";
@@ -43,9 +44,24 @@ test("authors have the colour of their highest coloured role, also beyond the to
     await waitFor(() => expect(client.timelines.get("r").messages).toHaveLength(3));
     renderHook(() => useAuthorColours("r"));
     await waitFor(() =>
-        expect(nameColours.get()).toEqual({ yuki: themedColour("#ff0000"), omar: themedColour("#00ff00") }),
+        expect(nameColours.get()).toEqual({ "c yuki": themedColour("#ff0000"), "c omar": themedColour("#00ff00") }),
     );
     expect(lookUps.map(({ query }) => query.ids)).toEqual(["omar,gone"]);
+});
+
+test("names outside the open room get their colours by one request", async () => {
+    node.list.roles = [role("crew", 1, "#00ff00")];
+    const lookUps = node.on("GET /v1/communities/c/members", () => page([{ user: user("Ines"), roles: ["crew"] }]));
+    await show(
+        <SourceRoom value="r">
+            <AuthorName id="ines" />
+            <AuthorName id="jo" />
+            <AuthorName id="ines" />
+        </SourceRoom>,
+    );
+    renderHook(() => useAuthorColours(""));
+    await waitFor(() => expect(nameColours.get()["c ines"]).toBe(themedColour("#00ff00")));
+    expect(lookUps.map(({ query }) => query.ids)).toEqual(["ines,jo"]);
 });
 
 test("a role that the server refuses is unticked again, with the reason", async () => {
