@@ -111,6 +111,8 @@ pub const SCHEDULED_MAX: usize = 100;
 pub const DRAFTS_MAX: usize = 200;
 /// Messages that one request moves or deletes.
 pub const SELECTED_MESSAGES_MAX: usize = 100;
+/// Replies that move along with them, in all of their threads together.
+pub const MOVED_REPLIES_MAX: u64 = 1_000;
 /// The length of a voice message: 20 minutes.
 pub const VOICE_MS_MAX: u32 = 20 * 60_000;
 /// Values in the waveform of a voice message.

@@ -49,6 +49,8 @@ pub struct MessageState {
     pub reactions: Vec<EmojiReactions>,
     /// The thread started from it, and its title.
     pub thread: Option<(RoomId, String)>,
+    /// Who started that thread.
+    pub thread_by: Option<UserId>,
     /// Whether that title was taken from an earlier version of the text; [`MessageState::has_named_thread`] also
     /// checks the current one.
     pub named_thread: bool,
@@ -104,6 +106,7 @@ impl MessageState {
             mentioned: Vec::new(),
             reactions: Vec::new(),
             thread: None,
+            thread_by: None,
             named_thread: false,
             pinned: false,
             imported,
@@ -158,6 +161,7 @@ impl MessageState {
             EventBody::PollClosed { .. } => self.poll.iter_mut().for_each(|state| state.poll.closes_at = event.ts),
             EventBody::ThreadCreated { room, title, .. } => {
                 self.thread = Some((*room, if self.deleted { String::new() } else { title.clone() }));
+                self.thread_by = Some(event.by);
             }
             _ => {}
         }

@@ -3,7 +3,9 @@
 //! A room has at most one such job. A request that finds another one finishes that first, so a retry after a crash
 //! continues with the copies that exist.
 
-use std::sync::Arc;
+mod threads;
+
+use std::{collections::HashMap, sync::Arc};
 
 use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
@@ -38,6 +40,9 @@ pub(crate) struct Move {
     from: RoomId,
     to: RoomId,
     messages: Vec<(Seq, MessageKey)>,
+    /// The accepted answer of each thread, which the thread itself forgets during the move.
+    #[serde(default)]
+    answers: HashMap<RoomId, Seq>,
     audit: AuditEntry,
 }
 
@@ -75,14 +80,17 @@ impl MessageMoves {
         let target = self.shared.metadata_cache.access(caller.user, to).await?;
         self.check_rooms(&source, &target).await?;
         let messages = self.shared.rooms.selected(from, &seqs).await?;
-        if target.room.kind == RoomKind::Forum && messages.len() > 1 {
+        let mut threads = Vec::new();
+        for message in &messages {
+            threads.extend(self.shared.rooms.thread_of(message).await?);
+        }
+        if target.room.kind == RoomKind::Forum && messages.len() > threads.len().max(1) {
             let text =
                 "a forum holds only posts: move one message, start its thread, and move the others into that";
             return Err(Refusal::field("to", text));
         }
-        for message in &messages {
-            self.check_message(message, &target).await?;
-        }
+        messages.iter().try_for_each(|message| check_message(message, &target))?;
+        self.check_threads(&threads, &target).await?;
         if !confirm && self.is_wider(caller.user, community, &source, &target.room).await? {
             let message =
                 "more people can read that room than this one: to move the messages anyway, set `confirm`";
@@ -95,7 +103,8 @@ impl MessageMoves {
         let listed = self.shared.metadata_cache.above(&source).await?;
         let audit = env.audit_entry(Some(caller.user), "messages.moved", None).about(&listed.id, &listed.name);
         let audit = audit.with_values(&json!({"room": to, "messages": messages.len()}));
-        Box::pin(self.run_in_turn(Move { community, by: caller.user, from, to, messages, audit })).await
+        let answers = threads.iter().filter_map(|thread| Some((thread.id, thread.answer?))).collect();
+        Box::pin(self.run_in_turn(Move { community, by: caller.user, from, to, messages, answers, audit })).await
     }
 
     async fn check_rooms(&self, source: &Room, target: &Access) -> Result<(), Refusal> {
@@ -111,34 +120,6 @@ impl MessageMoves {
             return Err(Refusal::new(ErrorCode::Archived, "one of the two rooms is archived: reopen it first"));
         }
         Ok(())
-    }
-
-    async fn check_message(&self, message: &MessageState, target: &Access) -> Result<(), Refusal> {
-        let seq = message.seq;
-        match message.moved_to {
-            Some(place) if place.room == target.room.id => return Ok(()),
-            Some(_) => {
-                let text = format!("message {seq} is already in another room: move it from there");
-                return Err(Refusal::new(ErrorCode::Conflict, text));
-            }
-            None if message.deleted => return Err(Refusal::not_found("message")),
-            None => {}
-        }
-        if let Some((thread, _)) = message.thread
-            && self.shared.metadata_cache.room(thread).await?.is_some()
-        {
-            return Err(Refusal::field(
-                "seqs",
-                format!("message {seq} has a thread, which cannot move: leave it out"),
-            ));
-        }
-        if !message.files.is_empty() && !target.permissions.has(Permissions::ATTACH) {
-            return Err(Refusal::forbidden("attach files in that room"));
-        }
-        // A match only refuses the move. The text is not the caller's, so nobody is reported or timed out.
-        let violation =
-            target.screening.as_ref().and_then(|rules| rules.check(target.room.id, &message.words(), 1));
-        violation.and_then(|violation| violation.refusal()).map_or(Ok(()), Err)
     }
 
     /// Whether anyone can read `to` who cannot read `from`: a visitor from the web, a future member, or a member.
@@ -185,7 +166,7 @@ impl MessageMoves {
 
     /// Runs a job from its beginning. If the new room has been deleted, the remaining messages stay where they are.
     pub(crate) async fn run(self, job: Move) -> Result<Moves, JobError> {
-        let (Move { community, by, from, to, messages, audit }, store) = (job, &self.shared.env.store);
+        let (Move { community, by, from, to, messages, answers, audit }, store) = (job, &self.shared.env.store);
         let (mut moved, mut audit) = (Vec::new(), Some(audit));
         for (seq, key) in messages {
             if store.room(to).await?.is_none() {
@@ -197,8 +178,34 @@ impl MessageMoves {
                 store.apply(&[ModerationEffect::AddAuditEntry(entry).of(community)]).await?;
             }
             let place = Box::pin(self.shared.rooms.move_message(by, (from, seq), to, key)).await?;
-            moved.extend(place.map(|place| MessageMove { from: seq, room: place.room, seq: place.seq }));
+            let Some(place) = place else { continue };
+            if place.room == to {
+                Box::pin(self.move_thread(by, (from, seq), place, key, &answers)).await?;
+            }
+            moved.push(MessageMove { from: seq, room: place.room, seq: place.seq });
         }
         Ok(Moves { moved })
     }
+}
+
+fn check_message(message: &MessageState, target: &Access) -> Result<(), Refusal> {
+    match message.moved_to {
+        Some(place) if place.room == target.room.id => return Ok(()),
+        Some(_) => {
+            let text = format!("message {} is already in another room: move it from there", message.seq);
+            return Err(Refusal::new(ErrorCode::Conflict, text));
+        }
+        None if message.deleted => return Err(Refusal::not_found("message")),
+        None => {}
+    }
+    if !message.files.is_empty() && !target.permissions.has(Permissions::ATTACH) {
+        return Err(Refusal::forbidden("attach files in that room"));
+    }
+    screen(&message.words(), target)
+}
+
+/// A match only refuses the move. The text is not the caller's, so nobody is reported or timed out.
+fn screen(text: &str, target: &Access) -> Result<(), Refusal> {
+    let violation = target.screening.as_ref().and_then(|rules| rules.check(target.room.id, text, 1));
+    violation.and_then(|violation| violation.refusal()).map_or(Ok(()), Err)
 }

@@ -92,8 +92,12 @@ impl Batch<'_> {
                 EventBody::ThreadCreated { room: thread, .. } => {
                     let first = self.deps.env.store.message(event.room, seq).await.or_unavailable()?;
                     if let Some(first) = first.filter(|first| first.imported.is_none()) {
-                        run.follow(*thread, [first.by, event.by], Seq(0));
-                        Box::pin(self.titled(about, &first)).await?;
+                        run.follow(*thread, [first.by], Seq(0));
+                        // A thread that was moved here is stored together with its message, and is no news.
+                        if first.moved.is_none() || first.ts != event.ts {
+                            run.follow(*thread, [event.by], Seq(0));
+                            Box::pin(self.titled(about, &first)).await?;
+                        }
                     }
                 }
                 _ => {}

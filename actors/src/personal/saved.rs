@@ -101,6 +101,8 @@ impl Personal {
         let due = store.lease_reminders(self.lease()).await.or_unavailable()?;
         for saved in due.iter().copied() {
             let Saved { user, room, seq, .. } = saved;
+            let message = self.rooms.message_after_moves(Caller::without_device(user), room, seq).await;
+            let (room, seq) = unless_refused(message)?.map_or((room, seq), |message| (message.room, message.seq));
             let reminder = Notification {
                 recipient: user,
                 room,

@@ -16,12 +16,13 @@ use hubbub_protocol::{
     rest::Changed,
     time::Timestamp,
 };
+use hubbub_storage::metadata::Room;
 
 use super::{
     RoomRequest, Rooms,
     json::Json,
     keys::SKEW_MS,
-    moving::{Fingerprint, MessageCopy, missing_events},
+    moving::{Fingerprint, MessageCopy, ThreadCopy, missing_events},
 };
 use crate::{
     answer::{OrUnavailable as _, busy, unless_refused},
@@ -132,7 +133,8 @@ impl Rooms {
             None => None,
         };
         let reply_to = answered.filter(|place| place.room == to).map(|place| place.seq);
-        let copy = Json::Value(Box::new(MessageCopy::of(original, by, reply_to)));
+        let thread = self.thread_copy(original, to).await?;
+        let copy = Json::Value(Box::new(MessageCopy::of(original, by, reply_to, thread)));
         let seq = self.ask(to, RoomRequest::MoveIn { author: original.by, key, copy }, None).await?.sent()?.seq;
         let missing = self.stored(to, seq).await?.map(|copy| missing_events(original, &copy)).unwrap_or_default();
         for events in missing.chunks(EVENTS_AT_ONCE) {
@@ -144,6 +146,19 @@ impl Rooms {
             unless_refused(self.pin(Caller::without_device(by), to, seq).await)?;
         }
         Ok(MovedMessage { room: to, seq })
+    }
+
+    /// The thread for the copy of `original`. A message in a thread cannot have one.
+    async fn thread_copy(&self, original: &MessageState, to: RoomId) -> Result<Option<ThreadCopy>, Refusal> {
+        let Some(old) = self.thread_of(original).await? else { return Ok(None) };
+        let Some(target) = self.metadata_cache().room(to).await?.filter(|room| room.parent.is_none()) else {
+            return Ok(None);
+        };
+        let named_by = self.renamed_by(old.id).await?.or(original.thread_by).unwrap_or(original.by);
+        let Room { name, mut tags, locked, solved, archived, slow_mode_s, .. } = old;
+        tags.retain(|tag| target.tags.contains(tag));
+        let room = Room { tags, locked, solved, archived, slow_mode_s, ..self.new_thread(&target, Seq(0), name) };
+        Ok(Some(ThreadCopy { room, named_by }))
     }
 
     /// Deletes the copy of an original that was deleted during its move.

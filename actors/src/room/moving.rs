@@ -3,9 +3,10 @@
 use hubbub_protocol::{
     emoji::Emoji,
     event::{EventBody, Forwarded, MessageContent, Moved},
-    ids::{Seq, UserId},
+    ids::{MessageKey, Seq, UserId},
     message::MessageState,
 };
+use hubbub_storage::{Effect, metadata::Room};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
@@ -16,11 +17,25 @@ pub struct MessageCopy {
     content: MessageContent,
     /// Reactions that an archive only counted. Adding them twice would count them twice, so they come with the message.
     unnamed: Vec<(Emoji, u32)>,
+    thread: Option<ThreadCopy>,
+}
+
+/// The thread that a copy gets in the same transaction, still without replies.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct ThreadCopy {
+    pub(super) room: Room,
+    /// Who chose the title. The new thread is started in their name, so that erasing them still removes it.
+    pub(super) named_by: UserId,
 }
 
 impl MessageCopy {
     /// The copy of `original`, which `by` moves. `reply_to` is a message of the new room.
-    pub(crate) fn of(original: &MessageState, by: UserId, reply_to: Option<Seq>) -> Self {
+    pub(super) fn of(
+        original: &MessageState,
+        by: UserId,
+        reply_to: Option<Seq>,
+        thread: Option<ThreadCopy>,
+    ) -> Self {
         let MessageState { room, seq, edited_at, .. } = *original;
         let content = MessageContent {
             text: original.text.clone(),
@@ -34,15 +49,27 @@ impl MessageCopy {
             moved: Some(Moved { room, seq, ts: original.written_at(), by, edited_at }),
         };
         let counted = original.reactions.iter().filter(|reacted| reacted.unnamed > 0);
-        Self { content, unnamed: counted.map(|reacted| (reacted.emoji.clone(), reacted.unnamed)).collect() }
+        Self { content, unnamed: counted.map(|reacted| (reacted.emoji.clone(), reacted.unnamed)).collect(), thread }
     }
 
-    /// The events that create it, the first of which gets the seq `target`.
-    pub(super) fn events(self, target: Seq) -> impl Iterator<Item = EventBody> {
-        let react = move |(emoji, count)| EventBody::ReactionAdded { target, emoji, count: Some(count) };
-        std::iter::once(EventBody::MessageCreated(Box::new(self.content)))
-            .chain(self.unnamed.into_iter().map(react))
+    /// The events that create it, each with its author, and their metadata. The first event gets the seq `target`.
+    pub(super) fn events(self, author: UserId, target: Seq) -> (Vec<(UserId, EventBody)>, Vec<Effect>) {
+        let mut events = vec![(author, EventBody::MessageCreated(Box::new(self.content)))];
+        let react = |(emoji, count)| (author, EventBody::ReactionAdded { target, emoji, count: Some(count) });
+        events.extend(self.unnamed.into_iter().map(react));
+        let Some(ThreadCopy { mut room, named_by }) = self.thread else { return (events, Vec::new()) };
+        if let Some(parent) = &mut room.parent {
+            parent.seq = target;
+        }
+        events.push((named_by, EventBody::ThreadCreated { target, room: room.id, title: room.name.clone() }));
+        (events, vec![Effect::PutRoom(Box::new(room))])
     }
+}
+
+/// The key of a reply's copy. It follows from the key of the thread's first message, so every attempt uses the same.
+pub(crate) fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
+    // The low 62 bits of a version 7 UUID are random, and a seq is far smaller.
+    MessageKey(uuid::Uuid::from_u128(first.0.as_u128() ^ u128::from(reply.0)))
 }
 
 /// A hash of what people can change about a message. The original is deleted only while it has the one that was copied.

@@ -3,6 +3,7 @@
 
 mod replies;
 mod shown;
+mod threads;
 
 use std::collections::HashSet;
 

@@ -1,6 +1,7 @@
 //! Follows a moved message to its page. If it has none, nothing tells its old place from that of a deleted message.
 
 use hubbub_protocol::{error::Refusal, message::MessageState};
+use hubbub_storage::metadata::Room;
 
 use super::{facts::read, message::is_shown, source::Source};
 
@@ -8,7 +9,16 @@ use super::{facts::read, message::is_shown, source::Source};
 const MOVES_MAX: usize = 16;
 
 impl Source<'_> {
-    /// The path of the page that a message has now, if it was moved and is published there.
+    /// The first message of a thread, if it was moved and all replies have followed it.
+    pub(super) async fn first_if_moved(&self, thread: &Room) -> Result<Option<MessageState>, Refusal> {
+        let Some(parent) = thread.parent.filter(|_| thread.archived) else { return Ok(None) };
+        let first = read(self.app.store().message(parent.room, parent.seq).await)?;
+        let Some(first) = first.filter(|first| first.moved_to.is_some()) else { return Ok(None) };
+        Ok((self.replies(&[thread.id]).await? == [0]).then_some(first))
+    }
+
+    /// The path of the page that a message has now, if it was moved and is published there. If it has a thread, that is
+    /// the thread's page.
     pub(super) async fn path_after_moves(
         &mut self,
         mut state: Option<MessageState>,
@@ -24,6 +34,11 @@ impl Source<'_> {
         let Some(place) = self.published(room.parent.map_or(room.id, |parent| parent.room)).await? else {
             return Ok(None);
         };
+        if let Some((thread, _)) = state.thread
+            && let Some(thread) = self.thread_of(&place, thread).await?
+        {
+            return Ok(self.thread_links(&place, &[thread]).await?.pop().map(|link| link.path));
+        }
         let path = if room.parent.is_some() {
             self.thread_links(&place, &[room]).await?.pop().map(|link| link.path)
         } else {

@@ -164,6 +164,9 @@ impl Source<'_> {
         after: Seq,
     ) -> Result<Option<Written>, Refusal> {
         let Some(thread) = self.thread_of(place, thread).await? else { return Ok(None) };
+        if let Some(first) = self.first_if_moved(&thread).await? {
+            return Ok(self.path_after_moves(Some(first)).await?.map(redirect));
+        }
         let Some(ThreadLink { title, path }) = self.thread_links(place, std::slice::from_ref(&thread)).await?.pop()
         else {
             return Ok(None);
@@ -247,11 +250,7 @@ impl Source<'_> {
         let seen = self.head(log).await?;
         let state = match read(self.app.store().message(log, seq).await)? {
             Some(state) if message::is_shown(&state) => state,
-            gone => {
-                // A page with another path than the requested one is a redirect.
-                let redirect = |path| Written { path, kind: HTML, text: String::new(), is_listed: false };
-                return Ok(self.path_after_moves(gone).await?.map(redirect));
-            }
+            gone => return Ok(self.path_after_moves(gone).await?.map(redirect)),
         };
         let day = Day::of(state.written_at());
         let Following { states, more, .. } = self.following(log, &[Span::after(seq)], None, FOLLOWING_MAX).await?;
@@ -335,4 +334,9 @@ fn write_steps(html: &mut Html, room: &str, steps: &[Step]) {
         html.text(&day.words()).markup("</a>");
     }
     html.markup("</nav>");
+}
+
+/// A page with another path than the requested one is a redirect.
+const fn redirect(path: String) -> Written {
+    Written { path, kind: HTML, text: String::new(), is_listed: false }
 }

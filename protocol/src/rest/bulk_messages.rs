@@ -8,7 +8,7 @@ use crate::ids::{RoomId, Seq};
 #[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveMessages {
-    /// From 1 to 100 messages. They keep the order that they have in their room.
+    /// From 1 to 100 messages. They keep the order that they have in their room, and take their threads along.
     pub seqs: Vec<Seq>,
     /// A room or thread of the same community.
     pub to: RoomId,

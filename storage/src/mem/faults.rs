@@ -54,6 +54,8 @@ impl fmt::Debug for Delay {
 pub struct Faults {
     appends: Mutex<VecDeque<AppendFault>>,
     pause: watch::Sender<Pause>,
+    /// Appends that still pass the pause.
+    free_appends: AtomicU64,
     message_pause: watch::Sender<Pause>,
     reads: AtomicBool,
     reads_of: Mutex<Option<&'static str>>,
@@ -67,6 +69,7 @@ impl Default for Faults {
         Self {
             appends: Mutex::default(),
             pause: watch::Sender::new(Pause::default()),
+            free_appends: AtomicU64::new(0),
             message_pause: watch::Sender::new(Pause::default()),
             reads: AtomicBool::new(false),
             reads_of: Mutex::default(),
@@ -85,6 +88,12 @@ impl Faults {
 
     /// From now on appends wait before they write anything, until [`Faults::release_appends`].
     pub fn hold_appends(&self) {
+        self.hold_appends_after(0);
+    }
+
+    /// The same after `count` further appends.
+    pub fn hold_appends_after(&self, count: u64) {
+        self.free_appends.store(count, Ordering::SeqCst);
         self.pause.send_modify(|pause| pause.paused = true);
     }
 
@@ -140,7 +149,9 @@ impl Faults {
     /// Waits while appends are paused, then returns the fault for this one.
     pub(super) async fn admit_append(&self) -> Option<AppendFault> {
         self.take_time().await;
-        wait_while_paused(&self.pause).await;
+        if self.free_appends.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |free| free.checked_sub(1)).is_err() {
+            wait_while_paused(&self.pause).await;
+        }
         self.appends.lock().pop_front()
     }
 

@@ -2,8 +2,8 @@
 
 use hubbub_protocol::{
     error::Refusal,
-    event::{Event, EventBody, EventKind},
-    ids::{RoomId, Seq},
+    event::{Event, EventBody},
+    ids::RoomId,
     message::MessageState,
     room::{Parent, RoomKind, THREAD_NAME},
     thread_title::{RETITLED, is_beginning_of, title_of},
@@ -18,7 +18,7 @@ use crate::{
     peers::MetadataChange,
 };
 
-/// Events or messages that are read at once.
+/// Messages that are read at once.
 const PAGE: usize = 500;
 
 impl Removal {
@@ -35,26 +35,11 @@ impl Removal {
         }
         let room = self.shared.env.store.room(id).await.or_unavailable()?;
         if let Some(room) = room.filter(|room| room.name != plain_name(room))
-            && !self.was_renamed(id).await?
+            && self.shared.rooms.renamed_by(id).await?.is_none()
         {
             self.forget_settings(id, &Map::from_iter([("name".to_owned(), room.name.into())])).await?;
         }
         Ok(true)
-    }
-
-    async fn was_renamed(&self, room: RoomId) -> Result<bool, Refusal> {
-        let mut after = Seq(0);
-        loop {
-            let page = self.shared.env.store.events(room, after, PAGE).await.or_unavailable()?;
-            let updates = page.iter().filter(|event| event.kind == EventKind::RoomUpdated);
-            let mut bodies = updates.filter_map(|event| Event::decode(&event.push).ok()).map(|event| event.body);
-            if bodies.any(|body| matches!(body, EventBody::RoomUpdated { changed } if changed.contains_key("name")))
-            {
-                return Ok(true);
-            }
-            let Some(last) = page.last() else { return Ok(false) };
-            after = last.seq;
-        }
     }
 
     /// Clears the texts of a thread or group that still have the values in `set`.

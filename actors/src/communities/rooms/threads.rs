@@ -86,7 +86,7 @@ impl RoomManager {
         Ok((self.listed_threads(caller, &found).await?, next))
     }
 
-    /// Those of these threads that the caller can see. Each comes with the time of its last activity.
+    /// Those of these threads that the caller can see and that have not moved. Each comes with its last activity.
     ///
     /// # Errors
     /// `unavailable`.
@@ -119,6 +119,10 @@ impl RoomManager {
             let reads: Vec<_> = some.iter_mut().map(|thread| self.add_messages(caller, thread)).collect();
             try_join_all(reads).await?;
         }
+        let has_moved = |thread: &ListedThread| {
+            thread.last_reply.is_none() && thread.message.as_ref().is_some_and(|first| first.moved_to.is_some())
+        };
+        threads.retain(|thread| !has_moved(thread));
         Ok(threads)
     }
 

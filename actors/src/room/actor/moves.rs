@@ -31,13 +31,14 @@ impl RoomState {
             Err(refusal) => return pending.refuse(refusal),
         };
         let (first, mut answer) = (core.head().next(), Some(pending.answer));
-        let accept = |(seq, body)| {
-            let event = Event { seq, ..core.event(author, (seq == first).then_some(key), body, now) };
+        let accept = |(seq, (by, body))| {
+            let event = Event { seq, ..core.event(by, (seq == first).then_some(key), body, now) };
             let reply = answer.take().map(|answer| (answer, RoomReply::Sent { seq, ts: event.ts, repeat: false }));
             Accepted { event, reply }
         };
-        let accepted = (first.0..).map(Seq).zip(copy.events(first)).map(accept).collect();
-        self.append(permit.since(), accepted, Vec::new());
+        let (events, effects) = copy.events(author, first);
+        let accepted = (first.0..).map(Seq).zip(events).map(accept).collect();
+        self.append(permit.since(), accepted, effects);
     }
 
     /// Deletes an original whose state is known, unless it has changed since it was copied.

@@ -19,6 +19,10 @@ async fn messages_that_three_nodes_move_at_once_arrive_once_with_every_acknowled
     for text in numbered(20) {
         seqs.push(first.say(ada, general, &text).await);
     }
+    let thread = first.hub.rooms().thread(ada, general, seqs[0], None).await.expect("a thread").room;
+    for text in numbered(5) {
+        first.say(ada, thread, &text).await;
+    }
     let moves = [1, 2, 3].map(|node| {
         let (moves, wanted) =
             (nodes.node(node).hub.moves(), MoveMessages { seqs: seqs.clone(), to, confirm: false });
@@ -36,4 +40,7 @@ async fn messages_that_three_nodes_move_at_once_arrive_once_with_every_acknowled
     let copies = nodes.store.messages(to, Window::Newest, 100).await.expect("a read").messages;
     assert_eq!(Vec::from_iter(copies.iter().map(|copy| copy.text.clone())), numbered(20));
     assert_eq!(Vec::from_iter(copies.iter().map(|copy| copy.has_reacted(&thumb, ada.user))), acknowledged);
+    let (thread, _) = copies[0].thread.clone().expect("a thread");
+    let replies = nodes.store.messages(thread, Window::Newest, 100).await.expect("a read").messages;
+    assert_eq!(Vec::from_iter(replies.into_iter().map(|reply| reply.text)), numbered(5));
 }

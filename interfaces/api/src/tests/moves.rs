@@ -1,5 +1,7 @@
 //! Moving and deleting several messages.
 
+mod threads;
+
 use std::time::Duration;
 
 use hubbub_protocol::permissions::Permissions as P;
@@ -106,7 +108,8 @@ async fn a_refused_move_moves_nothing() {
     for text in ["fine", "crypto"] {
         lab.say_in(ada, general, text).await;
     }
-    lab.thread(ada, "has a thread").await;
+    let thread = lab.thread(ada, "has a thread").await;
+    lab.say_in(ada, &thread, "more crypto").await;
     lab.done(ada, "POST ~/automod", json!({"name": "n", "enabled": true, "words": ["crypto"], "action": "block"}))
         .await;
     let (help, old) = (room(&lab, json!({"name": "help"})).await, room(&lab, json!({"name": "old"})).await);
@@ -128,11 +131,15 @@ async fn a_refused_move_moves_nothing() {
         (&[][..], "bad_request"),
         (&[1; 101], "bad_request"),
         (&[1, 2], "blocked_by_automod"),
-        (&[1, 3], "bad_request"),
+        (&[1, 3], "blocked_by_automod"),
         (&[1, 99], "not_found"),
     ] {
         assert_eq!(move_to(&lab, bob, general, seqs, &help).await.code(), code, "{seqs:?}");
     }
+    assert_eq!(move_to(&lab, ada, general, &[1, 3], &thread).await.field(), "to");
+    let no_threads = json!({"deny": P::CREATE_THREAD});
+    lab.done(ada, &format!("PUT /v1/rooms/{help}/overwrites/{}", id_of(bob)), no_threads).await;
+    assert_eq!(move_to(&lab, bob, general, &[3], &help).await.code(), "forbidden");
     assert_eq!(texts(&lab, general).await, json!(["fine", "crypto", "has a thread"]));
 }
 

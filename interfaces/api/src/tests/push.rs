@@ -101,6 +101,17 @@ async fn what_stays_unread_is_pushed_once_as_the_levels_say() {
 }
 
 #[tokio::test]
+async fn the_reminder_of_a_message_is_pushed_after_it_has_moved() {
+    let (lab, service, _) = subscribed().await;
+    lab.say_in(&lab.ada, &lab.general, "High water").await;
+    let reminder = json!({"remind_at": lab.in_seconds(5)});
+    lab.done(&lab.bob, &format!("PUT /v1/users/@me/saved/{}/1", lab.general), reminder).await;
+    let wanted = json!({"seqs": [1], "to": lab.thread(&lab.ada, "tides").await});
+    lab.done(&lab.ada, &format!("POST {}", lab.room("/moves")), wanted).await;
+    assert_eq!(pushed(&lab, &service, 5).await, 1);
+}
+
+#[tokio::test]
 async fn nothing_is_pushed_that_was_read_or_deleted_or_in_quiet_hours_or_after_a_kick() {
     let (lab, service, _) = subscribed().await;
     let mention = async || {

@@ -58,3 +58,20 @@ async fn a_moved_message_stands_under_the_day_on_which_it_was_written() {
     let page = sea.below("2027-01-15").await;
     assert!(page.contains("High water") && !page.contains("2027-01-17") && !page.contains(&other), "{page}");
 }
+
+#[tokio::test]
+async fn the_page_of_a_moved_thread_leads_to_its_new_page() {
+    let sea = Sea::new().await;
+    let (other, seq) = (sea.other_room().await, sea.say(&sea.ada, &sea.room, "Tides").await);
+    let thread = sea.thread(seq, &json!({})).await;
+    sea.say(&sea.ada, &thread, "High water").await;
+    let old = sea.get(&format!("{}/{thread}", sea.path())).await.header("location").to_owned();
+    assert!(sea.page(&old).await.text.contains("High water"));
+    sea.move_message(&sea.room, seq, &other).await;
+    assert_eq!(sea.get(&old).await.status, 404);
+    sea.done("PATCH", &format!("/v1/rooms/{other}"), json!({"published": true})).await;
+    for link in [old.clone(), format!("{old}/1")] {
+        assert!(sea.get(&link).await.header("location").contains(&format!("/other-{other}/tides-")));
+        assert!(sea.page(&link).await.text.contains("High water"));
+    }
+}

@@ -26,6 +26,10 @@ impl Exporter {
         for room in threads {
             let Some(parent) = room.parent else { continue };
             let first = or_unavailable(self.store.message(parent.room, parent.seq).await)?;
+            // Its title has moved with its messages.
+            if room.archived && first.as_ref().is_some_and(|first| first.moved_to.is_some()) {
+                continue;
+            }
             let is_its_own = |text: &str| !room.name.is_empty() && names::title_of(text) != room.name;
             let chosen =
                 given.contains_key(&room.id.raw()) || first.as_ref().is_none_or(|first| is_its_own(&first.text));

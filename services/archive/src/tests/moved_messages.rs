@@ -76,3 +76,23 @@ async fn a_message_written_here_keeps_its_id_and_time_through_moves() {
         assert_eq!(columns(&world, &["id", "ts", "text"]).await, before);
     }
 }
+
+#[tokio::test]
+async fn a_moved_thread_is_exported_at_its_new_place_and_not_imported_again() {
+    let world = World::new().await;
+    let (owner, room, thread) = set_up(&world).await;
+    let parent =
+        world.store.room(thread).await.expect("a store").and_then(|thread| thread.parent).expect("a thread");
+    move_text(&world, owner, "question", parent.room, room).await;
+    let expected = json!([["1", "a"], ["2", "a"], ["3", "a"]]);
+    assert_eq!(columns(&world, &["id", "room"]).await, expected);
+    let exported = export(&world).await;
+    for archive in [ARCHIVE.as_bytes(), &exported] {
+        let again = import(&world, archive, 9).await.expect("an import");
+        assert_eq!((again.messages, again.changed, again.left_out), (0, 0, Vec::new()));
+    }
+    let other = World::new().await;
+    other.owner("root").await;
+    let copied = import(&other, &exported, 9).await.expect("an import");
+    assert_eq!((copied.messages, copied.threads, copied.titles), (3, 1, 0));
+}

@@ -81,8 +81,12 @@ export class Threads {
     }
 
     private async countOf(room: RoomId, seq: Seq): Promise<void> {
-        const { thread } = await this.api.call<Message>("GET", `/v1/rooms/${room}/messages/${seq}`);
-        if (thread) this.timelines.apply(room, { type: "thread", seq, thread });
+        const { thread, moved, moved_to } = await this.api.call<Message>("GET", `/v1/rooms/${room}/messages/${seq}`);
+        if (!thread) return;
+        const before = this.timelines.get(room).messages.find((message) => message.seq === seq)?.thread;
+        this.timelines.apply(room, { type: "thread", seq, thread });
+        // Replies that follow a moved message make nothing unread, so no push tells of them.
+        if ((moved || moved_to) && before && before.replies !== thread.replies) this.readSoon(room, seq);
     }
 
     close(): void {

@@ -7,11 +7,18 @@ import { toast } from "@/ui/toasts.tsx";
 
 const UNREADABLE = ["not_found", "not_member", "forbidden"];
 
-/**
- * Goes to the new place of a message that has left its room, or says why there is none. `replace` takes the old place
- * out of the browser's history, where Back would be redirected again.
- */
-export async function followMove({ moved_to }: Pick<Message, "moved_to">, replace = false): Promise<void> {
+interface FollowOptions {
+    /** Takes the old place out of the browser's history, where Back would be redirected again. */
+    replace?: boolean;
+    /** Opens the message's thread, if it has one. In a forum it is always opened. */
+    opensThread?: boolean;
+}
+
+/** Goes to the new place of a message that has left its room, or says why there is none. */
+export async function followMove(
+    { moved_to }: Pick<Message, "moved_to">,
+    { replace = false, opensThread }: FollowOptions = {},
+): Promise<void> {
     if (!moved_to) return toast(text("messages.deleted"));
     const from = location.pathname;
     try {
@@ -19,7 +26,8 @@ export async function followMove({ moved_to }: Pick<Message, "moved_to">, replac
         const entry = await client.findRoom(room);
         if (location.pathname !== from) return;
         if (entry?.parent) navigate(routes.thread(entry.parent.room, room, seq), { replace });
-        else if (entry?.kind === "forum" && thread) navigate(routes.thread(room, thread.room), { replace });
+        else if (thread && (opensThread || entry?.kind === "forum"))
+            navigate(routes.thread(room, thread.room), { replace });
         else navigate(routes.message(room, seq), { replace });
     } catch (error) {
         if (!UNREADABLE.includes(asRefusal(error).code)) throw error;

@@ -2,6 +2,7 @@ import {
     asRefusal,
     BULK_MESSAGES_MAX,
     can,
+    locateMessage,
     type Message,
     moveMessages,
     moveToNewThread,
@@ -48,7 +49,9 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
     const home = useContext(OpenPost)?.forum ?? rooms.get(source)?.parent?.room ?? parentOf(source) ?? source;
     const [room, setRoom] = useState(home);
     // Fixed when the dialog opens, so that a second attempt repeats the same move.
-    const [[chosen, later]] = useState(() => [selected ?? [message], selected ? [] : messagesAfter(message)] as const);
+    const [[chosen, later]] = useState(
+        () => [selected ?? [message], selected || message.thread ? [] : messagesAfter(message)] as const,
+    );
     const [withLater, setWithLater] = useState(false);
     const [tags, setTags] = useState<string[]>([]);
     /** The server has said that more people can read the chosen place. */
@@ -56,26 +59,35 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
     const details = useRoomDetails(room).value;
     const isForum = rooms.get(room)?.kind === "forum";
     const wanted = withLater ? [...chosen, ...later] : chosen;
-    const movable = wanted.filter(({ thread }) => !thread);
-    const [count, staying] = [movable.length, wanted.length - movable.length];
+    const count = wanted.length;
+    const replies = wanted.reduce((sum, { thread }) => sum + (thread?.replies ?? 0), 0);
     useRefocus(source, message.seq);
 
     /** Returns the URL of the new place. */
     const move = async (to: string, title: string): Promise<string> => {
-        const request = { seqs: movable.map(({ seq }) => seq), confirm: isWider };
+        const request = { seqs: wanted.map(({ seq }) => seq), confirm: isWider };
         if (to === NEW_THREAD) {
             const thread = await moveToNewThread(client.api, source, { ...request, to: room }, title);
             if (tags.length) await updateRoom(client.api, thread.room, { tags });
             return routes.thread(room, thread.room);
         }
-        const seq = (await moveMessages(client.api, source, { ...request, to })).moved[0]?.seq ?? 1;
-        return to === room ? routes.message(room, seq) : routes.thread(room, to, seq);
+        const { moved } = await moveMessages(client.api, source, { ...request, to });
+        const seq = moved[0]?.seq ?? 1;
+        if (to !== room) return routes.thread(room, to, seq);
+        if (!isForum) return routes.message(room, seq);
+        let path = routes.room(room);
+        for (const place of moved) {
+            const { thread } = await locateMessage(client.api, place);
+            if (thread && tags.length) await updateRoom(client.api, thread.room, { tags });
+            if (thread) path = routes.thread(room, thread.room);
+        }
+        return path;
     };
     const form = useForm({
         check: ({ target, title = "" }) => {
             if (!target) return { form: text("move.choose") };
-            if (target !== NEW_THREAD || !isForum) return {};
-            if (!title.trim()) return { title: text("forms.missing") };
+            if (!isForum || (target !== NEW_THREAD && target !== room)) return {};
+            if (target === NEW_THREAD && !title.trim()) return { title: text("forms.missing") };
             return details?.require_tag && !tags.length ? { form: text("forum.needsTag") } : {};
         },
         run: async ({ target = "", title = "" }) => {
@@ -93,7 +105,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
     const place = nameOfRoom(rooms.get(room));
     return (
         <Dialog
-            title={text("move.title", { count: count || staying })}
+            title={text("move.title", { count })}
             onClose={onClose}
             actions={
                 <>
@@ -103,7 +115,6 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                         type="submit"
                         form={id}
                         busy={form.isBusy}
-                        disabled={!count}
                         // The second half of a double click must not answer the warning.
                         onClick={(event) => event.detail > 1 && event.preventDefault()}
                     >
@@ -121,7 +132,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                     setWider(false);
                 }}
             >
-                {count > 0 && <Excerpts messages={movable} />}
+                <Excerpts messages={wanted} />
                 <Select
                     label={text("move.room")}
                     value={room}
@@ -136,7 +147,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                         </option>
                     ))}
                 </Select>
-                <MoveTargets key={room} room={room} source={source} count={count} error={form.errors.title}>
+                <MoveTargets key={room} room={room} source={source} messages={wanted} error={form.errors.title}>
                     {isForum && (
                         <TagChoices
                             label={text("forum.tags")}
@@ -152,7 +163,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                         {text("move.later", { count: later.length })}
                     </label>
                 )}
-                {staying > 0 && <p>{text("move.staying", { count: staying })}</p>}
+                {replies > 0 && <p className={css.hint}>{text("move.replies", { count: replies })}</p>}
                 {isWider && (
                     <p className={css.warning} role="alert" tabIndex={-1} ref={focus}>
                         <TriangleAlert size={18} />

@@ -1,4 +1,4 @@
-import { listThreads, type RoomId } from "@hubbub/sdk";
+import { listThreads, type Message, type RoomId } from "@hubbub/sdk";
 import { Hash, MessagesSquare, Plus } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { client } from "@/lib/client.ts";
@@ -20,14 +20,14 @@ interface MoveTargetsProps {
     room: RoomId;
     /** Where the messages are now. */
     source: RoomId;
-    count: number;
+    messages: readonly Message[];
     error: string | undefined;
-    /** Further fields for a new thread. */
+    /** Further fields for a thread that is new to the room. */
     children: ReactNode;
 }
 
 /** The form fields `target` and `title`. What is typed both filters the room's threads and names a new one. */
-export function MoveTargets({ room, source, count, error, children }: MoveTargetsProps) {
+export function MoveTargets({ room, source, messages, error, children }: MoveTargetsProps) {
     const [entry, may] = [useRoomMetadata(room), usePermissions({ room })];
     const [typed, setTyped] = useState("");
     const [picked, setPicked] = useState("");
@@ -40,21 +40,23 @@ export function MoveTargets({ room, source, count, error, children }: MoveTarget
         words.every((word) => room.name.toLowerCase().includes(word)),
     );
     const threads = new Map([...(matching ?? []), ...similar].map(({ room }) => [room.id, room]));
+    const ownThreads = messages.flatMap(({ thread }) => thread?.room ?? []);
     const fixed = [
-        kind === "Thread" &&
+        (kind === "Thread" || ownThreads.length === messages.length) &&
             room !== source &&
             !title &&
             may("send") && { id: room, Icon: Hash, label: text("move.directly", { place: nameOfRoom(entry) }) },
         // A thread on a single message in its own room would move nothing.
         may("createThread") &&
-            (room !== source || count > 1 || kind === "Post") && {
+            !messages[0]?.thread &&
+            (room !== source || messages.length > 1 || kind === "Post") && {
                 id: NEW_THREAD,
                 Icon: Plus,
                 label: text(`move.new${kind}`) + (title && `: ${title}`),
             },
     ].filter((option) => option !== false);
     const existing = [...threads.values()]
-        .filter(({ id, archived }) => id !== source && !archived)
+        .filter(({ id, archived }) => id !== source && !ownThreads.includes(id) && !archived)
         .map(({ id, name }) => ({ id, Icon: MessagesSquare, label: name }));
     const options = [...fixed, ...existing];
     const target = (options.find(({ id }) => id === picked) ?? fixed[0])?.id;
@@ -63,7 +65,7 @@ export function MoveTargets({ room, source, count, error, children }: MoveTarget
             <Field
                 name="title"
                 label={text(`move.to${kind}`)}
-                placeholder={text(`move.find${kind}`)}
+                placeholder={text(messages[0]?.thread ? "move.findToMerge" : `move.find${kind}`)}
                 error={error}
                 maxLength={100}
                 autoComplete="off"
@@ -91,12 +93,8 @@ export function MoveTargets({ room, source, count, error, children }: MoveTarget
                     </Button>
                 )}
             </div>
-            {target === NEW_THREAD && (
-                <>
-                    <p className={css.hint}>{text("move.newHint")}</p>
-                    {children}
-                </>
-            )}
+            {target === NEW_THREAD && <p className={css.hint}>{text("move.newHint")}</p>}
+            {(target === NEW_THREAD || target === room) && children}
         </div>
     );
 }

@@ -20,6 +20,7 @@ import { Question } from "./question.tsx";
 import { ThreadActions } from "./thread-actions.tsx";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
+import { useMovedThread } from "./use-moved-thread.ts";
 import { useOpenThread } from "./use-open-thread.ts";
 
 interface PostPageProps {
@@ -36,6 +37,7 @@ export function PostPage({ forum, thread, target, back }: PostPageProps) {
     const { details, parent, title, refusal, retry } = useOpenThread(thread);
     const room = details.value;
     const question = useMessage(forum, parent?.seq);
+    useMovedThread(thread, question, target);
     const answer = useMessage(thread, room?.answer);
     const [may, me] = [usePermissions({ room: thread }), useMe()?.id];
     const [isTitleHidden, setTitleHidden] = useState(false);
@@ -83,7 +85,7 @@ export function PostPage({ forum, thread, target, back }: PostPageProps) {
                         <span>{text(room.solved ? "threads.unsolve" : "threads.solve")}</span>
                     </Button>
                 )}
-                {!refusal && <ThreadActions thread={thread} details={details} mayTag={mayMark} />}
+                {!refusal && <ThreadActions thread={thread} details={details} first={question} mayTag={mayMark} />}
             </header>
             {refusal ? (
                 <Failed refusal={refusal} onRetry={retry} />

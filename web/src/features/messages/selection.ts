@@ -21,7 +21,7 @@ export function bulkActionsIn(room: RoomId) {
 
 export const maySelectIn = (room: RoomId): boolean => Object.values(bulkActionsIn(room)).includes(true);
 
-export const mayMove = ({ room, deleted, thread }: Message): boolean => !deleted && !thread && bulkActionsIn(room).move;
+export const mayMove = ({ room, deleted }: Message): boolean => !deleted && bulkActionsIn(room).move;
 
 /** Beyond the limit, the last of `messages` are left out. */
 function select(messages: readonly Message[]): void {

@@ -1,4 +1,12 @@
-import { followThread, type Room, type RoomId, readFollowing, type UpdateRoom, updateRoom } from "@hubbub/sdk";
+import {
+    followThread,
+    type Message,
+    type Room,
+    type RoomId,
+    readFollowing,
+    type UpdateRoom,
+    updateRoom,
+} from "@hubbub/sdk";
 import { BellPlus, BellRing, Ellipsis } from "lucide-react";
 import { client } from "@/lib/client.ts";
 import { changes, useReload } from "@/lib/on-change.ts";
@@ -10,16 +18,20 @@ import { openDialog } from "@/parts/room/open-dialog.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { IconButton } from "@/ui/button.tsx";
 import { Menu, type MenuItem } from "@/ui/menu.tsx";
+import { openedTool } from "./actions.ts";
+import { mayMove } from "./selection.ts";
 
 interface ThreadActionsProps {
     thread: RoomId;
     details: Loaded<Room>;
+    /** The message that the thread began with. */
+    first: Message | null | undefined;
     /** It is a forum post whose tags the reader may change. */
     mayTag?: boolean;
 }
 
 /** The buttons in a thread's header: following it, and its menu. */
-export function ThreadActions({ thread, details, mayTag = false }: ThreadActionsProps) {
+export function ThreadActions({ thread, details, first, mayTag = false }: ThreadActionsProps) {
     const follow = useLoaded(thread, () => readFollowing(client.api, thread));
     useReload(changes("threads"), follow.reload);
     const { value: room, change } = details;
@@ -48,6 +60,11 @@ export function ThreadActions({ thread, details, mayTag = false }: ThreadActions
                       label: text(room.archived ? "threads.unarchive" : "threads.archive"),
                       run: update({ archived: !room.archived }),
                   },
+                  !!first &&
+                      mayMove(first) && {
+                          label: text("move.open"),
+                          run: () => openedTool.set({ kind: "move", room: first.room, seq: first.seq }),
+                      },
               ].filter((item) => item !== false)
             : [];
         return [...actions, ...(actions.length ? [null] : []), ...levelItems(thread)];

@@ -17,6 +17,7 @@ import { ThreadActions } from "./thread-actions.tsx";
 import css from "./thread-pane.module.css";
 import { TypingLine } from "./typing-line.tsx";
 import { useMessage } from "./use-message.ts";
+import { useMovedThread } from "./use-moved-thread.ts";
 import { useOpenThread, useReplyCount } from "./use-open-thread.ts";
 
 interface ThreadPaneProps {
@@ -32,6 +33,8 @@ interface ThreadPaneProps {
 export default function ThreadPane({ room, thread, target = null, back = routes.room(room) }: ThreadPaneProps) {
     const { details, parent, title, refusal, retry } = useOpenThread(thread);
     const name = useRoomName(room);
+    const first = useMessage(room, parent?.seq);
+    useMovedThread(thread, first, target);
     useFocusReturn();
     return (
         <Pane
@@ -43,7 +46,7 @@ export default function ThreadPane({ room, thread, target = null, back = routes.
                 </>
             }
             back={back}
-            actions={!refusal && <ThreadActions thread={thread} details={details} />}
+            actions={!refusal && <ThreadActions thread={thread} details={details} first={first} />}
         >
             {refusal ? (
                 <Failed refusal={refusal} onRetry={retry} />

@@ -19,6 +19,6 @@ export function useMovedTarget({ target, line }: ListState): void {
         const event = line.recent.find(({ type, data }) => type === "message.deleted" && data.target === moved.seq);
         const isLive =
             event && client.serverNow() - Date.parse(event.ts) < performance.now() - openedAt - CLOCK_ERROR_MS;
-        if (!isLive) attempt(followMove(moved, true));
+        if (!isLive) attempt(followMove(moved, { replace: true }));
     }, [moved?.seq]);
 }

@@ -116,8 +116,8 @@ export const messages: Record<keyof typeof english, string> = {
     "move.directly": "Direkt in {place}",
     "move.choose": "Wähle einen Thread oder einen anderen Raum.",
     "move.later": "Auch {count|one:die Nachricht|other:die # Nachrichten} danach verschieben",
-    "move.staying":
-        "{count|one:# Nachricht bleibt hier, weil sie einen Thread hat|other:# Nachrichten bleiben hier, weil sie Threads haben}.",
+    "move.findToMerge": "Zum Zusammenführen suchen",
+    "move.replies": "{count|one:# Antwort wird|other:# Antworten werden} mit verschoben.",
     "move.wider":
         "In {place} lesen mehr Leute mit. Sie sehen dann {count|one:diese Nachricht|other:diese Nachrichten} samt Dateien.",
     "move.published":

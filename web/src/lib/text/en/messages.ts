@@ -111,8 +111,8 @@ export const messages = {
     "move.directly": "Directly in {place}",
     "move.choose": "Choose a thread or another room.",
     "move.later": "Also move {count|one:the message|other:the # messages} after it",
-    "move.staying":
-        "{count|one:# message stays here because it has a thread|other:# messages stay here because they have threads}.",
+    "move.findToMerge": "Find one to merge with",
+    "move.replies": "{count|one:# reply moves|other:# replies move} too.",
     "move.wider":
         "More people can read {place}. They will see {count|one:this message and its|other:these messages and their} files.",
     "move.published":
