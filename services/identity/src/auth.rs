@@ -202,10 +202,6 @@ impl Auth {
     ) -> Result<Self, StoreError> {
         let fresh: [u8; 32] = rand::random();
         let refresh_key = store.secret_or("refresh-key", &fresh).await?;
-        let passwords = tokio::task::spawn_blocking(Passwords::new).await;
-        let passwords = passwords
-            .map_err(|error| StoreError::Open(error.to_string()))?
-            .map_err(|refusal| StoreError::Open(refusal.message))?;
         let access_ttl = config.access_ttl.min(ACCESS_TTL_MAX);
         let parts = Parts {
             keys: KeyRing::open(Arc::clone(&store), clock.now()).await?,
@@ -222,7 +218,7 @@ impl Auth {
             store,
             clock,
             ids,
-            passwords,
+            passwords: Passwords::default(),
             sign_out,
             account_lock: Mutex::default(),
             has_accounts: AtomicBool::new(false),

@@ -9,7 +9,7 @@
 //! * A password is hashed in one normal form (NFKC), so it fits however a device writes its characters.
 //! * Neither a password nor its hash is ever shown by `Debug` or logged.
 
-use std::{borrow::Cow, fmt, sync::Arc};
+use std::{borrow::Cow, sync::Arc};
 
 use argon2::{
     Algorithm, Argon2, Params, Version,
@@ -30,17 +30,10 @@ const WAITING_MAX: usize = 128;
 const BUSY_RETRY_MS: u64 = 2_000;
 
 /// Hashes and checks passwords.
-#[derive(Clone)]
+#[derive(Debug, Clone)]
 pub struct Passwords {
     cores: Arc<Semaphore>,
     queue: Arc<Semaphore>,
-    dummy: Arc<str>,
-}
-
-impl fmt::Debug for Passwords {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Passwords").field("cores", &self.cores).finish_non_exhaustive()
-    }
 }
 
 fn argon2() -> Argon2<'static> {
@@ -80,20 +73,20 @@ fn verify_now(password: &str, hash: &str) -> bool {
     forms(password).iter().any(|form| argon2().verify_password(form.as_bytes(), &hash).is_ok())
 }
 
-impl Passwords {
-    /// Computes the hash that is checked for unknown names.
-    ///
-    /// # Errors
-    /// `internal` when hashing does not work at all.
-    pub fn new() -> Result<Self, Refusal> {
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        Ok(Self {
-            cores: Arc::new(Semaphore::new(cores)),
-            queue: Arc::new(Semaphore::new(cores + WAITING_MAX)),
-            dummy: hash_now("nobody has this password")?.into(),
-        })
-    }
+/// The hash that is checked for unknown names: a salt and an output of zeros. Computing one when the node starts would
+/// leave much of its memory resident, since the allocator then builds its first pages from it.
+fn dummy_hash() -> String {
+    format!("$argon2id$v=19$m={MEMORY_KIB},t={PASSES},p=1${}${}", "A".repeat(22), "A".repeat(43))
+}
 
+impl Default for Passwords {
+    fn default() -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        Self { cores: Arc::new(Semaphore::new(cores)), queue: Arc::new(Semaphore::new(cores + WAITING_MAX)) }
+    }
+}
+
+impl Passwords {
     async fn run_hash<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Refusal> {
         let busy = || Refusal::new(ErrorCode::Busy, "too many people sign in at once").after_ms(BUSY_RETRY_MS);
         let place = Arc::clone(&self.queue).try_acquire_owned().map_err(|_| busy())?;
@@ -123,11 +116,11 @@ impl Passwords {
     /// # Errors
     /// `busy` when too many wait already.
     pub async fn verify(&self, password: &str, hash: Option<String>) -> Result<bool, Refusal> {
-        let (password, dummy) = (password.to_owned(), Arc::clone(&self.dummy));
+        let password = password.to_owned();
         self.run_hash(move || match hash {
             Some(hash) => verify_now(&password, &hash),
             None => {
-                verify_now(&password, &dummy);
+                verify_now(&password, &dummy_hash());
                 false
             }
         })
@@ -141,7 +134,7 @@ mod tests {
 
     #[tokio::test]
     async fn only_the_right_password_fits_its_hash() {
-        let passwords = Passwords::new().expect("argon2 works");
+        let passwords = Passwords::default();
         let hash = passwords.hash("correct horse").await.expect("not busy");
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");
         let fits = |password: &'static str, hash: Option<String>| {
@@ -150,7 +143,7 @@ mod tests {
         };
         assert!(fits("correct horse", Some(hash.clone())).await);
         assert!(!fits("correct horsf", Some(hash)).await);
-        assert!(!fits("nobody has this password", None).await);
+        assert!(!fits("correct horse", None).await);
         assert!(!fits("correct horse", Some("garbage".into())).await);
     }
 
@@ -167,7 +160,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_same_password_is_hashed_differently_each_time() {
-        let passwords = Passwords::new().expect("argon2 works");
+        let passwords = Passwords::default();
         let one = passwords.hash("correct horse").await.expect("not busy");
         let two = passwords.hash("correct horse").await.expect("not busy");
         assert_ne!(one, two);
@@ -175,7 +168,7 @@ mod tests {
 
     #[tokio::test]
     async fn too_many_at_once_are_refused_as_busy() {
-        let passwords = Passwords::new().expect("argon2 works");
+        let passwords = Passwords::default();
         let places = passwords.queue.available_permits();
         let _all = Arc::clone(&passwords.queue)
             .try_acquire_many_owned(u32::try_from(places).expect("few cores"))
@@ -186,8 +179,15 @@ mod tests {
     }
 
     #[test]
-    fn debug_output_keeps_the_hash_to_itself() {
-        let passwords = Passwords::new().expect("argon2 works");
-        assert!(!format!("{passwords:?}").contains("argon2id"));
+    fn the_hash_for_unknown_names_is_checked_like_a_real_one() {
+        let real = PasswordHash::new(&hash_now("correct horse").expect("argon2 works")).expect("a hash");
+        let dummy = PasswordHash::new(&dummy_hash()).expect("a hash");
+        assert_eq!((dummy.algorithm, dummy.version, &dummy.params), (real.algorithm, real.version, &real.params));
+        assert!(dummy.salt.is_some() && dummy.hash.is_some());
+        // Any other error would come before the work.
+        assert_eq!(
+            argon2().verify_password(b"a guess", &dummy),
+            Err(argon2::password_hash::Error::PasswordInvalid)
+        );
     }
 }
