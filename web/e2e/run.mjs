@@ -31,6 +31,7 @@ const SHORT = [
     "typing",
     "roles",
     "sanctions",
+    "moving-threads",
     "accessible",
 ];
 /** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";
 import { confirm, inOwnCommunity } from "../club.mjs";
-import { chooseFrom, pane, sees } from "../room.mjs";
+import { article, chooseFrom, pane, sees } from "../room.mjs";
 
 const dialog = (page) => page.locator("dialog[open]");
 const showsPost = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
@@ -33,11 +33,12 @@ export default function movingThreads({ node, open }) {
         await dialog(thea).getByText("2 replies move too.").waitFor();
         await assertAccessible(thea, "moving a thread");
         await confirm(thea, "Move");
-        await thea.getByText("1 message moved").waitFor();
+        await thea.getByText("3 messages moved").waitFor();
         for (const page of [tom, thea]) {
             await showsPost(page, "Mooring");
             await sees(page, "That holds.");
         }
+        await article(thea, "That holds.").getByText("moved from #general").waitFor();
         assert.deepEqual(await posts(), [["Mooring", "knots"], ["All about knots"]]);
 
         await chooseFrom(thea, "Options for this thread", "Move…");

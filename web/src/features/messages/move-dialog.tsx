@@ -9,6 +9,7 @@ import {
     permissionsIn,
     type RoomEntry,
     type RoomId,
+    readRoom,
     updateRoom,
 } from "@hubbub/sdk";
 import { TriangleAlert } from "lucide-react";
@@ -18,6 +19,7 @@ import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { useForm } from "@/lib/use-form.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
 import { TagChoices } from "@/parts/lists/tag-choices.tsx";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { useRoomDetails } from "@/parts/room/use-room-details.ts";
@@ -53,12 +55,16 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
         () => [selected ?? [message], selected || message.thread ? [] : messagesAfter(message)] as const,
     );
     const [withLater, setWithLater] = useState(false);
-    const [tags, setTags] = useState<string[]>([]);
+    const [chosenTags, setTags] = useState<string[]>();
     /** The server has said that more people can read the chosen place. */
     const [isWider, setWider] = useState(false);
     const details = useRoomDetails(room).value;
     const isForum = rooms.get(room)?.kind === "forum";
     const wanted = withLater ? [...chosen, ...later] : chosen;
+    const post = wanted.length === 1 ? message.thread?.room : undefined;
+    const ownTags = useLoaded(post ?? "", async () => (post ? (await readRoom(client.api, post)).tags : [])).value;
+    // The server keeps a post's tags where the forum offers them.
+    const tags = chosenTags ?? ownTags?.filter((tag) => details?.tags?.includes(tag)) ?? [];
     const count = wanted.length;
     const replies = wanted.reduce((sum, { thread }) => sum + (thread?.replies ?? 0), 0);
     useRefocus(source, message.seq);
@@ -78,7 +84,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
         let path = routes.room(room);
         for (const place of moved) {
             const { thread } = await locateMessage(client.api, place);
-            if (thread && tags.length) await updateRoom(client.api, thread.room, { tags });
+            if (thread && chosenTags) await updateRoom(client.api, thread.room, { tags });
             if (thread) path = routes.thread(room, thread.room);
         }
         return path;
@@ -93,7 +99,10 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
         run: async ({ target = "", title = "" }) => {
             try {
                 const path = await move(target, title.trim());
-                toast(text("move.done", { count }), { label: text("notify.show"), run: () => navigate(path) });
+                toast(text("move.done", { count: count + replies }), {
+                    label: text("notify.show"),
+                    run: () => navigate(path),
+                });
                 endSelection(source);
                 onClose();
             } catch (error) {
@@ -138,7 +147,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                     value={room}
                     onInput={({ currentTarget }) => {
                         setRoom(currentTarget.value);
-                        setTags([]);
+                        setTags(undefined);
                     }}
                 >
                     {writableRooms(home).map((entry) => (

@@ -2,6 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { client } from "@/lib/client.ts";
 import { defer } from "@/lib/deferred.ts";
+import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { useRoomName } from "@/parts/room/room-name.ts";
 
 /** At this size the set is emptied, and hidden rooms are asked for once more. */
@@ -11,7 +12,9 @@ const asked = new Set<RoomId>();
 
 /** The name of a room or thread at the other end of a move; empty if the reader cannot see it. */
 export function usePlaceName(room: RoomId): string {
-    const name = useRoomName(room);
+    const entry = useRoomMetadata(room);
+    // A thread that has moved is archived and has lost its title, so its room says more.
+    const name = useRoomName(entry?.archived && entry.parent ? entry.parent.room : room);
     useEffect(() => {
         if (name || asked.has(room)) return;
         if (asked.size >= ASKED_MAX) asked.clear();
