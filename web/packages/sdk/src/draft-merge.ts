@@ -1,8 +1,8 @@
 /**
  * Decides between a device's draft and the server's, by comparing both with the text that they last agreed on.
  *
- * Invariant: text that was not sent to the server is never replaced, and text whose write went unanswered only by a later
- * change.
+ * Invariant: text that was not sent to the server is never replaced. Text whose write got no answer is replaced only if
+ * the server's draft changed after that write.
  */
 
 /** What a device knows of the server's draft for a room. Times are the server's, in milliseconds. */

@@ -53,7 +53,8 @@ export const acceptAnswer = (api: Api, post: RoomId, answer: Seq | null): Promis
 
 /**
  * Turns messages into a new thread of the room `to`, which may be their own. The oldest one starts the thread, and the
- * others become its replies. If a step fails, the same call completes the move.
+ * others become its replies. If a step fails, the same call completes the move. If the first message already has a
+ * thread, the others join that one, and `title` is not used.
  */
 export async function moveToNewThread(
     api: Api,
