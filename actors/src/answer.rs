@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_dropped_request_is_answered_unavailable() {
+    async fn dropped_request_responds_unavailable() {
         let (answer, wait) = Answer::<u32>::awaited();
         drop(answer);
         let refusal = wait.await.expect("answered").expect_err("not carried out");
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_answer_arrives() {
+    async fn response_reaches_waiting_caller() {
         let (answer, wait) = Answer::awaited();
         answer.give(Ok(7));
         assert_eq!(wait.await.expect("answered"), Ok(7));

@@ -111,14 +111,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_number_of_entries_is_bounded() {
+    fn entry_count_is_bounded() {
         let cache = BoundedCache::new(1_000);
         (0..10_000).for_each(|key| cache.insert(key, ()));
         assert!((500..=1_024).contains(&cache.entry_count()), "{}", cache.entry_count());
     }
 
     #[test]
-    fn a_heavy_entry_is_stored_and_evicts_others() {
+    fn large_entry_is_stored_and_evicts_others() {
         let cache = BoundedCache::weighted(100, |weight: &u64| *weight);
         (0..1_000).for_each(|key| cache.insert(key, 0));
         assert!(cache.entry_count() <= 100, "weightless entries count as 1");
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_gone_after_its_lifetime() {
+    fn entry_expires_after_its_lifetime() {
         for (lifetime, found) in [(Duration::ZERO, None), (Duration::from_secs(3_600), Some("value"))] {
             let cache = BoundedCache::new(10).expiring_after(lifetime);
             cache.insert(1, "value");

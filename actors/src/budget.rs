@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn four_fifths_of_the_budget_stay_and_no_sweep_takes_too_many() {
+    fn sweep_is_capped_and_keeps_four_fifths_of_budget() {
         assert_eq!([surplus(0, 10), surplus(8, 10), surplus(9, 10), surplus(15, 10)], [0, 0, 1, 7]);
         assert_eq!([surplus(1, 0), surplus(0, 0)], [1, 0]);
         assert_eq!(surplus(1_000_000, 10), SWEPT_MAX);

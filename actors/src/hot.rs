@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn the_most_expensive_room_comes_first_by_each_measure() {
+    fn report_sorts_rooms_by_each_measure() {
         let begun = Instant::now();
         let hot = HotRooms::new(begun, Arc::default());
         for (room, cost) in [(1, 10), (2, 30), (3, 20), (2, 5)] {
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_room_that_has_cooled_down_is_forgotten_after_two_windows() {
+    fn idle_room_is_dropped_after_two_windows() {
         let begun = Instant::now();
         let hot = HotRooms::new(begun, Arc::default());
         let at = |seconds| begun + Duration::from_secs(seconds);
@@ -200,7 +200,7 @@ mod tests {
 
     /// Which room it was for is not known when a connection catches up.
     #[test]
-    fn what_connections_write_later_is_shared_by_deliveries() {
+    fn deferred_write_time_is_split_by_deliveries() {
         let (begun, meters) = (Instant::now(), Arc::<Meters>::default());
         let hot = HotRooms::new(begun, meters.clone());
         let cost = |deliveries| Cost { deliveries, cpu_ns: 100, ..Cost::default() };
@@ -217,7 +217,7 @@ mod tests {
 
     /// A room may have had no place in one of the two windows: as much as the cheapest place there is unsure of it.
     #[test]
-    fn what_a_full_window_may_have_missed_is_told() {
+    fn full_window_reports_its_error_bound() {
         let begun = Instant::now();
         let hot = HotRooms::new(begun, Arc::default());
         for room in 0..ROOMS_COUNTED as u64 {

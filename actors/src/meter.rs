@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_time_counts_at_the_smallest_bound_that_it_keeps() {
+    async fn duration_lands_in_smallest_fitting_bucket() {
         let meters = Meters::new(true);
         let from = meters.stamp();
         for ms in [0, 1, 9, 990, 9_000] {
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn meters_that_are_off_count_nothing() {
+    fn disabled_meters_record_nothing() {
         let (off, on) = (Meters::new(false), Meters::new(true));
         assert!(off.stamp().is_none() && !on.stamp().is_none());
         off.append.observe(off.stamp(), off.stamp());
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn bounds_grow() {
+    fn bucket_bounds_ascend() {
         assert!(BOUNDS_US.is_sorted());
     }
 }

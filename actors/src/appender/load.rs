@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_share_follows_the_work_of_the_last_second_and_no_single_burst() {
+    async fn utilization_averages_out_bursts() {
         let worked_ms = Arc::new(AtomicU64::new(5_000));
         let source = worked_ms.clone();
         let mut load = Load::new(move || Duration::from_millis(source.load(Ordering::Relaxed)));
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn more_work_than_time_is_all_of_the_time() {
+    async fn utilization_is_capped_at_one() {
         let worked_ms = Arc::new(AtomicU64::new(0));
         let source = worked_ms.clone();
         let mut load = Load::new(move || Duration::from_millis(source.load(Ordering::Relaxed)));
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn threads_that_work_are_seen() {
+    fn busy_worker_thread_raises_utilization() {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
         let share = runtime.expect("a runtime").block_on(async {
             let mut load = Load::of_this_runtime();

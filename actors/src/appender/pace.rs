@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn nobody_waits_while_cores_idle_and_the_wait_grows_as_they_fill() {
+    async fn linger_grows_with_cpu_utilization() {
         for (every_ms, full_ms) in [(5, 40), (1, 20)] {
             let pace = pace_of(Duration::from_millis(every_ms), 1, 2_000).await;
             for idle in [0.0, 0.1, 0.3, BUSY_FROM] {
@@ -146,7 +146,7 @@ mod tests {
 
     /// A wait makes fewer commits, and these make the work less by which it was chosen.
     #[tokio::test(start_paused = true)]
-    async fn a_steady_load_makes_for_steady_waits() {
+    async fn steady_load_gives_stable_linger() {
         for every_us in [2_000, 1_000, 400] {
             for else_percent in [20, 35, 50, 65] {
                 let (shortest, longest) = waits_of(Duration::from_micros(every_us), else_percent).await;
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_sends_one_after_the_other_is_not_made_to_wait_for_long() {
+    async fn sequential_sender_suspends_lingering() {
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
         // They come one after the other or several together, but at once, as they are answered.
         for at_once in 0..FRUITLESS_MAX {
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_quiet_shard_makes_nobody_wait_and_a_busy_one_gathers() {
+    async fn linger_depends_on_event_rate() {
         assert_eq!(pace_of(Duration::from_millis(50), 1, 100).await.linger(1.0), None);
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
         assert!(pace.linger(1.0).is_some());

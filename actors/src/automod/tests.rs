@@ -21,7 +21,7 @@ fn assert_matches(settings: Value, matching: &[&str], others: &[&str]) {
 }
 
 #[test]
-fn a_word_matches_whole_however_it_is_disguised() {
+fn disguised_whole_words_match() {
     let disguised = ["ｃａｔ", "c\u{200b}at", "c**a**t", "||cat||", "`cat`", "c\\at", "𝐜𝐚𝐭"];
     assert_matches(json!({"words": ["cat"]}), &disguised, &["scatter", "cats", "c a t", "caté"]);
     let plain = ["a CAT!", "free\n  money", "STRASSE", "私は猫です"];
@@ -29,7 +29,7 @@ fn a_word_matches_whole_however_it_is_disguised() {
 }
 
 #[test]
-fn wildcards_open_a_word_at_their_end_and_allowed_words_are_exceptions() {
+fn wildcards_match_partial_words_unless_allowed() {
     assert_matches(json!({"words": ["cat*"]}), &["cat", "catalog"], &["bobcat"]);
     assert_matches(json!({"words": ["*cat"]}), &["bobcat"], &["cats"]);
     let rule = json!({"words": ["*cat*"], "allowed_words": ["education", "locat*"]});
@@ -37,13 +37,13 @@ fn wildcards_open_a_word_at_their_end_and_allowed_words_are_exceptions() {
 }
 
 #[test]
-fn s22_patterns_that_explode_in_other_engines_are_matched_in_linear_time() {
+fn s22_backtracking_patterns_match_in_linear_time() {
     let (fails_late, matches) = ("a".repeat(7_999) + "!", "A".repeat(8_000));
     assert_matches(json!({"patterns": ["^(a+)+$", "^(a|aa)+$", "^(.*a){20}$"]}), &[&matches], &[&fails_late]);
 }
 
 #[test]
-fn a_link_matches_unless_its_real_host_is_allowed() {
+fn link_matches_unless_its_real_host_is_allowed() {
     let rule = json!({"links": true, "allowed_domains": ["https://Example.org/", " "]});
     let outside = [
         "see https://example.com",
@@ -57,14 +57,14 @@ fn a_link_matches_unless_its_real_host_is_allowed() {
 }
 
 #[test]
-fn mentions_are_counted_once_each() {
+fn duplicate_mentions_count_once() {
     let (ada, bob) = ("<@0000000000001>", "<@0000000000002>");
     let (two, same) = ([format!("{ada} {bob}"), format!("{ada} @everyone")], format!("{ada} {ada} `{bob}`"));
     assert_matches(json!({"mentions_max": 1}), &[&two[0], &two[1]], &[&same]);
 }
 
 #[test]
-fn a_run_of_repeats_ends_with_another_text_or_a_pause() {
+fn repeat_count_resets_after_new_text_or_pause() {
     let (mut repeats, ada, bob) = (Repeats::default(), UserId::from_raw(1), UserId::from_raw(2));
     let sends =
         [(ada, "hi", 0), (bob, "hi", 1), (ada, "HI ", 59), (ada, "hi", 100), (ada, "hi", 160), (ada, "ho", 161)];
@@ -73,7 +73,7 @@ fn a_run_of_repeats_ends_with_another_text_or_a_pause() {
 }
 
 #[test]
-fn a_rule_that_cannot_work_is_refused_for_its_field() {
+fn invalid_rule_error_names_its_field() {
     for (settings, field) in [
         (json!({}), "words"),
         (json!({"words": ["*"]}), "words"),
@@ -96,7 +96,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: prop::test_runner::RngSeed::Fixed(24), ..ProptestConfig::with_cases(300) })]
 
     #[test]
-    fn words_match_as_if_the_text_were_split_at_spaces(
+    fn word_matching_agrees_with_splitting_at_spaces(
         stem in "[abé]{1,3}",
         (open_start, open_end) in any::<(bool, bool)>(),
         text in "[abé ]{0,12}",

@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_gets_what_it_lacks_or_learns_that_it_is_too_far_behind() {
+    fn reader_gets_missing_commits_unless_too_far_behind() {
         let commit = Commit::new(RoomId::from_raw(1), (Seq(0), Seq(1)), NewestMessage::default(), false);
         let shape = |commits: Commits| (commits.from, commits.commits.len());
         let (mut journal, node) = (Journal::new(7), NodeId(2));

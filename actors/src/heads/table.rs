@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_during_a_read_is_added_to_it() {
+    fn commit_during_read_is_merged() {
         let mut table = Table::default();
         let began = table.now();
         table.commit(message(5, BOB));
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deletion_or_a_missed_commit_needs_a_read_that_began_after_it() {
+    fn deletion_or_missed_commit_requires_fresh_read() {
         for commit in [deletion(5), message(7, BOB)] {
             let mut table = Table::default();
             let began = table.now();
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_that_a_read_has_overtaken_changes_nothing() {
+    fn commit_older_than_read_is_ignored() {
         let mut table = Table::default();
         table.read(0, ROOM, Seq(6), Some(newest(2, ADA, 0)));
         table.commit(message(5, BOB));
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loaded_actor_may_take_the_head_back() {
+    fn loaded_actor_may_rewind_head() {
         let mut table = Table::default();
         table.read(0, ROOM, Seq(6), Some(newest(6, ADA, 0)));
         table.commit(Commit::new(ROOM, (Seq(3), Seq(3)), NewestMessage::default(), false));
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_from_before_forgetting_is_not_kept() {
+    fn read_started_before_invalidation_is_discarded() {
         let mut table = Table::default();
         let began = table.now();
         table.commit(message(5, BOB));
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_rooms_is_bounded() {
+    fn room_count_is_bounded() {
         let mut table = Table::default();
         (0..ROOMS_MAX as u64 + 3).for_each(|raw| table.read(table.now(), RoomId::from_raw(raw), Seq(1), None));
         assert_eq!(table.rooms.len(), 3);

@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_work_is_reported_at_once_and_what_follows_in_one_piece() {
+    fn first_cost_is_reported_immediately_and_later_costs_batched() {
         let hot = Arc::new(HotRooms::new(Instant::now(), Arc::default()));
         let mut counter = CostCounter::new(&hot, ROOM);
         assert_eq!(counter.report(), None, "there is nothing to tell");
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_actor_had_not_told_is_reported_at_its_end() {
+    fn unreported_cost_is_flushed_on_drop() {
         let hot = Arc::new(HotRooms::new(Instant::now(), Arc::default()));
         let mut counter = CostCounter::new(&hot, ROOM);
         counter.delivered(1, 1, 1);

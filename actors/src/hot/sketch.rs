@@ -124,7 +124,7 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
         #[test]
-        fn nobody_is_counted_too_much_and_what_is_unsure_is_bounded(work in work()) {
+        fn sketch_never_overcounts_and_error_is_bounded(work in work()) {
             let (sketch, truth) = counted(&work);
             let all: u64 = truth.values().map(|cost| cost.bytes).sum();
             let bound = all / ROOMS_COUNTED as u64;
@@ -139,7 +139,7 @@ mod tests {
         }
 
         #[test]
-        fn a_room_that_costs_more_than_its_share_is_always_there(work in work()) {
+        fn room_above_cost_threshold_is_always_tracked(work in work()) {
             let (sketch, truth) = counted(&work);
             let all: u64 = truth.values().map(|cost| cost.bytes).sum();
             for (room, cost) in truth {
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn work_of_another_kind_takes_nobodys_place() {
+    fn zero_cost_in_tracked_measure_evicts_nothing() {
         let mut sketch = Sketch::new(Measure::Deliveries);
         sketch.add(RoomId::from_raw(1), Cost { events: 5, cpu_ns: 9, ..Cost::default() });
         assert!(sketch.rooms().is_empty());

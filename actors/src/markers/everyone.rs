@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_call_is_for_everyone_but_who_made_it_until_it_is_read_or_taken_back() {
+    fn everyone_mention_counts_for_others_until_read_or_withdrawn() {
         let (room, ada, bob) = (RoomId::from_raw(5), UserId::from_raw(1), UserId::from_raw(2));
         let mut mentions = EveryoneMentions::default();
         for seq in [4, 9, 4] {

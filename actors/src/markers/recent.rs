@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_moved_is_kept_until_it_must_be_in_the_store() {
+    fn moved_markers_are_kept_until_stored() {
         let (user, room) = (UserId::from_raw(1), RoomId::from_raw(5));
         let mut recent = Recent::default();
         recent.note(user, room, Seq(4));

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_mention_counts_once_until_it_is_read_or_taken_back() {
+    fn mention_counts_once_until_read_or_withdrawn() {
         let mut unread = Unread { counted: 2, counted_to: Seq(10), known: Vec::new() };
         for seq in [7, 12, 11, 12] {
             unread.add(Seq(seq));
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_only_the_newest_are_kept_one_by_one() {
+    fn only_newest_mentions_are_tracked_individually() {
         let mut unread = Unread::default();
         (1..=250).for_each(|seq| unread.add(Seq(seq)));
         assert_eq!((unread.count(std::iter::empty()), unread.known.len()), (250, KNOWN_MAX));

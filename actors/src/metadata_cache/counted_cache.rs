@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn forgetting_a_key_refuses_its_old_value_and_no_other() {
+    fn invalidation_rejects_stale_fill_for_that_key_only() {
         let cache = CountedCache::with_capacity(10);
         let [ada, bob] = [1, 2].map(UserId::from_raw);
         let stamps = [ada, bob].map(|user| cache.stamp(user));

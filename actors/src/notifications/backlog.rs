@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_waits_only_for_earlier_ones_about_the_same_message() {
+    fn event_waits_only_for_same_message_predecessors() {
         let event = |seq, first, last| Deferred {
             room: RoomId::from_raw(1),
             seq: Seq(seq),

@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_keyword_matches_whole_words_in_any_case_and_form() {
+    fn keyword_matches_whole_words_in_any_case_and_form() {
         for (keyword, text, expected) in [
             ("tide", "High TIDE!", true),
             ("tide", "tides", false),

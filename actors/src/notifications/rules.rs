@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_nearest_level_decides() {
+    fn most_specific_level_wins() {
         for (cause, own_level, inherited_level, expected) in [
             (Cause::Mention, None, None, ShowAndPush),
             (Cause::Mention, None, Some(Muted), Show),
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn quiet_hours_follow_the_zone_across_midnight_and_summer_time() {
+    fn quiet_hours_handle_midnight_and_dst() {
         let hours = QuietHours { from: "22:00".into(), to: "7:30".into(), zone: "Europe/Berlin".into() };
         let settings = NotificationSettings { quiet_hours: Some(hours), keywords: Vec::new() };
         for (utc, expected) in [

@@ -186,7 +186,7 @@ mod tests {
 
     /// When this fails, nodes of two releases no longer understand each other.
     #[test]
-    fn every_message_keeps_its_number_and_its_bytes_for_ever() {
+    fn wire_encoding_matches_golden_file() {
         let lines = envelopes().into_iter().map(|Envelope { kind, body, .. }| {
             let hex: String = body.iter().map(|byte| format!("{byte:02x}")).collect();
             format!("{kind} {hex}")
@@ -197,13 +197,13 @@ mod tests {
 
     /// A number that was ever sent stands for the same for ever.
     #[test]
-    fn numbers_are_given_once() {
+    fn message_kinds_are_unique() {
         let numbers: Vec<u16> = KINDS.iter().map(|(number, _)| *number).collect();
         assert_eq!(numbers, (100..141).collect::<Vec<_>>(), "{KINDS:?}");
     }
 
     #[test]
-    fn there_is_a_sample_of_every_message_and_each_is_read_as_it_was_written() {
+    fn every_message_has_a_sample_that_round_trips() {
         let mut numbers: Vec<u16> = envelopes().iter().map(|envelope| envelope.kind).collect();
         numbers.dedup();
         assert_eq!(numbers, KINDS.iter().map(|(number, _)| *number).collect::<Vec<_>>());

@@ -100,7 +100,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_node_is_reached_once_within_three_steps(nodes in prop::collection::btree_set((0_u64..2_000).prop_map(NodeId), 0..600)) {
+        fn every_node_is_reached_once_within_three_hops(nodes in prop::collection::btree_set((0_u64..2_000).prop_map(NodeId), 0..600)) {
             let nodes: Vec<NodeId> = nodes.into_iter().collect();
             let mut reached = Vec::new();
             prop_assert!(walk(&nodes, &mut reached) <= 3);
@@ -109,7 +109,7 @@ mod tests {
         }
 
         #[test]
-        fn without_a_node_that_is_gone_all_others_are_still_reached(count in 65_u64..400, gone in any::<prop::sample::Index>()) {
+        fn remaining_nodes_are_reached_after_node_loss(count in 65_u64..400, gone in any::<prop::sample::Index>()) {
             let mut nodes = numbered(count);
             let gone = nodes.remove(gone.index(nodes.len()));
             let mut reached = Vec::new();
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn branches_are_even() {
+    fn branches_are_balanced() {
         let sizes =
             |count| branches(&numbered(count)).iter().map(|branch| 1 + branch.onward.len()).collect::<Vec<_>>();
         assert_eq!(sizes(0), Vec::<usize>::new());

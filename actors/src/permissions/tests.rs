@@ -93,7 +93,7 @@ fn decide_send(grant: &str, marks: [&str; 4], circumstances: &str) -> (bool, Rig
 }
 
 #[test]
-fn s5_every_case_of_the_table_is_decided_by_its_rule() {
+fn s5_table_cases_are_decided_by_expected_rule() {
     let cases = include_str!("cases.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     assert!(cases.clone().count() >= 200);
     for case in cases {
@@ -157,7 +157,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: prop::test_runner::RngSeed::Fixed(24), ..ProptestConfig::with_cases(1_000) })]
 
     #[test]
-    fn permissions_and_their_explanation_agree_with_the_reference(
+    fn permissions_and_explanation_match_reference(
         (everyone, personal) in (permissions(), permissions()),
         roles in prop::collection::btree_map(3..14_u64, (permissions(), any::<bool>(), prop::bool::weighted(0.02)), 0..8),
         overwrites in prop::collection::btree_map(2..17_u64, (permissions(), permissions()), 0..10),
@@ -184,7 +184,7 @@ proptest! {
 }
 
 #[test]
-fn the_web_may_read_what_is_published_and_open_to_everybody() {
+fn web_access_requires_published_open_room() {
     let open = Community {
         public: true,
         ..Community::new(CommunityId::from_raw(2), "n", UserId::from_raw(1), Timestamp(0))

@@ -13,7 +13,7 @@ use crate::support::World;
 
 /// The request was judged before the kick and arrives after it, when nobody revokes any more.
 #[tokio::test]
-async fn a_follower_judged_before_a_kick_who_arrives_after_it_is_not_let_in() {
+async fn follower_authorized_before_kick_is_rejected_after_it() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

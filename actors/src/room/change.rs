@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_author_edits_and_others_need_a_permission_to_delete() {
+    fn editing_needs_authorship_and_deleting_others_needs_permission() {
         let message = message();
         assert_eq!(judge(Change::Edit("x".into()), BOB, &message), Err(ErrorCode::NotAuthor));
         assert_eq!(judge(Change::Edit(" ".into()), ADA, &message), Err(ErrorCode::Empty));
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_takes_twenty_different_reactions() {
+    fn distinct_reactions_are_limited_to_twenty() {
         let mut message = message();
         let emoji = |n: usize| Emoji::from_archive(&format!("e{n}"));
         message.reactions =
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reaction_that_an_older_release_kept_by_its_name_is_the_emoji() {
+    fn legacy_named_reaction_equals_its_emoji() {
         let mut message = message();
         let stored = Emoji::from(":+1:".to_owned());
         message.reactions = vec![EmojiReactions { emoji: stored.clone(), users: vec![ADA], unnamed: 0 }];
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn pins_need_the_permission_and_end_at_a_hundred() {
+    fn pins_need_permission_and_are_limited_to_100() {
         let message = message();
         assert_eq!(judge(Change::Pin, ADA, &message), Err(ErrorCode::Forbidden));
         let permissions = Permissions::MEMBER | Permissions::PIN;
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_message_is_not_found() {
+    fn deleted_message_is_not_found() {
         let gone = MessageState { deleted: true, ..message() };
         assert_eq!(judge(Change::React(Emoji::from_archive("a")), ADA, &gone), Err(ErrorCode::NotFound));
     }

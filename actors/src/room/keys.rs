@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_pushed_out_is_searched_for_and_never_called_new() {
+    fn evicted_key_triggers_log_search() {
         let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
         let first = timed(NOW);
         window.insert(ADA, first, Seq(1), NOW);
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn at_any_rate_new_keys_need_no_search_and_old_ones_are_never_called_new() {
+    fn new_and_old_keys_are_distinguished_at_any_rate() {
         for per_second in [180, 20_000] {
             let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
             let mut sent = Vec::new();
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fresh_key_needs_no_search() {
+    fn fresh_key_needs_no_search() {
         let window = KeyWindow::new(NOW.plus_ms(-600_000));
         assert_eq!(window.find(ADA, timed(NOW), NOW), Seen::Never);
         assert_eq!(window.find(ADA, timed(NOW.plus_ms(-500_000)), NOW), Seen::Never);
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_from_the_future_pushes_no_key_out() {
+    fn future_dated_message_evicts_no_keys() {
         let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
         let (first, later) = (timed(NOW), NOW.plus_ms(5));
         window.insert(ADA, first, Seq(1), NOW);

@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn an_edit_adds_whom_it_adds_and_takes_back_whom_it_removes() {
+    fn edit_adds_and_withdraws_mentions() {
         let first = created(&format!("<@{BOB}> <@{ADA}>"));
         let mention_change = MentionChange::of(&first, None).expect("bob is mentioned");
         assert_eq!(
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn everyone_is_everyone_but_the_author() {
+    fn everyone_mention_excludes_author() {
         let call = MentionChange::of(&created(&format!("@everyone <@{BOB}>")), None).expect("a call");
         assert!(call.concerns_all());
         assert_eq!(call.of_user(ADA), [vec![], vec![]]);

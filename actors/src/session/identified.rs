@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn rooms_are_written_as_clients_read_them() {
+    fn room_json_matches_client_format() {
         let community = Some(CommunityId::from_raw(7));
         let names = ["general", "", "\"quoted\" \\ \n\u{1} 😀 </script>"];
         let mut rooms = vec![(room(9, None, RoomKind::Dm, ""), Seq(3))];

@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn no_page_is_made_while_the_one_before_lies_unread() {
+    async fn next_page_waits_until_client_reads_previous() {
         let (pages, client, made) = (Pages::default(), Arc::new(Lazy::default()), Arc::new(AtomicUsize::new(0)));
         for id in 0..32 {
             let made = made.clone();

@@ -252,7 +252,7 @@ mod tests {
     /// Regression: both restores found no session in memory and registered for the user's read markers. One
     /// registration was never released, so the markers of every affected user leaked.
     #[tokio::test]
-    async fn two_who_restore_a_session_at_once_count_its_markers_once() {
+    async fn concurrent_restores_acquire_markers_once() {
         let world = World::new().await;
         let ada = world.user("ada").await;
         let client = world.connect(ada).await;

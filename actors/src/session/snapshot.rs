@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_saved_session_reads_back() {
+    fn snapshot_round_trips() {
         let rooms = [(RoomId::from_raw(1), Mode::Live), (RoomId::from_raw(2), Mode::Unread)];
         let rooms = Arc::new(rooms.into());
         let snapshot = Snapshot { device: DeviceId::from_raw(9), intents: Intents::TYPING, rooms };

@@ -152,7 +152,7 @@ mod tests {
 
     /// A session that followed 16,384 rooms copied all of them for each of the last: a minute of an unoptimised build.
     #[test]
-    fn what_a_session_follows_is_not_copied_for_each_room_that_it_follows() {
+    fn subscribing_does_not_clone_room_map_each_time() {
         let (pending, session, user) = (Pending::default(), SessionId::from_raw(1), UserId::from_raw(7));
         let device = DeviceId::from_raw(9);
         let mut snapshot = Snapshot { device, intents: Intents::TYPING, rooms: Arc::default() };

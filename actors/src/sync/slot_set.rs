@@ -81,7 +81,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_behaves_like_a_set(steps in prop::collection::vec((0..2_usize, 0..200_usize, any::<bool>()), 0..300)) {
+        fn slot_set_matches_reference_set(steps in prop::collection::vec((0..2_usize, 0..200_usize, any::<bool>()), 0..300)) {
             let (mut sets, mut models) = ([SlotSet::default(), SlotSet::default()], [BTreeSet::new(), BTreeSet::new()]);
             for (which, slot, inserts) in steps {
                 let (set, model) = (&mut sets[which], &mut models[which]);

@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tail_reads_back_and_what_is_none_does_not() {
+    fn tail_round_trips_and_rejects_malformed_bytes() {
         let tail = tail(3..=9);
         assert_eq!(Tail::decode(&tail.encode()), Some(tail.clone()));
         for cut in 0..tail.encode().len() {
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tail_keeps_within_its_bounds_by_letting_the_oldest_go() {
+    fn full_tail_evicts_oldest_events() {
         let long = tail(1..=TAIL_MAX as u64 + 5);
         assert_eq!((long.first(), long.pushes.len()), (Seq(6), TAIL_MAX));
         let mut wide = Tail::of(Seq(1), Bytes::from(vec![0; HINT_BYTES_MAX / 2]));
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_that_is_not_the_next_begins_anew() {
+    fn nonconsecutive_event_restarts_tail() {
         for other in [Seq(9), Seq(11), Seq(2)] {
             let mut tail = tail(3..=9);
             assert!(!tail.push(other, push(other.0)));
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn an_older_tail_is_merged_where_it_has_the_same_event_alone() {
+    fn older_tail_merges_only_on_identical_event() {
         for (before, first) in [(tail(2..=7), 2), (tail(2..=4), 5), (tail(6..=9), 5), (tail(5..=5), 5)] {
             let mut later = tail(5..=9);
             later.merge(&before);
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tail_is_believed_when_its_newest_event_is_the_stores_and_goes_on_from_there() {
+    fn tail_matching_store_is_confirmed_and_extended() {
         let events = tail(3..=9).confirmed(stored(9..=12)).expect("the same log");
         assert_eq!(seqs(&events), (3..=12).collect::<Vec<_>>());
         let events = tail(3..=9).confirmed(stored(9..=9)).expect("nothing came after");
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tail_of_another_log_or_too_old_a_one_is_not_believed() {
+    fn diverged_or_outdated_tail_is_rejected() {
         assert_eq!(tail(3..=9).confirmed(Vec::new()), None, "the log went back");
         assert_eq!(tail(3..=9).confirmed(stored(10..=12)), None);
         let mut forked = tail(3..=8);

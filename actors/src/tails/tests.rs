@@ -54,7 +54,7 @@ async fn talk(world: &World, ada: Caller, room: RoomId, messages: u32) {
 }
 
 #[tokio::test]
-async fn the_newest_page_by_the_tail_is_the_stores_whatever_its_length() {
+async fn newest_page_from_tail_matches_store_at_any_length() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -70,7 +70,7 @@ async fn the_newest_page_by_the_tail_is_the_stores_whatever_its_length() {
 }
 
 #[tokio::test]
-async fn a_tail_that_is_old_forgotten_or_frozen_changes_nothing_that_is_read() {
+async fn stale_missing_or_frozen_tail_does_not_affect_reads() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -88,7 +88,7 @@ async fn a_tail_that_is_old_forgotten_or_frozen_changes_nothing_that_is_read() {
 }
 
 #[tokio::test]
-async fn a_tail_of_a_log_that_has_gone_another_way_is_thrown_away() {
+async fn tail_of_diverged_log_is_discarded() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -123,7 +123,7 @@ async fn a_tail_of_a_log_that_has_gone_another_way_is_thrown_away() {
 }
 
 #[tokio::test]
-async fn the_next_owner_goes_on_with_the_tail_of_the_last() {
+async fn new_owner_continues_previous_tail() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let ada = first.user("ada").await;
@@ -146,7 +146,7 @@ fn before_of(tail: &Tail) -> Seq {
 }
 
 #[tokio::test]
-async fn who_may_not_read_a_room_is_not_shown_its_tail() {
+async fn reading_tail_requires_room_access() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let (ada, eve) = (world.user("ada").await, world.user("eve").await);
@@ -159,7 +159,7 @@ async fn who_may_not_read_a_room_is_not_shown_its_tail() {
 }
 
 #[tokio::test]
-async fn a_relay_that_begins_serves_all_who_missed_something_by_one_tail() {
+async fn new_relay_serves_all_replays_from_one_tail() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let (ada, bob) = (first.user("ada").await, first.user("bob").await);
@@ -189,7 +189,7 @@ async fn a_relay_that_begins_serves_all_who_missed_something_by_one_tail() {
 }
 
 #[tokio::test]
-async fn a_session_comes_back_to_another_node_with_what_it_followed_and_a_hint_that_is_old_does_not_count() {
+async fn resume_on_other_node_ignores_stale_hint() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let ada = first.user("ada").await;
@@ -310,7 +310,7 @@ mod folding {
 
     proptest! {
         #[test]
-        fn a_page_folded_out_of_any_newest_events_is_the_stores(
+        fn page_folded_from_any_suffix_matches_store(
             all in prop::collection::vec(happens(), 1..80), from in 0..80_usize, limit in 1..12_usize,
         ) {
             let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");

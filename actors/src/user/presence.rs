@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_later_is_newer_even_where_the_clock_is_behind() {
+    fn later_status_wins_despite_slow_clock() {
         let first = chosen(Status::Dnd, 5_000, 1);
         let at = ChosenStatus::after(Some(&first), Timestamp(3_000), NodeId(2));
         let second = ChosenStatus { at, ..chosen(Status::Idle, 0, 2) };
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn the_invisible_and_the_absent_look_the_same() {
+    fn invisible_and_offline_users_look_identical() {
         let ada = UserId::from_raw(7);
         let hidden = UserPresence { present: true, chosen: Some(chosen(Status::Invisible, 1, 1)), settled: true };
         let absent =
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guess_that_somebody_is_gone_does_not_stand_against_what_was_known() {
+    fn unsettled_absence_does_not_override_known_presence() {
         let here = UserPresence { present: true, chosen: None, settled: true };
         let guess = UserPresence::default();
         let gone = UserPresence { settled: true, ..UserPresence::default() };
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_gone_leaves_no_more_than_that_the_user_was_there() {
+    fn lost_node_keeps_only_leaving_state() {
         let had = NodePresence { sessions: true, devices: true, watched: true, ..NodePresence::default() };
         assert_eq!(had.of_lost_node(), NodePresence { leaving: true, ..NodePresence::default() });
         let watched = NodePresence { watched: true, sessions: true, ..NodePresence::default() };

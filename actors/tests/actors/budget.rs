@@ -31,7 +31,7 @@ async fn in_memory(world: &World, rooms: &[RoomId]) -> Vec<RoomId> {
 }
 
 #[tokio::test]
-async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
+async fn least_recently_used_rooms_are_evicted_and_reload() {
     let world = small_world(10).await;
     let ada = world.user("ada").await;
     let (community, _) = world.community(ada, &[]).await;
@@ -62,7 +62,7 @@ async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
 }
 
 #[tokio::test]
-async fn whoever_is_needed_stays_whatever_the_budget() {
+async fn actors_in_use_survive_exceeded_budget() {
     let world = small_world(1).await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
@@ -83,7 +83,7 @@ async fn whoever_is_needed_stays_whatever_the_budget() {
 }
 
 #[tokio::test]
-async fn sessions_longest_away_leave_first_and_resume_without_loss() {
+async fn longest_disconnected_sessions_are_evicted_and_resume_losslessly() {
     let world = small_world(10).await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob, eve]).await;
@@ -125,7 +125,7 @@ async fn sessions_longest_away_leave_first_and_resume_without_loss() {
 }
 
 #[tokio::test]
-async fn a_room_that_leaves_answers_what_is_on_its_way_to_the_disk() {
+async fn evicted_room_acknowledges_in_flight_appends() {
     let world = small_world(0).await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;

@@ -45,7 +45,7 @@ async fn burst(world: &World, room: RoomId, authors: &[Author], first: usize) ->
 }
 
 #[tokio::test]
-async fn new_messages_search_no_log_and_a_forgotten_key_is_still_a_repeat() {
+async fn new_keys_skip_log_search_and_evicted_keys_deduplicate() {
     let world = World::new().await;
     let mut authors = Vec::new();
     for (number, clock_ms) in CLOCKS_MS.into_iter().enumerate() {

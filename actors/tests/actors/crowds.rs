@@ -73,7 +73,7 @@ impl Stage {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_later_mention_in_the_same_room_overtakes_a_large_role() {
+async fn later_mention_in_the_same_room_overtakes_a_large_role() {
     let stage = Stage::new().await;
     let (call, _following) = stage.begin_to_call().await;
     let later = stage.world.say(stage.ada, stage.room, &format!("<@{}> and you", stage.bob.user)).await;
@@ -84,7 +84,7 @@ async fn a_later_mention_in_the_same_room_overtakes_a_large_role() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_large_role_is_finished_after_a_crash() {
+async fn large_role_notification_completes_after_crash() {
     let stage = Stage::new().await;
     let (call, following) = stage.begin_to_call().await;
     following.abort();
@@ -97,7 +97,7 @@ async fn a_large_role_is_finished_after_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_message_that_is_deleted_while_its_audience_is_notified_leaves_nothing() {
+async fn deletion_during_fan_out_leaves_no_notifications() {
     let stage = Stage::new().await;
     let (call, _following) = stage.begin_to_call().await;
     let (answer, deleted) = Answer::awaited();
@@ -109,7 +109,7 @@ async fn a_message_that_is_deleted_while_its_audience_is_notified_leaves_nothing
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_does_not_wait_until_an_earlier_crowd_has_been_served() {
+async fn push_overtakes_earlier_large_audience() {
     let Stage { world, ada, bob, room, holders, .. } = Stage::new().await;
     let (seq, now) = (world.say(ada, room, "hello").await, world.hub.now());
     let session = Session::new(bob.device, bob.user, [0; 32], now, now.plus_ms(3_600_000));

@@ -6,7 +6,7 @@ use hubbub_protocol::{error::CloseCode, ids::Seq};
 
 /// On one thread, so that the client's return is queued behind the end of its session.
 #[tokio::test]
-async fn who_comes_back_as_the_session_ends_is_sent_away_and_then_served() {
+async fn resume_racing_expiry_is_closed_and_retry_succeeds() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -42,7 +42,7 @@ async fn who_comes_back_as_the_session_ends_is_sent_away_and_then_served() {
 }
 
 #[tokio::test]
-async fn an_old_expiry_does_not_end_a_new_stay() {
+async fn stale_expiry_does_not_end_resumed_session() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let client = world.connect(ada).await;

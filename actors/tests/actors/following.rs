@@ -35,7 +35,7 @@ impl Connection for Answered {
 
 /// The rooms are written directly to the store: creating each with a request would take minutes.
 #[tokio::test]
-async fn a_session_follows_as_many_rooms_as_it_may_and_not_one_more() {
+async fn subscription_limit_is_enforced_exactly() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, general) = world.community(ada, &[]).await;

@@ -29,7 +29,7 @@ async fn log(world: &World, owner: Caller, community: CommunityId) -> Vec<String
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_invite_for_three_lets_three_in_however_many_try_at_once() {
+async fn invite_use_limit_holds_under_concurrency() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let community = closed_community(&world, ada).await;
@@ -48,7 +48,7 @@ async fn an_invite_for_three_lets_three_in_however_many_try_at_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn accepting_again_uses_nothing_up_even_at_the_same_time() {
+async fn repeated_accept_consumes_no_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
@@ -73,7 +73,7 @@ async fn accepting_again_uses_nothing_up_even_at_the_same_time() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_invite_is_not_used_up_by_a_join_that_fails() {
+async fn failed_join_refunds_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
@@ -88,7 +88,7 @@ async fn an_invite_is_not_used_up_by_a_join_that_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_use_that_let_somebody_in_stays_used_though_the_answer_was_lost() {
+async fn successful_join_with_lost_response_keeps_use_consumed() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
@@ -110,7 +110,7 @@ async fn a_use_that_let_somebody_in_stays_used_though_the_answer_was_lost() {
 }
 
 #[tokio::test]
-async fn an_invite_that_is_over_or_revoked_leads_nowhere() {
+async fn expired_or_revoked_invite_is_rejected() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let community = closed_community(&world, ada).await;
@@ -128,7 +128,7 @@ async fn an_invite_that_is_over_or_revoked_leads_nowhere() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_who_write_to_each_other_at_once_have_one_conversation() {
+async fn concurrent_dm_creation_yields_one_conversation() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     world.community(ada, &[bob]).await;
@@ -148,7 +148,7 @@ async fn two_who_write_to_each_other_at_once_have_one_conversation() {
 }
 
 #[tokio::test]
-async fn a_group_has_ten_members_at_most() {
+async fn group_is_limited_to_ten_members() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let mut others = Vec::new();
@@ -170,7 +170,7 @@ async fn a_group_has_ten_members_at_most() {
 }
 
 #[tokio::test]
-async fn devices_of_whoever_joins_and_leaves_are_told() {
+async fn join_and_leave_notify_own_devices() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let phone = world.connect(bob).await;

@@ -19,7 +19,7 @@ fn private(private: bool) -> rest::UpdateRoom {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_kicked_member_is_sent_nothing_after_the_answer() {
+async fn kicked_member_receives_nothing_after_response() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -54,7 +54,7 @@ async fn a_kicked_member_is_sent_nothing_after_the_answer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
+async fn member_kicked_while_subscribing_receives_nothing() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
@@ -75,7 +75,7 @@ async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
 }
 
 #[tokio::test]
-async fn only_those_with_the_permission_kick_and_nobody_kicks_the_owner() {
+async fn kick_needs_permission_and_cannot_target_owner() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -103,7 +103,7 @@ async fn promote(world: &World, community: hubbub_protocol::ids::CommunityId, wh
 }
 
 #[tokio::test]
-async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
+async fn failed_kick_changes_nothing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -122,7 +122,7 @@ async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_room_that_turns_private_lets_go_of_everyone_else_before_the_answer() {
+async fn making_room_private_unsubscribes_others_before_response() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, general) = world.community(ada, &[bob]).await;
@@ -153,7 +153,7 @@ async fn a_room_that_turns_private_lets_go_of_everyone_else_before_the_answer() 
 }
 
 #[tokio::test]
-async fn members_of_an_earlier_private_time_are_none_when_a_room_turns_private_again() {
+async fn making_room_private_again_resets_members() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
@@ -170,7 +170,7 @@ async fn members_of_an_earlier_private_time_are_none_when_a_room_turns_private_a
 }
 
 #[tokio::test]
-async fn nobody_outside_is_told_of_a_private_room() {
+async fn private_room_is_not_announced_to_outsiders() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
@@ -186,7 +186,7 @@ async fn nobody_outside_is_told_of_a_private_room() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
+async fn removal_is_last_event_sent_to_removed_member() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
@@ -220,7 +220,7 @@ async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
 }
 
 #[tokio::test]
-async fn an_owner_who_leaves_a_private_room_still_follows_it() {
+async fn owner_stays_subscribed_after_leaving_private_room() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, _) = world.community(ada, &[]).await;
@@ -233,7 +233,7 @@ async fn an_owner_who_leaves_a_private_room_still_follows_it() {
 }
 
 #[tokio::test]
-async fn a_deleted_community_is_gone_for_everyone() {
+async fn deleted_community_is_gone_for_everyone() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -250,7 +250,7 @@ async fn a_deleted_community_is_gone_for_everyone() {
 }
 
 #[tokio::test]
-async fn a_cached_access_expires_with_the_timeout_that_restricted_it() {
+async fn cached_access_expires_when_timeout_ends() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

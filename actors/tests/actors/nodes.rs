@@ -89,7 +89,7 @@ async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_said_on_one_node_is_heard_on_every_other() {
+async fn messages_reach_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -111,7 +111,7 @@ async fn what_is_said_on_one_node_is_heard_on_every_other() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_that_moves_under_load_loses_and_doubles_and_disorders_nothing() {
+async fn shard_move_under_load_preserves_messages_and_order() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -135,7 +135,7 @@ async fn a_shard_that_moves_under_load_loses_and_doubles_and_disorders_nothing()
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_shard_that_is_taken_from_its_owner_goes_on_elsewhere() {
+async fn reassigned_shard_continues_on_new_owner() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -166,7 +166,7 @@ async fn a_shard_that_is_taken_from_its_owner_goes_on_elsewhere() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_kick_through_one_node_holds_on_every_node() {
+async fn kick_applies_on_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -198,7 +198,7 @@ async fn a_kick_through_one_node_holds_on_every_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
+async fn kick_applies_on_partitioned_node_within_bound() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -223,7 +223,7 @@ async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon() {
+async fn kick_during_brief_partition_applies_within_bound() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -243,7 +243,7 @@ async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_session_is_taken_up_on_another_node_with_all_it_missed() {
+async fn resume_on_other_node_replays_missed_events() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -268,7 +268,7 @@ async fn a_session_is_taken_up_on_another_node_with_all_it_missed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_whose_streams_were_full_hears_of_all_it_missed() {
+async fn node_catches_up_after_full_streams() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -285,7 +285,7 @@ async fn a_node_whose_streams_were_full_hears_of_all_it_missed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_link_that_broke_and_stands_again_leaves_no_hole() {
+async fn restored_link_leaves_no_gap() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -305,7 +305,7 @@ async fn a_link_that_broke_and_stands_again_leaves_no_hole() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn pushes_reach_the_devices_of_a_user_on_every_node() {
+async fn pushes_reach_user_devices_on_every_node() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -322,7 +322,7 @@ async fn pushes_reach_the_devices_of_a_user_on_every_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_types_is_told_on_every_node() {
+async fn typing_reaches_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -337,7 +337,7 @@ async fn who_types_is_told_on_every_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_append_that_was_not_stored_is_sent_once_more() {
+async fn unstored_append_is_retried() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, general) = world.community(ada, &[]).await;
@@ -351,7 +351,7 @@ async fn an_append_that_was_not_stored_is_sent_once_more() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_resumes_on_a_node_that_is_behind_is_not_sent_back() {
+async fn resume_on_lagging_node_does_not_rewind_cursor() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);

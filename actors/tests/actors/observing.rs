@@ -26,7 +26,7 @@ use hubbub_protocol::{
 };
 
 #[tokio::test]
-async fn a_room_tells_its_head_and_its_relay_who_follows() {
+async fn room_reports_head_and_relay_reports_followers() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -46,7 +46,7 @@ async fn a_room_tells_its_head_and_its_relay_who_follows() {
 }
 
 #[tokio::test]
-async fn a_room_tells_what_waits_for_the_disk() {
+async fn room_reports_in_flight_events() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -63,7 +63,7 @@ async fn a_room_tells_what_waits_for_the_disk() {
 }
 
 #[tokio::test]
-async fn a_user_and_each_session_tell_how_they_stand() {
+async fn user_and_sessions_report_status() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -87,7 +87,7 @@ async fn a_user_and_each_session_tell_how_they_stand() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_supervisor_of_a_shard_tells_which_rooms_fail() {
+async fn shard_supervisor_reports_failing_rooms() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -115,7 +115,7 @@ async fn the_supervisor_of_a_shard_tells_which_rooms_fail() {
 
 /// On one thread, so that both messages are queued before the actor sees the first.
 #[tokio::test]
-async fn a_device_that_comes_as_the_last_watcher_goes_is_served() {
+async fn device_attaching_as_last_watcher_leaves_is_served() {
     let world = World::new().await;
     let eve = world.user("eve").await;
     let (hub, watcher, device) = (&world.hub, world.recorder(), world.recorder());
@@ -134,7 +134,7 @@ async fn a_device_that_comes_as_the_last_watcher_goes_is_served() {
 }
 
 #[tokio::test]
-async fn a_room_with_many_followers_is_told_as_a_hot_one() {
+async fn room_with_many_followers_is_reported_hot() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -201,7 +201,7 @@ impl Connection for Slow {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_writing_to_followers_takes_is_measured_as_their_rooms() {
+async fn write_time_is_attributed_to_room() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

@@ -37,7 +37,7 @@ fn presences(client: &Client) -> usize {
 
 /// Bob was kicked, and went on seeing when ada came and went, since they had once written to each other.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_removed_is_told_no_presence_any_more() {
+async fn removed_member_receives_no_presence() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -63,7 +63,7 @@ async fn who_is_removed_is_told_no_presence_any_more() {
 
 /// Bob was kicked, and could still see in what they had written to each other that ada was there, and that she typed.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn old_conversations_do_not_tell_who_is_there() {
+async fn old_conversations_do_not_leak_presence() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -100,7 +100,7 @@ fn news(client: &Client) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_looks_at_a_list_of_members_is_told_who_comes_and_goes() {
+async fn member_list_watcher_sees_joins_and_leaves() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -124,7 +124,7 @@ async fn who_looks_at_a_list_of_members_is_told_who_comes_and_goes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_list_of_a_private_room_is_its_own_and_that_of_its_threads() {
+async fn private_room_and_its_threads_use_own_member_list() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -143,7 +143,7 @@ async fn the_list_of_a_private_room_is_its_own_and_that_of_its_threads() {
 
 /// She was told who came to the community, as if they could read the room, and not who was let into it.
 #[tokio::test(start_paused = true)]
-async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
+async fn member_list_watch_follows_room_turning_private() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -168,7 +168,7 @@ async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
 
 /// Those who stayed were unsubscribed in the background, after the leaving had been answered.
 #[tokio::test(start_paused = true)]
-async fn those_who_stay_are_told_nothing_of_somebody_who_has_left() {
+async fn remaining_members_get_no_updates_about_former_member() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

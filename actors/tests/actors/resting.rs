@@ -47,7 +47,7 @@ fn send(room: RoomId, text: &str) -> Op {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_resting_session_is_sent_events_and_wakes_for_a_request() {
+async fn resting_session_receives_events_and_wakes_on_request() {
     let world = World::new().await;
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
     until_all_rest(&world).await;
@@ -64,7 +64,7 @@ async fn a_resting_session_is_sent_events_and_wakes_for_a_request() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_resting_session_is_kicked_signed_out_and_resumed_like_any_other() {
+async fn resting_session_handles_kick_sign_out_and_resume() {
     let world = World::new().await;
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
     until_all_rest(&world).await;
@@ -84,7 +84,7 @@ async fn a_resting_session_is_kicked_signed_out_and_resumed_like_any_other() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_session_put_to_rest_all_the_time_answers_each_request_in_order() {
+async fn repeatedly_resting_session_responds_in_order() {
     let world = World::new().await;
     let (of_ada, of_bob, room, _) = ada_and_bob(&world).await;
     let hub = world.hub.clone();
@@ -137,7 +137,7 @@ fn reads(frames: &[serde_json::Value]) -> Vec<u64> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_resting_user_is_pushed_to_and_seen_and_wakes_for_news() {
+async fn resting_user_gets_pushes_and_wakes_on_changes() {
     let config = HubConfig { offline_after: Duration::from_millis(50), ..HubConfig::default() };
     let world = World::with(config).await;
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
@@ -175,7 +175,7 @@ async fn until_devices(world: &World, user: UserId, devices: usize) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_user_put_to_rest_all_the_time_misses_no_push_on_any_device() {
+async fn repeatedly_resting_user_misses_no_push() {
     let world = World::new().await;
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
     let second = world.connect(bob).await;
@@ -221,7 +221,7 @@ async fn a_user_put_to_rest_all_the_time_misses_no_push_on_any_device() {
 /// What it rested with was kept for ever: its last watcher went while it was about to be told to rest.
 /// On one thread, so that both messages are queued before the actor sees the first.
 #[tokio::test]
-async fn a_user_whom_nobody_needs_does_not_rest_but_leaves_memory() {
+async fn unused_user_is_evicted_instead_of_resting() {
     let world = World::new().await;
     let eve = world.user("eve").await;
     let (hub, watcher) = (&world.hub, world.recorder());

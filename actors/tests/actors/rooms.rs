@@ -27,7 +27,7 @@ fn code(refused: Result<Room, Refusal>) -> ErrorCode {
 }
 
 #[tokio::test]
-async fn two_rooms_of_one_community_never_read_the_same() {
+async fn equivalent_room_names_conflict_within_community() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
@@ -48,7 +48,7 @@ async fn two_rooms_of_one_community_never_read_the_same() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn of_many_who_make_a_room_of_one_name_at_once_one_does() {
+async fn concurrent_creation_of_same_name_succeeds_once() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, _) = world.community(ada, &[]).await;
@@ -66,7 +66,7 @@ async fn of_many_who_make_a_room_of_one_name_at_once_one_does() {
 
 /// An earlier release allowed two rooms to have the same name.
 #[tokio::test]
-async fn rooms_that_have_one_name_already_stay_two_and_can_be_used() {
+async fn existing_duplicate_room_names_remain_usable() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
@@ -89,7 +89,7 @@ async fn rooms_that_have_one_name_already_stay_two_and_can_be_used() {
 }
 
 #[tokio::test]
-async fn what_a_form_sends_as_it_was_is_no_change() {
+async fn unchanged_settings_are_not_reported_as_changes() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, general) = world.community(ada, &[]).await;
@@ -112,7 +112,7 @@ async fn what_a_form_sends_as_it_was_is_no_change() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn of_changes_of_a_room_that_come_at_once_none_undoes_another() {
+async fn concurrent_room_updates_are_all_applied() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, general) = world.community(ada, &[]).await;
@@ -151,7 +151,7 @@ async fn may_write(world: &World, by: hubbub_actors::Caller, room: RoomId) -> Re
 }
 
 #[tokio::test]
-async fn threads_are_archived_with_their_room_and_come_back_with_it() {
+async fn threads_are_archived_and_restored_with_their_room() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, general) = world.community(ada, &[bob]).await;

@@ -43,7 +43,7 @@ async fn resume(world: &World, caller: Caller, token: &str, cursor: (RoomId, Seq
 }
 
 #[tokio::test]
-async fn sessions_that_come_at_once_to_another_node_are_restored_with_a_few_reads() {
+async fn concurrent_session_restores_need_few_reads() {
     let store = Arc::new(MemStore::new());
     let first = node(&store).await;
     let mut people = Vec::new();

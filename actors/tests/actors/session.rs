@@ -38,7 +38,7 @@ async fn until_closed(connection: &Recorder) -> CloseCode {
 }
 
 #[tokio::test]
-async fn a_client_sends_changes_and_reads_messages_over_its_session() {
+async fn session_sends_changes_and_reads_messages() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -92,7 +92,7 @@ async fn a_client_sends_changes_and_reads_messages_over_its_session() {
 }
 
 #[tokio::test]
-async fn who_comes_back_is_answered_first_then_sent_what_was_missed_then_told_so() {
+async fn resume_sends_response_then_replay_then_resumed() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -140,7 +140,7 @@ async fn who_comes_back_is_answered_first_then_sent_what_was_missed_then_told_so
 }
 
 #[tokio::test]
-async fn a_newer_connection_takes_the_session_up() {
+async fn newer_connection_takes_over_session() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -164,7 +164,7 @@ async fn a_newer_connection_takes_the_session_up() {
 }
 
 #[tokio::test]
-async fn a_room_followed_for_its_count_tells_head_and_mentions() {
+async fn unread_subscription_reports_head_and_mentions() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -184,7 +184,7 @@ async fn a_room_followed_for_its_count_tells_head_and_mentions() {
 }
 
 #[tokio::test]
-async fn those_who_follow_a_room_see_who_is_typing() {
+async fn followers_see_typing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -201,7 +201,7 @@ async fn those_who_follow_a_room_see_who_is_typing() {
 }
 
 #[tokio::test]
-async fn who_types_right_after_somebodys_message_is_seen_typing() {
+async fn typing_right_after_a_message_is_pushed() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -215,7 +215,7 @@ async fn who_types_right_after_somebodys_message_is_seen_typing() {
 
 /// Regression: a user who typed while the clock was ahead was shown as typing until the clock caught up.
 #[tokio::test]
-async fn a_clock_that_was_ahead_and_is_set_right_leaves_nobody_typing() {
+async fn clock_correction_clears_typing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -231,7 +231,7 @@ async fn a_clock_that_was_ahead_and_is_set_right_leaves_nobody_typing() {
 }
 
 #[tokio::test]
-async fn presence_is_told_to_those_who_watch_and_may() {
+async fn presence_reaches_only_authorized_watchers() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -256,7 +256,7 @@ async fn presence_is_told_to_those_who_watch_and_may() {
 }
 
 #[tokio::test]
-async fn who_is_removed_is_told_and_sent_nothing_more() {
+async fn removed_member_is_notified_and_unsubscribed() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
@@ -273,7 +273,7 @@ async fn who_is_removed_is_told_and_sent_nothing_more() {
 }
 
 #[tokio::test]
-async fn signing_out_ends_the_sessions_of_that_device_alone() {
+async fn sign_out_ends_only_that_devices_sessions() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let other_device = hubbub_actors::Caller { device: hubbub_protocol::ids::DeviceId::from_raw(77), ..ada };
@@ -285,7 +285,7 @@ async fn signing_out_ends_the_sessions_of_that_device_alone() {
 }
 
 #[tokio::test]
-async fn a_node_that_stops_tells_its_clients_when_to_come_back() {
+async fn draining_node_sends_reconnect_delay() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (one, other) = (world.connect(ada).await, world.connect(bob).await);
@@ -301,7 +301,7 @@ async fn a_node_that_stops_tells_its_clients_when_to_come_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_room_that_fails_again_and_again_is_left_alone_for_a_minute_and_harms_no_other() {
+async fn repeatedly_failing_room_is_quarantined_alone() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, room) = world.community(ada, &[]).await;

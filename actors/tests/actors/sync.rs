@@ -64,7 +64,7 @@ fn of_kind(frames: &[Value], ev: &str) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_room_that_stays_unread_is_told_of_once() {
+async fn unread_badge_is_pushed_once() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.take_frames();
@@ -87,7 +87,7 @@ async fn a_room_that_stays_unread_is_told_of_once() {
 
 /// The other device's head is old, so the `read` push alone would make it show the room as read.
 #[tokio::test(start_paused = true)]
-async fn a_marker_that_stops_short_of_the_end_leaves_the_room_unread_on_other_devices() {
+async fn partial_read_keeps_room_unread_on_other_devices() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let (phone, laptop) = (Device::open(&world, bob, false).await, Device::open(&world, bob, true).await);
     for _ in 0..3 {
@@ -100,7 +100,7 @@ async fn a_marker_that_stops_short_of_the_end_leaves_the_room_unread_on_other_de
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_room_on_screen_gets_its_badge_when_it_is_left() {
+async fn live_room_gets_badge_on_unsubscribe() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
@@ -113,7 +113,7 @@ async fn a_room_on_screen_gets_its_badge_when_it_is_left() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_is_pushed_with_its_contents_and_a_resume_gets_only_what_changed() {
+async fn pushes_and_resume_carry_only_changed_contents() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, general } = &stage;
     let other = world.public_room(*ada, *community, "other").await;
@@ -145,7 +145,7 @@ async fn a_change_is_pushed_with_its_contents_and_a_resume_gets_only_what_change
 }
 
 #[tokio::test(start_paused = true)]
-async fn nothing_of_a_room_reaches_who_may_not_see_it() {
+async fn hidden_room_is_never_synced() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
@@ -177,7 +177,7 @@ async fn nothing_of_a_room_reaches_who_may_not_see_it() {
 
 /// Until a follower has new views, the old ones still list the room.
 #[tokio::test(start_paused = true)]
-async fn a_lost_room_gets_no_badge_while_the_new_list_cannot_be_sent() {
+async fn revoked_room_gets_no_badge_while_list_is_pending() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
@@ -196,7 +196,7 @@ async fn a_lost_room_gets_no_badge_while_the_new_list_cannot_be_sent() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_client_gets_its_badges_later() {
+async fn slow_client_gets_its_badges_later() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.line.is_full.store(true, Ordering::SeqCst);
@@ -209,7 +209,7 @@ async fn a_slow_client_gets_its_badges_later() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_end_of_a_timeout_is_pushed() {
+async fn timeout_expiry_is_pushed() {
     let stage = stage().await;
     let device = Device::open(&stage.world, stage.bob, false).await;
     let may_send = || device.lists().room(stage.general).map(|room| room.permissions.has(Permissions::SEND));
@@ -222,7 +222,7 @@ async fn the_end_of_a_timeout_is_pushed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_conversation_comes_with_its_people_and_its_badge() {
+async fn new_conversation_includes_participants_and_badge() {
     let Stage { world, ada, bob, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     let room = world.hub.conversations().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
@@ -236,7 +236,7 @@ async fn a_new_conversation_comes_with_its_people_and_its_badge() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_hidden_client_gets_no_typing_and_no_presence_until_it_is_back() {
+async fn typing_and_presence_pause_while_client_is_hidden() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let (writer, device) = (Device::open(&world, ada, false).await, Device::open(&world, bob, false).await);
     device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
@@ -267,7 +267,7 @@ async fn a_hidden_client_gets_no_typing_and_no_presence_until_it_is_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn there_is_no_limit_of_a_thousand_rooms() {
+async fn sync_handles_over_a_thousand_rooms() {
     let Stage { world, ada, bob, community, .. } = stage().await;
     let room = |number| {
         let (id, kind) = (RoomId::from_raw(world.hub.next_id()), hubbub_protocol::room::RoomKind::Text);

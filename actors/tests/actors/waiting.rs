@@ -12,7 +12,7 @@ use crate::support::World;
 /// The clock moves only while nothing is left to do, so what is measured is waiting alone. Once batches waited for
 /// company at any load: with 50 messages a second everybody was answered after 40 ms.
 #[tokio::test(start_paused = true)]
-async fn who_sends_to_a_node_with_time_to_spare_waits_for_nobody() {
+async fn send_on_idle_node_does_not_linger() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -28,7 +28,7 @@ async fn who_sends_to_a_node_with_time_to_spare_waits_for_nobody() {
 
 /// A database that is out of reach takes its time to say so, and then does not say what became of the append.
 #[tokio::test(start_paused = true)]
-async fn who_sends_while_the_store_is_silent_is_answered_after_five_seconds() {
+async fn send_to_unresponsive_store_fails_after_five_seconds() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -54,7 +54,7 @@ async fn who_sends_while_the_store_is_silent_is_answered_after_five_seconds() {
 /// What the store fails at while a room is loaded was once taken for a fault of the room, if it was read together with
 /// others: the room was left alone for a minute, though the store was back.
 #[tokio::test]
-async fn who_sends_when_the_store_is_back_does_not_wait_for_the_room() {
+async fn store_outage_does_not_quarantine_room() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, first) = world.community(ada, &[]).await;

@@ -39,7 +39,7 @@ fn messages_are_numbered_from_one_without_a_gap() {
 }
 
 #[test]
-fn a_repeat_is_given_the_first_number_even_when_it_would_be_refused_now() {
+fn retry_returns_original_seq_even_if_now_refused() {
     let mut room = room(Rules::default());
     let first = post(1, "hello");
     let seq = accept(&mut room, ADA, &first, NOW);
@@ -50,14 +50,14 @@ fn a_repeat_is_given_the_first_number_even_when_it_would_be_refused_now() {
 }
 
 #[test]
-fn the_same_key_of_two_people_is_two_messages() {
+fn keys_are_scoped_per_author() {
     let mut room = room(Rules::default());
     let numbers = [ADA, BOB].map(|by| accept(&mut room, by, &post(1, "hi"), NOW));
     assert_eq!(numbers, [Seq(1), Seq(2)]);
 }
 
 #[test]
-fn a_key_that_may_be_older_than_memory_is_searched_for_once() {
+fn key_older_than_window_is_searched_once() {
     let room = room(Rules::default());
     let old = NewPost { key: key(NOW.plus_ms(-3_600_000), 1), ..post(1, "hi") };
     let untimed = NewPost { key: MessageKey(Uuid::from_u128(77)), ..post(1, "hi") };
@@ -70,7 +70,7 @@ fn a_key_that_may_be_older_than_memory_is_searched_for_once() {
 }
 
 #[test]
-fn slow_mode_says_how_long_to_wait() {
+fn slow_mode_reports_remaining_wait() {
     let mut room = room(Rules { archived: false, slow_mode_s: 10 });
     accept(&mut room, ADA, &post(1, "hi"), NOW);
     let refusal = room.decide_post(ADA, Permissions::MEMBER, &post(2, "again"), NOW.plus_ms(4_000), false);
@@ -81,7 +81,7 @@ fn slow_mode_says_how_long_to_wait() {
 }
 
 #[test]
-fn a_refused_post_leaves_no_trace() {
+fn refused_post_leaves_state_unchanged() {
     let mut room = room(Rules::default());
     assert_eq!(decide(&room, ADA, &post(1, " "), NOW), Err(ErrorCode::Empty));
     assert_eq!(decide(&room, ADA, &post(1, &"a".repeat(8_001)), NOW), Err(ErrorCode::TooLong));
@@ -93,7 +93,7 @@ fn a_refused_post_leaves_no_trace() {
 }
 
 #[test]
-fn times_do_not_go_back_with_a_clock_that_is_a_little_behind() {
+fn timestamps_stay_monotonic_under_small_clock_skew() {
     let mut room = room(Rules::default());
     accept(&mut room, ADA, &post(1, "hi"), NOW);
     let event = room.event(ADA, None, EventBody::MemberJoined { user: ADA }, NOW.plus_ms(-5_000));
@@ -102,7 +102,7 @@ fn times_do_not_go_back_with_a_clock_that_is_a_little_behind() {
 
 /// One node's clock was a day ahead: for a day every later message had that time, and slow mode let nobody in.
 #[test]
-fn a_time_that_a_wrong_clock_set_holds_up_nobody() {
+fn future_timestamp_does_not_block_later_posts() {
     let rules = Rules { archived: false, slow_mode_s: 10 };
     let mut room = room(rules);
     let tomorrow = NOW.plus_ms(86_400_000);
@@ -118,7 +118,7 @@ fn a_time_that_a_wrong_clock_set_holds_up_nobody() {
 }
 
 #[test]
-fn a_room_whose_newest_message_is_from_the_future_goes_on_at_the_time_of_now() {
+fn room_with_future_head_uses_current_time() {
     let keys = KeyWindow::new(NOW.plus_ms(-600_000));
     let room = RoomCore::new(RoomId::from_raw(5), Seq(7), NOW.plus_ms(86_400_000), keys, Rules::default());
     assert_eq!(room.event(ADA, None, EventBody::MemberJoined { user: ADA }, NOW).ts, NOW);

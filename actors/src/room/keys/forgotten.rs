@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn of_too_many_authors_the_older_half_is_dropped() {
+    fn author_overflow_drops_older_half() {
         let mut forgotten = ForgottenKeys::default();
         let at = |number: usize| Timestamp(i64::try_from(number).expect("small"));
         (0..=AUTHORS_MAX).for_each(|number| forgotten.insert(author(number), at(number), at(number)));
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_author_is_dropped() {
+    fn inactive_author_is_dropped() {
         let mut forgotten = ForgottenKeys::default();
         forgotten.insert(author(0), Timestamp(90), Timestamp(100));
         assert_eq!(forgotten.sweep(Timestamp(0)), None);

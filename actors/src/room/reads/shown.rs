@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_made_of_a_post_is_what_history_tells_of_it() {
+    fn message_built_from_post_matches_history() {
         let (room, user, key) = (RoomId::from_raw(5), UserId::from_raw(1), MessageKey(uuid::Uuid::from_u128(7)));
         let text = "hi @everyone and <@0000000000009>".to_owned();
         let permissions = Permissions::MEMBER.without(Permissions::MENTION_EVERYONE);

@@ -175,21 +175,21 @@ async fn play(seed: u64, cuts_a_link: bool) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn badges_equal_what_the_log_gives() {
+async fn badges_match_log() {
     for seed in 0..SEEDS {
         play(seed, false).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn badges_equal_what_the_log_gives_once_a_broken_link_is_mended() {
+async fn badges_match_log_after_partition_heals() {
     for seed in 0..SEEDS / 3 {
         play(seed, true).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn every_node_has_the_current_heads_without_reading_the_store() {
+async fn heads_propagate_without_store_reads() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let ada = one.user("ada").await;

@@ -22,7 +22,7 @@ async fn committed(world: &World, room: RoomId) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn any_node_tells_what_a_room_costs_each_of_them() {
+async fn any_node_reports_room_cost_per_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -46,7 +46,7 @@ async fn any_node_tells_what_a_room_costs_each_of_them() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_does_not_answer_is_told_as_silent() {
+async fn unresponsive_node_is_reported_as_silent() {
     let nodes = Nodes::new(3).await;
     for number in 1..=3 {
         let says = Bytes::from(format!("node {number}"));

@@ -75,7 +75,7 @@ impl Crowd {
 }
 
 #[tokio::test(start_paused = true)]
-async fn those_who_join_at_once_share_their_reads_and_announcements() {
+async fn concurrent_joins_share_reads_and_announcements() {
     for code in [None, Some("door")] {
         let crowd = Crowd::of(600).await;
         let Crowd { nodes, ada, community, general, .. } = &crowd;
@@ -101,7 +101,7 @@ async fn those_who_join_at_once_share_their_reads_and_announcements() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_invite_admits_exactly_its_number_of_a_crowd() {
+async fn invite_use_limit_holds_across_nodes() {
     let crowd = Crowd::of(90).await;
     crowd.invite(Some(47)).await;
     let refused: Vec<ErrorCode> = crowd.join(Some("door")).await.into_iter().filter_map(Result::err).collect();
@@ -111,7 +111,7 @@ async fn an_invite_admits_exactly_its_number_of_a_crowd() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_ban_at_any_moment_of_a_rush_keeps_out_only_the_banned() {
+async fn ban_during_concurrent_joins_rejects_only_banned_user() {
     for after_ms in 0..40 {
         let crowd = Crowd::of(9).await;
         let (banned, hub) = (crowd.people[4], crowd.nodes.node(3).hub.clone());
@@ -130,7 +130,7 @@ async fn a_ban_at_any_moment_of_a_rush_keeps_out_only_the_banned() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn nobody_joins_in_the_log_after_the_invite_was_revoked() {
+async fn no_join_commits_after_invite_revocation() {
     for after_ms in 0..40 {
         let crowd = Crowd::of(9).await;
         crowd.invite(None).await;
@@ -147,7 +147,7 @@ async fn nobody_joins_in_the_log_after_the_invite_was_revoked() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_on_any_node_has_the_first_markers_once_the_join_is_answered() {
+async fn first_markers_reach_every_node_before_join_response() {
     for is_older in [false, true] {
         let crowd = Crowd::of(1).await;
         if is_older {
@@ -162,7 +162,7 @@ async fn a_session_on_any_node_has_the_first_markers_once_the_join_is_answered()
 }
 
 #[tokio::test(start_paused = true)]
-async fn first_markers_that_cannot_be_stored_at_once_are_written_behind() {
+async fn first_markers_fall_back_to_write_behind() {
     let crowd = Crowd::of(1).await;
     let (store, bob) = (&crowd.nodes.store, crowd.people[0]);
     store.faults().fail_writes(true);
@@ -173,7 +173,7 @@ async fn first_markers_that_cannot_be_stored_at_once_are_written_behind() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_join_leaves_the_access_of_others_valid_and_a_removal_ends_ones_own() {
+async fn membership_change_invalidates_only_own_access() {
     let crowd = Crowd::of(1).await;
     let (hub, ada, bob) = (&crowd.nodes.node(2).hub, crowd.ada, crowd.people[0]);
     let of_ada = hub.metadata_cache().access(ada.user, crowd.general).await.expect("hers");

@@ -10,7 +10,7 @@ use serde_json::json;
 use super::cluster::Nodes;
 
 #[tokio::test(start_paused = true)]
-async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
+async fn nickname_propagates_without_extra_history_reads() {
     let nodes = Nodes::new(2).await;
     let (here, there) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);
@@ -44,7 +44,7 @@ async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn moderators_are_told_of_raid_mode_and_a_member_of_a_warning() {
+async fn raid_mode_notifies_moderators_and_warning_notifies_member() {
     let nodes = Nodes::new(2).await;
     let (here, there) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);

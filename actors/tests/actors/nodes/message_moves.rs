@@ -7,7 +7,7 @@ use hubbub_storage::{LogStore as _, Window};
 use super::{cluster::Nodes, numbered};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn messages_that_three_nodes_move_at_once_arrive_once_with_every_acknowledged_reaction() {
+async fn concurrent_moves_copy_once_and_keep_acknowledged_reactions() {
     let nodes = Nodes::new(3).await;
     let (first, thumb) = (nodes.node(1), Emoji::parse("👍").expect("an emoji"));
     let ada = first.user("ada").await;

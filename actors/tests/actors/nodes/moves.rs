@@ -49,7 +49,7 @@ async fn assert_once(nodes: &Nodes, room: RoomId, change: JoinHandle<Result<Chan
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_that_its_owner_has_not_begun_goes_where_the_room_goes() {
+async fn unstarted_change_follows_room_to_new_owner() {
     let nodes = Nodes::new(3).await;
     let (ada, general, seq) = talked(&nodes).await;
     let faults = nodes.store.faults();
@@ -65,7 +65,7 @@ async fn a_change_that_its_owner_has_not_begun_goes_where_the_room_goes() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_whose_answer_is_late_is_waited_for_as_long_as_its_node_is_up() {
+async fn change_awaits_late_response_while_owner_is_up() {
     let nodes = Nodes::new(3).await;
     let (ada, general, seq) = talked(&nodes).await;
     let faults = nodes.store.faults();
@@ -79,7 +79,7 @@ async fn a_change_whose_answer_is_late_is_waited_for_as_long_as_its_node_is_up()
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_is_not_waited_for_once_its_node_is_down() {
+async fn change_stops_waiting_when_owner_is_down() {
     let nodes = Nodes::new(3).await;
     let (ada, general, seq) = talked(&nodes).await;
     let faults = nodes.store.faults();
@@ -93,7 +93,7 @@ async fn a_change_is_not_waited_for_once_its_node_is_down() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_follows_its_room_also_when_that_moves_again() {
+async fn change_follows_room_through_second_move() {
     let nodes = Nodes::new(2).await;
     let (ada, general, seq) = talked(&nodes).await;
     let faults = nodes.store.faults();
@@ -110,7 +110,7 @@ async fn a_change_follows_its_room_also_when_that_moves_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_whose_author_is_judged_anew_after_a_move_does_not_wait_for_itself() {
+async fn permission_reload_after_move_does_not_deadlock_change() {
     let nodes = Nodes::new(2).await;
     let (ada, general, seq) = talked(&nodes).await;
     let faults = nodes.store.faults();
@@ -125,7 +125,7 @@ async fn a_change_whose_author_is_judged_anew_after_a_move_does_not_wait_for_its
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_room_that_cannot_be_loaded_where_it_was_is_asked_where_it_is() {
+async fn request_reaches_new_owner_after_failed_load() {
     let nodes = Nodes::new(2).await;
     let (ada, general, seq) = talked(&nodes).await;
     nodes.give(general, 2);

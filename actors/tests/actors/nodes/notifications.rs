@@ -13,7 +13,7 @@ use uuid::Uuid;
 use super::cluster::Nodes;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn votes_through_three_nodes_at_once_are_counted_exactly() {
+async fn concurrent_votes_across_nodes_count_exactly() {
     let nodes = Nodes::new(3).await;
     let mut people = Vec::new();
     for at in 0..30 {
@@ -48,7 +48,7 @@ async fn votes_through_three_nodes_at_once_are_counted_exactly() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn here_is_decided_by_whichever_node_owns_the_room_then_and_reaches_only_the_connected() {
+async fn here_mention_reaches_only_connected_users_on_any_owner() {
     let nodes = Nodes::new(3).await;
     let (ada, bob, eve) =
         (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await, nodes.node(1).user("eve").await);
@@ -72,7 +72,7 @@ async fn here_is_decided_by_whichever_node_owns_the_room_then_and_reaches_only_t
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_invisible_user_is_not_counted_and_stays_invisible_on_a_node_that_never_knew_them() {
+async fn invisible_user_stays_hidden_and_uncounted_on_new_node() {
     let nodes = Nodes::new(1).await;
     let world = nodes.node(1);
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);

@@ -10,7 +10,7 @@ use super::joins::Crowd;
 use crate::session::reading::resumed;
 
 #[tokio::test(start_paused = true)]
-async fn a_member_who_opens_the_page_alone_costs_two_reads() {
+async fn opening_page_costs_two_reads() {
     let crowd = Crowd::of(3).await;
     crowd.join(None).await;
     let world = crowd.nodes.node(2);
@@ -34,7 +34,7 @@ async fn a_member_who_opens_the_page_alone_costs_two_reads() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn members_who_resume_on_another_node_at_once_share_their_reads() {
+async fn concurrent_resumes_share_reads() {
     let crowd = Crowd::of(300).await;
     crowd.join(None).await;
     let devices = join_all(crowd.people.iter().map(|caller| crowd.nodes.node(1).connect(*caller))).await;
@@ -64,7 +64,7 @@ async fn idle_members_cost_no_reads() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn participants_are_read_together_once_and_follow_changes_on_any_node() {
+async fn participant_reads_are_batched_cached_and_invalidated() {
     let crowd = Crowd::of(3).await;
     crowd.join(None).await;
     let [ada, bob, eve, kim] = [crowd.ada, crowd.people[0], crowd.people[1], crowd.people[2]].map(|one| one.user);

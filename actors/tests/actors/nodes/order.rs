@@ -84,7 +84,7 @@ impl Conversation {
 }
 
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_room_leaves_the_sender_s_node() {
+async fn sends_stay_ordered_when_room_leaves_sender_node() {
     for moment in MOMENTS.step_by(3) {
         let conversation = Conversation::begin(2).await;
         let leaves = async {
@@ -102,7 +102,7 @@ async fn sends_keep_their_order_when_the_room_leaves_the_sender_s_node() {
 /// What the owner refused of a batch is sent again with the rest when the answer is lost, and nobody is told of the refusal:
 /// once the rest was stored by then, and what was refused came after it.
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_lost() {
+async fn sends_stay_ordered_after_store_failure_and_lost_response() {
     for moment in (150..300).step_by(3) {
         let conversation = Conversation::begin(1).await;
         let (nodes, faults) = (&conversation.nodes, conversation.nodes.store.faults());
@@ -125,7 +125,7 @@ async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_l
 }
 
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_room_comes_and_goes() {
+async fn sends_stay_ordered_when_ownership_flaps() {
     for (moment, pause) in MOMENTS.step_by(20).flat_map(|moment| [10, 30, 60, 90].map(|pause| (moment, pause))) {
         let conversation = Conversation::begin(1).await;
         let comes_and_goes = async {

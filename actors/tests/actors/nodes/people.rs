@@ -107,7 +107,7 @@ async fn presence_is_the_same_on_every_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_user_whose_node_dies_is_offline_after_the_grace_and_not_before() {
+async fn user_on_dead_node_goes_offline_after_grace_period() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _of_bob = nodes.node(3).connect(bob).await;
@@ -120,7 +120,7 @@ async fn a_user_whose_node_dies_is_offline_after_the_grace_and_not_before() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_user_who_changes_nodes_within_the_grace_was_never_away() {
+async fn user_switching_nodes_within_grace_period_stays_online() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _first = nodes.node(3).connect(bob).await;
@@ -133,7 +133,7 @@ async fn a_user_who_changes_nodes_within_the_grace_was_never_away() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_watches_goes_on_being_told_when_the_home_moves_or_dies() {
+async fn watch_survives_home_move_or_failure() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
@@ -158,7 +158,7 @@ async fn who_watches_goes_on_being_told_when_the_home_moves_or_dies() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_took_over_says_that_somebody_is_gone_only_once_it_knows() {
+async fn new_home_reports_offline_only_after_settling() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _of_bob = nodes.node(1).connect(bob).await;
@@ -172,7 +172,7 @@ async fn a_home_that_took_over_says_that_somebody_is_gone_only_once_it_knows() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cut_link_leaves_what_was_known_and_is_made_up_for() {
+async fn presence_survives_partition_and_catches_up() {
     let (nodes, ada, bob, _) = acquainted(2).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(1).connect(bob).await;
@@ -187,7 +187,7 @@ async fn a_cut_link_leaves_what_was_known_and_is_made_up_for() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_goes_where_the_user_is_and_nowhere_else() {
+async fn push_is_routed_only_to_nodes_with_user() {
     let (nodes, _, bob, _) = acquainted(5).await;
     let (first, second) = (nodes.node(2).connect(bob).await, nodes.node(3).connect(bob).await);
     nodes.sent(&[]);
@@ -215,7 +215,7 @@ async fn a_push_goes_where_the_user_is_and_nowhere_else() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn users_who_live_together_are_told_by_one_message() {
+async fn pushes_are_batched_per_home_node() {
     let nodes = nodes(3).await;
     let mut phones = Vec::new();
     for number in 0..20 {
@@ -233,7 +233,7 @@ async fn users_who_live_together_are_told_by_one_message() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_has_an_answer_misses_no_push_while_homes_move() {
+async fn connected_device_misses_no_push_while_homes_move() {
     let (nodes, _, bob, _) = acquainted(3).await;
     let moving = async {
         for to in [2, 3, 1, 2, 3] {
@@ -263,7 +263,7 @@ async fn whoever_has_an_answer_misses_no_push_while_homes_move() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_cannot_be_reached_keeps_no_push_from_the_others() {
+async fn pushes_bypass_unreachable_home() {
     let (nodes, _, bob, _) = acquainted(3).await;
     let phone = nodes.node(3).connect(bob).await;
     nodes.kill(1);
@@ -272,7 +272,7 @@ async fn a_home_that_cannot_be_reached_keeps_no_push_from_the_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_mention_counts_where_the_session_is_even_when_its_client_is_away() {
+async fn mention_counts_for_disconnected_session() {
     let (nodes, ada, bob, general) = acquainted(3).await;
     let phone = nodes.node(3).connect(bob).await;
     phone.disconnect();
@@ -287,7 +287,7 @@ async fn a_mention_counts_where_the_session_is_even_when_its_client_is_away() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn every_node_forgets_a_user_whom_nobody_needs() {
+async fn unused_user_is_dropped_on_every_node() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
@@ -303,7 +303,7 @@ async fn every_node_forgets_a_user_whom_nobody_needs() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn online_counts_the_people_of_every_node() {
+async fn online_count_covers_all_nodes() {
     let (nodes, ada, bob, general) = acquainted(3).await;
     let eve = nodes.node(1).user("eve").await;
     let community =
@@ -345,7 +345,7 @@ async fn until_online(phone: &Client, from_id: u32, room: RoomId, people: u64) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_was_away_for_a_while_does_not_go_by_what_it_knew_before() {
+async fn returning_home_discards_stale_reports() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
@@ -372,7 +372,7 @@ async fn a_home_that_was_away_for_a_while_does_not_go_by_what_it_knew_before() {
 
 /// A change that was taken back before it was pushed had still been told to a new watcher, who then kept it.
 #[tokio::test(start_paused = true)]
-async fn a_watcher_who_begins_between_two_changes_is_told_the_last() {
+async fn watcher_added_between_changes_gets_final_presence() {
     let (nodes, ada, bob, _) = acquainted(1).await;
     let one = nodes.node(1);
     let (of_bob, first, second) = (one.connect(bob).await, one.connect(ada).await, one.connect(ada).await);

@@ -16,7 +16,7 @@ use crate::session::reading::{resumed, told};
 const SLOW: Duration = Duration::from_millis(100);
 
 #[tokio::test(start_paused = true)]
-async fn a_device_that_signs_in_sees_what_another_has_read_a_moment_ago_elsewhere() {
+async fn sign_in_sees_recent_read_from_other_node() {
     // Bob's home is where he reads, where he comes, and neither.
     for home in 1..=3 {
         // Where he comes there is a session of his whose client is away, or nothing of him.
@@ -38,7 +38,7 @@ async fn a_device_that_signs_in_sees_what_another_has_read_a_moment_ago_elsewher
 }
 
 #[tokio::test(start_paused = true)]
-async fn mentions_count_on_every_node_as_edits_and_deletions_change_them() {
+async fn mention_counts_track_edits_and_deletions_across_nodes() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -74,7 +74,7 @@ async fn mentioned(home: u64) -> (Nodes, Caller, Caller, RoomId) {
 
 /// `read` was answered while the marker was still on its way to the user's home, where the next node asked for it.
 #[tokio::test(start_paused = true)]
-async fn an_answered_read_holds_on_every_node_however_slow_the_links_are() {
+async fn acknowledged_read_holds_everywhere_despite_slow_links() {
     for home in 1..=3 {
         for door in ["identify", "resume", "subscribe"] {
             let (nodes, _, bob, room) = mentioned(home).await;
@@ -109,7 +109,7 @@ async fn an_answered_read_holds_on_every_node_however_slow_the_links_are() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_missed_a_read_corrects_itself_at_the_next_sign_in() {
+async fn missed_read_is_repaired_at_next_sign_in() {
     let (nodes, _, bob, room) = mentioned(1).await;
     let (phone, _laptop) = (nodes.node(1).connect(bob).await, nodes.node(3).connect(bob).await);
     nodes.cut(1, 3, true);
@@ -121,7 +121,7 @@ async fn a_node_that_missed_a_read_corrects_itself_at_the_next_sign_in() {
 
 /// A mention travels by way of the user's home and its deletion directly, so the deletion can arrive first.
 #[tokio::test(start_paused = true)]
-async fn a_mention_that_arrives_after_its_deletion_does_not_count() {
+async fn mention_arriving_after_deletion_does_not_count() {
     let (nodes, ada, bob, room) = mentioned(2).await;
     let laptop = nodes.node(3).connect(bob).await;
     laptop.ask(2, Op::Read { room, seq: Seq(1) }).await;
@@ -136,7 +136,7 @@ async fn a_mention_that_arrives_after_its_deletion_does_not_count() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn threads_have_their_titles_and_mentions_on_every_node() {
+async fn thread_titles_and_mentions_reach_every_node() {
     let (nodes, ada, bob, room) = mentioned(2).await;
     let (rooms, laptop) = (nodes.node(2).hub.rooms(), nodes.node(3).connect(bob).await);
     let thread = rooms.thread(ada, room, Seq(1), None).await.expect("a thread").room;

@@ -106,17 +106,17 @@ async fn a_lost_room_takes_its_threads_along(has_older_node: bool) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lost_room_takes_its_threads_along_on_every_node() {
+async fn revoking_room_revokes_threads_on_every_node() {
     a_lost_room_takes_its_threads_along(false).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_lost_room_takes_its_threads_along_on_a_node_of_the_previous_release() {
+async fn revoking_room_revokes_threads_on_previous_release() {
     a_lost_room_takes_its_threads_along(true).await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn whoever_only_watches_the_members_of_a_lost_room_is_told_no_more_of_them() {
+async fn revoking_room_ends_member_list_watch() {
     let stage = Stage::new().await;
     let Stage { nodes, ada, bob, room, owner } = &stage;
     let (of_ada, of_bob) = (nodes.node(2).connect(*ada).await, nodes.node(2).connect(*bob).await);
@@ -132,7 +132,7 @@ async fn whoever_only_watches_the_members_of_a_lost_room_is_told_no_more_of_them
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_ban_with_removal_reads_no_more_with_many_threads_than_with_few() {
+async fn ban_purge_reads_do_not_grow_with_threads() {
     let mut reads = Vec::new();
     for threads in [2, 200] {
         let stage = Stage::new().await;
@@ -151,7 +151,7 @@ async fn a_ban_with_removal_reads_no_more_with_many_threads_than_with_few() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_users_without_sync_are_told_to_read_their_lists_again() {
+async fn only_users_without_sync_get_list_reload_push() {
     let Stage { nodes, ada, bob, room, .. } = Stage::new().await;
     let (world, of_bob) = (nodes.node(2), nodes.node(2).recorder());
     let connection: Arc<dyn Connection> = of_bob.clone();

@@ -132,7 +132,7 @@ impl Stage {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
+async fn heavy_thousand_revocations_leak_no_messages() {
     let stage = Stage::new().await;
     stage.nodes.lag(Dice::new(24));
     // A few at a time: changes of permissions in one community are serialised.
@@ -146,7 +146,7 @@ async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
 }
 
 #[tokio::test]
-async fn s3_a_member_without_history_is_not_sent_what_was_said_before() {
+async fn s3_member_without_history_gets_no_earlier_messages() {
     let stage = Stage::new().await;
     let (world, denial) =
         (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });

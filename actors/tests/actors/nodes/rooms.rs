@@ -6,7 +6,7 @@ use super::cluster::Nodes;
 use crate::rooms::{called, count};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_name_is_given_once_whichever_nodes_are_asked() {
+async fn room_names_are_unique_across_nodes() {
     let nodes = Nodes::new(3).await;
     let ada = nodes.node(1).user("ada").await;
     let (community, general) = nodes.node(1).community(ada, &[]).await;

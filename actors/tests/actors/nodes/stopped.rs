@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::cluster::Nodes;
 
 #[tokio::test(start_paused = true)]
-async fn who_was_removed_while_their_node_was_stopped_is_told_nothing_more() {
+async fn removal_during_node_stall_applies_when_it_continues() {
     let nodes = Nodes::new(2).await;
     let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
     let (community, general) = nodes.node(1).community(ada, &[bob]).await;

@@ -72,7 +72,7 @@ impl Scene {
 
 /// The `Unsubscribe` of a relay that had ended could reach the owner after its successor's `Subscribe`.
 #[tokio::test(start_paused = true)]
-async fn a_relay_that_its_owner_has_forgotten_subscribes_again() {
+async fn relay_resubscribes_after_owner_drops_it() {
     let Scene { nodes, ada, general, phone, .. } = Scene::with_bob_on(2).await;
     let late = Envelope::pack(0, &Unsubscribe { room: general }).expect("small");
     nodes.node(1).hub.inbox().handle_message(NodeId(2), Class::Deliver.stream_for(general.raw()), late).await;
@@ -86,7 +86,7 @@ async fn a_relay_that_its_owner_has_forgotten_subscribes_again() {
 
 /// A node forgets its metadata when another dies, and the relay dropped the followers that waited for the new owner.
 #[tokio::test(start_paused = true)]
-async fn a_resume_keeps_a_room_whose_metadata_is_forgotten_while_it_waits_for_the_new_owner() {
+async fn resume_keeps_room_despite_invalidation_during_failover() {
     let scene = Scene::with_bob_on(1).await;
     scene.nodes.kill(1);
     let (recorder, _handle) = scene.resume(2).await;
@@ -97,7 +97,7 @@ async fn a_resume_keeps_a_room_whose_metadata_is_forgotten_while_it_waits_for_th
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_resume_that_cannot_read_permissions_is_refused_and_keeps_its_rooms() {
+async fn resume_with_unreadable_permissions_fails_and_keeps_rooms() {
     let scene = Scene::with_bob_on(2).await;
     scene.invalidate().await;
     scene.nodes.store.faults().fail_reads(true);
@@ -111,7 +111,7 @@ async fn a_resume_that_cannot_read_permissions_is_refused_and_keeps_its_rooms() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_follower_whose_permissions_cannot_be_rechecked_is_disconnected_and_resumes() {
+async fn failed_recheck_disconnects_follower_until_resume() {
     let scene = Scene::with_bob_on(2).await;
     scene.nodes.store.faults().fail_reads(true);
     scene.invalidate().await;
@@ -124,7 +124,7 @@ async fn a_follower_whose_permissions_cannot_be_rechecked_is_disconnected_and_re
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_watcher_whose_communities_cannot_be_read_is_disconnected() {
+async fn failed_membership_read_disconnects_watcher() {
     let Scene { nodes, ada, bob, community, phone, .. } = Scene::with_bob_on(1).await;
     assert!(phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada.user]))).await["ok"].is_object());
     phone.ask(4, Op::Visibility { hidden: true }).await;
@@ -135,7 +135,7 @@ async fn a_watcher_whose_communities_cannot_be_read_is_disconnected() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_watcher_who_cannot_be_rechecked_when_the_watched_user_leaves_is_disconnected() {
+async fn failed_recheck_after_user_leaves_disconnects_watcher() {
     let scene = Scene::with_bob_on(2).await;
     let (ada, community) = (scene.ada.user, scene.community);
     assert!(scene.phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada]))).await["ok"].is_object());

@@ -62,7 +62,7 @@ impl Stage {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_attempt_that_was_given_up_does_not_take_the_session_from_another_node() {
+async fn abandoned_resume_cannot_steal_session_from_other_node() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");
@@ -73,7 +73,7 @@ async fn an_attempt_that_was_given_up_does_not_take_the_session_from_another_nod
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_attempt_that_was_given_up_does_not_take_the_session_on_its_own_node() {
+async fn abandoned_resume_cannot_steal_session_on_same_node() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");
@@ -84,7 +84,7 @@ async fn an_attempt_that_was_given_up_does_not_take_the_session_on_its_own_node(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn clocks_that_differ_by_more_than_an_attempt_may_take_shut_nobody_out() {
+async fn large_clock_skew_does_not_block_resume() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     handle.expect("the session is known");
@@ -96,7 +96,7 @@ async fn clocks_that_differ_by_more_than_an_attempt_may_take_shut_nobody_out() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_connection_that_is_gone_holds_no_session_back() {
+async fn closed_connection_does_not_block_takeover() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");

@@ -62,7 +62,7 @@ impl Crowd {
 }
 
 #[tokio::test(start_paused = true)]
-async fn up_to_64_nodes_the_home_sends_to_each_and_beyond_no_node_sends_more_than_16_times() {
+async fn fan_out_becomes_a_tree_above_64_nodes() {
     for (count, by_home) in [(8, 7), (64, 63), (200, FAN_OUT)] {
         let crowd = Crowd::of(count).await;
         let _ = crowd.sends();
@@ -80,7 +80,7 @@ async fn up_to_64_nodes_the_home_sends_to_each_and_beyond_no_node_sends_more_tha
 /// The dead node had others behind it, and was dead for a while before anybody noticed: what was said then was lost on
 /// its way to them.
 #[tokio::test(start_paused = true)]
-async fn a_node_that_sends_on_dies_and_those_behind_it_miss_nothing_and_hear_nothing_twice() {
+async fn forwarder_failure_loses_and_duplicates_nothing() {
     let crowd = Crowd::of(80).await;
     let home = crowd.nodes.node(1);
     let _ = crowd.sends();
@@ -104,7 +104,7 @@ async fn a_node_that_sends_on_dies_and_those_behind_it_miss_nothing_and_hear_not
 
 /// The link between two nodes of which one sends on to the other: neither the home nor the other hears of it.
 #[tokio::test(start_paused = true)]
-async fn a_node_that_cannot_be_sent_on_to_is_told_by_the_home() {
+async fn owner_catches_up_node_unreachable_by_forwarder() {
     let crowd = Crowd::of(80).await;
     let _ = crowd.sends();
     talk_on(&crowd, 0..1).await;

@@ -38,7 +38,7 @@ async fn import(world: &World, by: Caller, room: RoomId) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn followers_are_told_when_a_deletion_leaves_nothing_unread() {
+async fn deleting_last_unread_message_notifies_followers() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob, eve]).await;
@@ -55,7 +55,7 @@ async fn followers_are_told_when_a_deletion_leaves_nothing_unread() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_message_that_is_deleted_before_the_next_push_is_never_announced() {
+async fn message_deleted_before_push_is_not_announced() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -68,7 +68,7 @@ async fn a_message_that_is_deleted_before_the_next_push_is_never_announced() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn imported_messages_leave_a_room_as_read_or_unread_as_it_was() {
+async fn import_preserves_unread_state() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, room) = world.community(ada, &[bob, eve]).await;
@@ -89,7 +89,7 @@ async fn imported_messages_leave_a_room_as_read_or_unread_as_it_was() {
 }
 
 #[tokio::test]
-async fn the_last_reply_of_a_thread_has_its_own_date_when_it_was_imported() {
+async fn imported_last_reply_keeps_original_date() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;

@@ -32,7 +32,7 @@ fn thumb() -> Emoji {
 }
 
 #[tokio::test]
-async fn only_what_others_say_makes_a_room_unread() {
+async fn only_messages_from_others_make_room_unread() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -57,7 +57,7 @@ async fn only_what_others_say_makes_a_room_unread() {
 }
 
 #[tokio::test]
-async fn who_joins_begins_at_the_end_of_what_was_said() {
+async fn new_member_starts_with_rooms_read() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, room) = world.community(ada, &[]).await;
@@ -78,7 +78,7 @@ async fn who_joins_begins_at_the_end_of_what_was_said() {
 }
 
 #[tokio::test]
-async fn a_private_room_that_is_opened_to_all_is_no_news() {
+async fn newly_opened_private_room_starts_read() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -99,7 +99,7 @@ async fn a_private_room_that_is_opened_to_all_is_no_news() {
 }
 
 #[tokio::test]
-async fn who_follows_a_room_for_its_count_is_told_when_somebody_else_has_said_something() {
+async fn unread_follower_is_notified_of_messages_from_others() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -115,7 +115,7 @@ async fn who_follows_a_room_for_its_count_is_told_when_somebody_else_has_said_so
 }
 
 #[tokio::test]
-async fn who_comes_back_is_told_which_rooms_have_something_to_read() {
+async fn resume_reports_unread_rooms() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -144,7 +144,7 @@ async fn who_comes_back_is_told_which_rooms_have_something_to_read() {
 }
 
 #[tokio::test]
-async fn a_mention_counts_for_as_long_as_the_message_makes_it() {
+async fn mention_counts_while_message_contains_it() {
     // Counted in memory for who is here all the time, and by the store for who comes.
     for stays in [true, false] {
         let world = World::new().await;
@@ -170,7 +170,7 @@ async fn a_mention_counts_for_as_long_as_the_message_makes_it() {
 }
 
 #[tokio::test]
-async fn everyone_is_whoever_is_connected_and_whoever_is_not() {
+async fn everyone_mention_counts_for_online_and_offline_members() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob, eve]).await;
@@ -187,7 +187,7 @@ async fn everyone_is_whoever_is_connected_and_whoever_is_not() {
 }
 
 #[tokio::test]
-async fn one_calls_others_and_not_oneself() {
+async fn self_mentions_do_not_count() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -206,7 +206,7 @@ fn words(frames: &[Value]) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn s4_deleted_words_are_sent_to_nobody_who_comes_later() {
+async fn s4_deleted_text_is_not_sent_to_later_readers() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -233,7 +233,7 @@ async fn s4_deleted_words_are_sent_to_nobody_who_comes_later() {
 }
 
 #[tokio::test]
-async fn who_has_sent_a_message_types_no_more() {
+async fn sending_message_ends_typing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -247,7 +247,7 @@ async fn who_has_sent_a_message_types_no_more() {
 
 /// Calls of long ago counted for whoever came when something else had happened in the room since.
 #[tokio::test]
-async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() {
+async fn recently_read_mentions_stay_read_after_later_events() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[]).await;
@@ -261,7 +261,7 @@ async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() 
 
 /// Mentions from before a sign-in were only a number, which stayed until the room was read to its end.
 #[tokio::test]
-async fn a_mention_is_read_even_when_later_messages_are_not() {
+async fn partial_read_clears_earlier_mention() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;

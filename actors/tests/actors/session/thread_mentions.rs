@@ -22,7 +22,7 @@ async fn threads_at_sign_in(world: &World, whom: Caller) -> Value {
 }
 
 #[tokio::test]
-async fn signing_in_lists_the_threads_with_unread_mentions() {
+async fn sign_in_lists_threads_with_unread_mentions() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
@@ -48,7 +48,7 @@ async fn signing_in_lists_the_threads_with_unread_mentions() {
 }
 
 #[tokio::test]
-async fn resuming_lists_the_threads_that_mentioned_the_user_meanwhile() {
+async fn resume_lists_threads_with_new_mentions() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -63,7 +63,7 @@ async fn resuming_lists_the_threads_that_mentioned_the_user_meanwhile() {
 }
 
 #[tokio::test]
-async fn mentions_in_threads_from_before_somebody_joined_do_not_count() {
+async fn thread_mentions_before_join_do_not_count() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[]).await;

@@ -31,7 +31,7 @@ async fn start_thread(world: &World, by: Caller, room: RoomId, text: &str, title
 }
 
 #[tokio::test]
-async fn a_title_reads_like_its_message_and_gives_nothing_away() {
+async fn title_renders_message_without_leaking_hidden_names() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
@@ -48,7 +48,7 @@ async fn a_title_reads_like_its_message_and_gives_nothing_away() {
 }
 
 #[tokio::test]
-async fn a_title_follows_edits_and_the_deletion_unless_it_was_chosen() {
+async fn only_derived_title_follows_edits_and_deletion() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -74,7 +74,7 @@ async fn a_title_follows_edits_and_the_deletion_unless_it_was_chosen() {
 }
 
 #[tokio::test]
-async fn a_thread_that_starts_while_its_message_is_edited_has_the_new_words() {
+async fn thread_created_during_edit_uses_new_text() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -91,7 +91,7 @@ async fn a_thread_that_starts_while_its_message_is_edited_has_the_new_words() {
 }
 
 #[tokio::test]
-async fn the_log_of_a_community_does_not_keep_the_words_of_a_deleted_thread() {
+async fn community_log_omits_deleted_thread_text() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, room) = world.community(ada, &[]).await;
@@ -103,7 +103,7 @@ async fn the_log_of_a_community_does_not_keep_the_words_of_a_deleted_thread() {
 }
 
 #[tokio::test]
-async fn titles_of_earlier_releases_are_corrected_when_a_node_starts() {
+async fn legacy_titles_are_corrected_at_startup() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;

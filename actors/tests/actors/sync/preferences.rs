@@ -36,7 +36,7 @@ async fn preferences_are_sent_unless_the_client_has_them() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_list_of_more_than_a_thousand_entries_is_left_to_its_route() {
+async fn list_over_a_thousand_entries_is_omitted() {
     let Stage { world, bob, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     for (rooms, sent) in [(1..=1_000, Some(1_000)), (1_001..=1_001, None)] {
@@ -49,7 +49,7 @@ async fn a_list_of_more_than_a_thousand_entries_is_left_to_its_route() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_followed_thread_is_listed_while_it_is_unread_and_may_be_seen() {
+async fn followed_thread_is_listed_while_unread_and_visible() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let root = world.say(ada, general, "a question").await;
     let thread = world.hub.rooms().thread(ada, general, root, None).await.expect("she may").room;
@@ -74,7 +74,7 @@ async fn a_followed_thread_is_listed_while_it_is_unread_and_may_be_seen() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_nickname_and_a_warning_change_the_preferences() {
+async fn nickname_and_warning_change_preferences() {
     let Stage { world, ada, bob, community, .. } = stage().await;
     let (device, owner) =
         (Device::open(&world, bob, false).await, Action { by: ada.user, community, reason: None });

@@ -45,7 +45,7 @@ impl Simulator {
     pub(super) fn simulate(&self, seed: u64) -> (String, Outcome) {
         let (_, module) = module_path!().split_once("::").expect("a module of a crate");
         let output = Command::new(env::current_exe().expect("the test's binary"))
-            .arg(format!("{module}::one_seed_keeps_the_promises"))
+            .arg(format!("{module}::invariants_hold_for_one_seed"))
             .args(["--exact", "--nocapture", "--quiet", "--test-threads=1"])
             .env("LD_PRELOAD", &self.library)
             .env(SEED, seed.to_string())
@@ -72,7 +72,7 @@ impl Drop for Simulator {
 /// Also the entry point of each seed's process, whose parent judges the outcome.
 #[expect(clippy::print_stdout, reason = "the parent process reads it")]
 #[test]
-fn one_seed_keeps_the_promises() {
+fn invariants_hold_for_one_seed() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
     let outcome = runtime.expect("a runtime").block_on(run(number(SEED).unwrap_or(0)));
     println!("{OUTCOME}{}", serde_json::to_string(&outcome).expect("plain values"));

@@ -18,7 +18,7 @@ const SHOWN_MAX: usize = 10;
 
 #[expect(clippy::print_stdout, reason = "progress is shown by --no-capture")]
 #[test]
-fn whatever_breaks_the_promises_hold_and_afterwards_all_heals() {
+fn heavy_invariants_hold_for_many_seeds() {
     let first = number(SEED);
     let count = number("HUBBUB_SIM_SEEDS").unwrap_or(if first.is_some() { 1 } else { SEEDS });
     let simulator = Simulator::new();
@@ -48,14 +48,14 @@ fn whatever_breaks_the_promises_hold_and_afterwards_all_heals() {
     assert!(
         failed.is_empty(),
         "failed seeds: {failed:?}\nto see a trace:\n  {SEED}={} cargo nextest run --workspace -E \
-         'test(whatever_breaks)' --no-capture",
+         'test(hold_for_many_seeds)' --no-capture",
         failed[0],
     );
 }
 
 #[test]
 #[cfg_attr(not(all(target_os = "linux", target_env = "gnu")), ignore = "needs LD_PRELOAD")]
-fn the_same_seed_gives_the_same_trace_and_another_seed_another() {
+fn heavy_seed_determines_trace() {
     let simulator = Simulator::new();
     let [one, other] = [1, 2].map(|seed| {
         let ((first, outcome), (second, _)) = (simulator.simulate(seed), simulator.simulate(seed));
