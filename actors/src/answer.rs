@@ -1,4 +1,4 @@
-//! The place an answer goes to: a client's connection, a waiting call, or nowhere.
+//! The destination of a response: a client's connection, a waiting call, or nowhere.
 //!
 //! # Invariant
 //!
@@ -20,23 +20,23 @@ use tokio::sync::oneshot;
 
 type Sink<T> = Box<dyn FnOnce(Result<T, Refusal>) + Send>;
 
-/// Whether something that an author asked of a room was refused. What the author asked after it in the same batch is not
-/// carried out then: the queue may never hear of the refusal, and send the whole batch again.
+/// Set once one of an author's requests in a batch is refused. The author's later requests in that batch are then
+/// skipped, because the queue may miss the refusal and resend the whole batch.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Refused(Arc<AtomicBool>);
 
-/// Takes one answer of type `T`.
+/// A one-shot handle for a response of type `T`.
 pub struct Answer<T> {
     sink: Option<Sink<T>>,
-    /// Shared with its author's others of the batch. Set only when a queue of requests waits for the answer, which sends
-    /// them again when told that the room is moving.
+    /// Shared by the author's requests in one batch. Present only when a request queue awaits the response; it resends
+    /// them if the room is moving.
     refused: Option<Refused>,
     /// The request's span, which lasts until the answer is given.
     pub(crate) span: Span,
 }
 
 impl<T: Send + 'static> Answer<T> {
-    /// An answer that `sink` carries away. `sink` must not block.
+    /// Passes the response to `sink`, which must not block.
     pub fn to(sink: impl FnOnce(Result<T, Refusal>) + Send + 'static) -> Self {
         Self { sink: Some(Box::new(sink)), refused: None, span: Span::current() }
     }
@@ -45,12 +45,11 @@ impl<T: Send + 'static> Answer<T> {
     #[must_use]
     pub fn awaited() -> (Self, oneshot::Receiver<Result<T, Refusal>>) {
         let (sender, receiver) = oneshot::channel();
-        // A caller that has stopped waiting repeats its request and is told the same.
+        // The receiver may be gone; a retry gets the same response.
         (Self::to(move |answer| drop(sender.send(answer))), receiver)
     }
 
-    /// An answer that is awaited by the queue, here or on another node, in which the request stands. Its author's others
-    /// of the batch share `refused`.
+    /// A response awaited by a local or remote request queue. An author's requests in one batch share `refused`.
     pub(crate) fn awaited_by_queue(refused: Refused) -> (Self, oneshot::Receiver<Result<T, Refusal>>) {
         let (mut answer, wait) = Self::awaited();
         answer.refused = Some(refused);
@@ -61,17 +60,17 @@ impl<T: Send + 'static> Answer<T> {
         self.refused.is_some()
     }
 
-    /// Whether one that its author asked for before, in the same batch, was refused.
+    /// Whether an earlier request by the same author in this batch was refused.
     pub(crate) fn follows_refused(&self) -> bool {
         self.refused.as_ref().is_some_and(|refused| refused.0.load(Ordering::Acquire))
     }
 
-    /// Makes a refusal that is given later count for the author's other requests now.
+    /// Marks the request as refused ahead of its response, so that the author's later requests are skipped.
     pub(crate) fn mark_refused(&self) {
         self.refused.iter().for_each(|refused| refused.0.store(true, Ordering::Release));
     }
 
-    /// Answers.
+    /// Sends the response.
     pub fn give(mut self, answer: Result<T, Refusal>) {
         self.give_once(answer);
     }
@@ -105,9 +104,9 @@ impl<T> fmt::Debug for Answer<T> {
     }
 }
 
-/// For what is read of the store on behalf of a request.
+/// Error handling for store reads made on behalf of a request.
 pub trait OrUnavailable<T> {
-    /// Turns a failure into `unavailable`, with a line in the log.
+    /// Logs a failure and turns it into `unavailable`.
     ///
     /// # Errors
     /// `unavailable`.
@@ -123,19 +122,19 @@ impl<T, E: std::error::Error + 'static> OrUnavailable<T> for Result<T, E> {
     }
 }
 
-/// What is answered when it is not known whether the request was carried out.
+/// The refusal for a request whose outcome is unknown.
 #[must_use]
 pub fn unavailable() -> Refusal {
     Refusal::new(ErrorCode::Unavailable, "the store did not answer: repeat with the same key").after_ms(500)
 }
 
-/// What is answered when nothing was done, as the room is about to be ordered elsewhere.
+/// The refusal for a request that was not executed because the room is changing owner.
 #[must_use]
 pub fn moving() -> Refusal {
     Refusal::new(ErrorCode::Moving, "the room is changing node: repeat with the same key").after_ms(250)
 }
 
-/// What is answered when a queue is full.
+/// The refusal for a full queue.
 #[must_use]
 pub fn busy() -> Refusal {
     Refusal::new(ErrorCode::Busy, "there is too much to do: repeat with the same key").after_ms(250)

@@ -1,22 +1,22 @@
-//! The appender: commits what rooms have accepted, in batches under the fence, and tells the rooms.
+//! The appender commits accepted events in fenced batches and notifies their rooms.
 //!
 //! An appender serves a fixed set of shards and has one batch in flight. An append that finds it idle is committed at
-//! once, and whatever arrives meanwhile makes up the next batch. A commit of one or two events costs as much as one of a
-//! hundred, so on a busy node a batch *lingers* for more appends, as long as [`pace::Pace::linger`] says.
+//! once, and whatever arrives meanwhile makes up the next batch. A commit of one or two events costs as much as one of
+//! a hundred, so on a busy node a batch *lingers* for more appends, as long as [`pace::Pace::linger`] says.
 //!
 //! # Invariants
 //!
-//! * A shard's appends are committed in the order in which they were handed in, and only under the activation of the
-//!   shard that their room was loaded under: what was decided before a shard was lost is never stored after.
+//! * A shard's appends are committed in submission order, and only under the epoch that their room was loaded under, so
+//!   an event accepted before a shard was lost is never stored afterwards.
 //! * After one append of a room has failed, none of that activation's later ones is tried: its seqs
 //!   would leave a gap.
-//! * A room is told `Committed` only after the store said so.
+//! * A room receives `Committed` only after the store confirms the commit.
 //!
 //! # Failure
 //!
-//! When the store cannot say what became of a batch, the appender asks [`hubbub_storage::LogStore::resolve`] until it
-//! can, and sends what was not stored once more; the batch is immutable, so that is safe. A fenced shard is
-//! released; its rooms are loaded anew, and take it over at a fresh epoch if it is still ours.
+//! When a batch's outcome is unknown, the appender polls [`hubbub_storage::LogStore::resolve`] and resends the unstored
+//! parts once, which is safe because the batch is immutable. A fenced shard is released; its rooms reload, and
+//! reactivate it at a fresh epoch if this node still owns it.
 
 mod gather;
 mod job;
@@ -55,7 +55,7 @@ pub struct Appender {
 }
 
 impl Appender {
-    /// Starts the appender's task; it ends when the last handle is gone and all is settled.
+    /// Starts the appender's task, which ends once all handles are dropped and all appends have settled.
     #[must_use]
     fn start(env: &Env) -> Self {
         let (jobs, queue) = mpsc::channel(APPENDER_QUEUE_MAX);
@@ -67,7 +67,7 @@ impl Appender {
         appender
     }
 
-    /// Hands `append` in; gives it back when the queue is full.
+    /// Submits `append`, or returns it if the queue is full.
     pub fn hand_in(&self, append: Box<Append>) -> Result<(), Box<Append>> {
         let is_urgent = !append.may_linger;
         self.jobs.try_send(Job::Append(append)).map_err(|refused| match refused.into_inner() {
@@ -77,7 +77,7 @@ impl Appender {
         if is_urgent {
             self.commit_now.notify_one();
         } else if self.waiting() >= LINGER_APPENDS {
-            // Whoever comes next tells it once more, should no batch wait yet.
+            // If no batch is lingering yet, the next append notifies again.
             self.commit_now.notify_waiters();
         }
         Ok(())
@@ -89,13 +89,13 @@ impl Appender {
         self.jobs.capacity() == 0
     }
 
-    /// How many appends wait, of [`APPENDER_QUEUE_MAX`].
+    /// The queue length, at most [`APPENDER_QUEUE_MAX`].
     #[must_use]
     pub fn waiting(&self) -> usize {
         self.jobs.max_capacity() - self.jobs.capacity()
     }
 
-    /// Waits until everything handed in before is settled.
+    /// Waits until all earlier appends have settled.
     pub async fn barrier(&self) {
         let (done, wait) = oneshot::channel();
         if self.jobs.send(Job::BetweenBatches(BetweenBatches::Barrier(done))).await.is_ok() {
@@ -105,8 +105,8 @@ impl Appender {
         }
     }
 
-    /// Makes this node the owner of `shard` in the store, if it is in the map; gives the epoch, `None` when another
-    /// node's is newer. Everything handed in before is settled, and what another owner stores later is refused.
+    /// Records this node as the owner of `shard` in the store, if the map agrees. Returns the epoch, or `None` if
+    /// another node has a newer one. Earlier appends settle first, and previous owners are fenced.
     ///
     /// # Errors
     /// [`StoreError`].
@@ -119,8 +119,9 @@ impl Appender {
         wait.await.unwrap_or(Ok(None))
     }
 
-    /// Releases shards, or those that are held under an older epoch, from this call on if the queue has space. Once the
-    /// future is done, everything handed in before is settled, and nothing of what was decided before is stored after.
+    /// Releases shards; where an epoch is given, only if held under an older one. The job is queued immediately if
+    /// there is space. When the future resolves, earlier appends have settled and no event accepted earlier can be
+    /// stored.
     pub fn release(&self, shards: Vec<(ShardId, Option<Epoch>)>) -> impl Future<Output = ()> + Send + use<> {
         let (done, wait) = oneshot::channel();
         let refused = self.jobs.try_send(Job::BetweenBatches(BetweenBatches::Release(shards, done))).err();
@@ -133,7 +134,7 @@ impl Appender {
             };
             if sent {
                 commit_now.notify_one();
-                // As with a barrier.
+                // A dropped sender means that the appender is gone, with nothing in flight.
                 let _ = wait.await;
             }
         }
@@ -146,17 +147,17 @@ impl Appender {
     }
 }
 
-/// Shards to release; with the epoch at which they are this node's, those of an older one only.
+/// Shards to release. With an epoch, only an older activation is released.
 pub type ShardsToRelease = BTreeMap<ShardId, Option<Epoch>>;
 
-/// The appenders of a node: each serves the shards whose numbers leave the same remainder.
+/// A node's appenders. Shards are assigned by their number modulo the appender count.
 #[derive(Debug)]
 pub struct Appenders {
     all: Vec<Appender>,
 }
 
 impl Appenders {
-    /// Starts as many as the configuration says.
+    /// Starts the configured number of appenders.
     #[must_use]
     pub fn start(env: &Env) -> Self {
         let all = (0..env.config.appenders.max(1)).map(|_| Appender::start(env)).collect();
@@ -173,14 +174,14 @@ impl Appenders {
         &self.all[self.number(shard)]
     }
 
-    /// Waits until everything handed in before is settled, in all of them.
+    /// Waits until earlier appends have settled in all appenders.
     pub async fn barrier(&self) {
         for appender in &self.all {
             appender.barrier().await;
         }
     }
 
-    /// Releases shards from this call on; done once what they had is settled.
+    /// Starts releasing shards; resolves once their appends have settled.
     pub fn release(&self, shards: &ShardsToRelease) -> impl Future<Output = ()> + Send + use<> {
         let of = |number: usize| -> Vec<(ShardId, Option<Epoch>)> {
             let its = shards.iter().filter(|(shard, _)| self.number(**shard) == number);
@@ -194,7 +195,7 @@ impl Appenders {
         async move { drop(join_all(released).await) }
     }
 
-    /// How many appends wait.
+    /// The number of queued appends.
     #[must_use]
     pub fn waiting(&self) -> usize {
         self.all.iter().map(Appender::waiting).sum()

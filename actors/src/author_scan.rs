@@ -1,6 +1,6 @@
 //! Finds everything that one user has written, in any room that ever existed.
 //!
-//! The log has no index by author, which every message would pay for. So all feeds are read, a stretch at a time.
+//! The log has no index by author, which would slow every append, so all feeds are scanned in chunks.
 
 use std::sync::Arc;
 
@@ -15,9 +15,9 @@ use hubbub_storage::{Store, StoredEvent, feed};
 
 use crate::{answer::OrUnavailable as _, env::Env};
 
-/// Events that one statement passes over; few enough to stay far below any timeout.
+/// Events scanned per statement; few enough to stay far below any timeout.
 const STRETCH: u64 = 20_000;
-/// Events that are read to learn the time at a place in a feed.
+/// Events read to estimate the time at a position in a feed.
 const PROBE: u8 = 16;
 
 /// A search for one user's events, up to the time that it began.
@@ -33,7 +33,7 @@ pub struct AuthorScan {
 }
 
 impl AuthorScan {
-    /// `with_references`, it also finds the events of others that name the user.
+    /// Starts a scan. With `with_references`, it also finds other users' events that name the user.
     pub(crate) async fn begin(env: &Env, user: UserId, with_references: bool) -> Result<Self, Refusal> {
         let heads =
             (0..env.ports.placement.shard_bits().count()).map(|shard| (ShardId(shard), ShardSeq(0))).collect();
@@ -42,7 +42,7 @@ impl AuthorScan {
         Ok(scan)
     }
 
-    /// Goes on to what has been stored since the search began, or was last extended.
+    /// Extends the scan to events stored since it began or was last extended.
     pub(crate) async fn extend(&mut self) -> Result<(), Refusal> {
         let shards: Vec<ShardId> = self.heads.iter().map(|(shard, _)| *shard).collect();
         for (shard, head) in feed::heads(&*self.store, &shards).await.or_unavailable()? {
@@ -55,9 +55,9 @@ impl AuthorScan {
         Ok(())
     }
 
-    /// Leaves out most of what is older than `since`.
+    /// Skips most events older than `since`.
     pub(crate) async fn skip_to(&mut self, since: Timestamp) -> Result<(), Refusal> {
-        // Imported events have the times of their archive, so only other messages tell the time.
+        // Imported events keep their original timestamps, so only other messages date a position.
         let is_older = |event: &&StoredEvent| {
             event.ts < since && event.kind == EventKind::MessageCreated && !Imported::is_in(&event.push)
         };

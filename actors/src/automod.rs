@@ -37,15 +37,14 @@ pub use self::{
 };
 use crate::env::Env;
 
-/// Members with this right could switch the rules off, so the rules do not apply to them.
+/// Members with this permission could switch the rules off, so the rules do not apply to them.
 pub const EXEMPTING_PERMISSION: Permissions = Permissions::MANAGE_COMMUNITY;
-/// How much of a text a report or a trial shows, in characters.
+/// Length of the excerpt in a report or dry run, in characters.
 const EXCERPT_CHARS: usize = 300;
 
 /// A community's policy, with its automod rules compiled on first use.
 #[derive(Debug, Default)]
 pub struct CompiledPolicy {
-    /// The policy.
     pub policy: Arc<Policy>,
     /// One entry per rule; `None` if it is switched off.
     rules: OnceLock<Vec<Option<CompiledRule>>>,
@@ -108,7 +107,7 @@ impl Screening {
     }
 }
 
-/// Whether a rule leaves out this member or this room.
+/// Whether a rule exempts this member or room.
 #[must_use]
 pub fn is_exempt(settings: &AutomodSettings, member: &Member, room: RoomId) -> bool {
     settings.exempt_rooms.contains(&room) || settings.exempt_roles.iter().any(|role| member.roles.contains(role))
@@ -123,7 +122,6 @@ pub fn excerpt(text: &str) -> String {
 /// A message that matched a rule.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Violation {
-    /// The community.
     pub community: CommunityId,
     /// The author.
     pub user: UserId,
@@ -135,7 +133,6 @@ pub struct Violation {
     pub excerpt: Option<String>,
     /// The name of the rule.
     pub rule: String,
-    /// What the rule asks for.
     pub action: AutomodAction,
     /// The length of the timeout, in seconds.
     pub timeout_s: Option<u64>,
@@ -154,7 +151,7 @@ impl Violation {
         })
     }
 
-    /// The answer to the author, unless the message is accepted.
+    /// The refusal for the author, if the message is blocked.
     #[must_use]
     pub fn refusal(&self) -> Option<Refusal> {
         let message = format!("this community's rule “{}” does not allow this text", self.rule);

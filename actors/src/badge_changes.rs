@@ -1,7 +1,7 @@
-//! What may have changed a badge, collected for the task that pushes badges.
+//! Collects changes that may affect badges, for the task that pushes them.
 //!
-//! Whoever changes a head or a marker does so first and notes it here afterwards, so the task always finds the new
-//! value. The task empties the sets many times a second, and each holds a key only once.
+//! A head or marker is updated before it is recorded here, so the task always sees the new value. The task drains the
+//! sets many times a second, and each holds a key only once.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -21,11 +21,10 @@ pub(crate) struct Changed {
     pub(crate) any_room: bool,
     /// Markers that have moved.
     pub(crate) read: HashSet<(UserId, RoomId)>,
-    /// Whose mentions have changed, `None` standing for everyone, and the newest event that did it.
+    /// Users whose mentions changed (`None` for everyone), with the newest event that changed them.
     pub(crate) mentions: HashMap<(Option<UserId>, RoomId), Seq>,
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct BadgeChanges {
     is_watched: AtomicBool,

@@ -1,16 +1,14 @@
-//! Keeps the actors in memory within a budget: from 80 % of it on, those nobody needs leave, the least
-//! recently used first.
+//! Keeps the number of actors within a budget: from 80 % of it, unused actors are evicted, least recently used first.
 //!
-//! Sessions whose client is away go first, since their state is saved and a resume brings them back;
-//! then rooms that nobody here follows, which are loaded again by the next request. Users live only as
-//! long as a device or a watcher needs them, and relays as long as somebody follows: what is needed
-//! stays, whatever the budget says. The number of connections is bounded by the edge.
+//! Disconnected sessions go first, since a resume restores their saved state. Next are rooms without local followers,
+//! which the next request reloads. Users live only while they have a device or watcher, and relays while they have a
+//! follower. Actors in use are never evicted. The edge limits the number of connections.
 //!
 //! # Invariants
 //!
-//! * A room leaves the slots only while nothing is queued for it and nobody follows it; what it has
-//!   handed to its appender is still answered.
-//! * Nothing is lost by leaving: a successor starts from the log once its appender is settled.
+//! * A room is evicted only while it has no queued requests and no followers; its pending appends are still
+//!   acknowledged.
+//! * Eviction loses nothing: a successor loads from the log once its appender has settled.
 
 use std::{sync::Arc, time::Duration};
 
@@ -26,20 +24,18 @@ use crate::{
     user::Users,
 };
 
-/// How often the budget is looked at.
+/// How often the budget is checked.
 pub const SWEEP_EVERY: Duration = Duration::from_secs(1);
-/// How long after a sweep that found nobody who could leave the next one comes: each looks at every actor,
-/// about 10 ms for 100,000.
+/// Pause after a sweep that evicted nothing. A sweep scans every actor, about 10 ms for 100,000.
 pub const PAUSE_AFTER_NOTHING: Duration = Duration::from_secs(10);
-/// Most actors that one sweep ends: a burst of sign-offs is spread over seconds, and none of them waits
-/// for more than so many.
+/// Evictions per sweep, so that a burst of disconnects is spread over several seconds.
 const SWEPT_MAX: usize = 1_000;
-/// How often a room that has left the slots is asked whether all of it is on disk.
+/// How often an evicted room is polled for pending appends.
 const SETTLED_CHECK: Duration = Duration::from_millis(50);
-/// Checks after which it ends all the same: 10 s, twice as long as an appender tries to settle a batch.
+/// Polls after which the room is stopped anyway: 10 s, twice the appender's time limit for a batch.
 const SETTLED_CHECKS_MAX: u32 = 200;
 
-/// How many of `active` actors should leave, under a budget of `actors_max`.
+/// How many of `active` actors to evict under a budget of `actors_max`.
 const fn surplus(active: usize, actors_max: usize) -> usize {
     let surplus = active.saturating_sub(actors_max - actors_max / 5);
     if surplus < SWEPT_MAX { surplus } else { SWEPT_MAX }
@@ -55,8 +51,7 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// Ends actors that the budget has no place for; gives how many were needless, `None` when there
-    /// was place for all.
+    /// Evicts surplus actors. Returns how many were evictable, or `None` if there was no surplus.
     pub fn sweep(&self) -> Option<usize> {
         let actors_max = self.env.config.actors_max;
         let active = self.sessions.count() + self.users.count() + self.slots.actors();
@@ -66,7 +61,7 @@ impl Budget {
         }
         let away = self.sessions.longest_away(surplus);
         for session in &away {
-            // Its actor judges: the client may just have come back.
+            // The session's actor decides, since the client may have just reconnected.
             let _ = self.sessions.send(*session, SessionMessage::LeaveIfAway);
         }
         let mut rooms = 0;
@@ -84,7 +79,7 @@ impl Budget {
         Some(gone)
     }
 
-    /// Sweeps for ever, and has quiet sessions and users rest.
+    /// Sweeps periodically, and puts idle sessions and users to rest.
     pub(crate) async fn run(self) {
         let mut pause = Duration::ZERO;
         loop {
@@ -99,19 +94,19 @@ impl Budget {
     }
 }
 
-/// Ends a room that is out of the slots, once what it handed to its appender is settled and answered.
+/// Stops an evicted room once its appends have settled and been acknowledged.
 async fn end_settled(room: RoomId, actor: ActorRef<RoomMessage>) {
     for _ in 0..SETTLED_CHECKS_MAX {
         match ask(Some(actor.clone()), RoomMessage::Observe).await {
             Observed::NotHere => return,
             Observed::Here(status) if status.in_flight == 0 => break,
             Observed::Here(_) => tokio::time::sleep(SETTLED_CHECK).await,
-            // What is queued for it is handled before it ends, whenever that is.
+            // Draining still handles its queued messages first.
             Observed::Silent => break,
         }
     }
     tracing::debug!(room.id = %room, "room {room} leaves memory to make place");
-    // It fails only when the actor is ending already.
+    // This fails only if the actor is already stopping.
     let _ = actor.drain();
 }
 

@@ -1,4 +1,4 @@
-//! Who asks.
+//! The identity behind a request.
 
 use hubbub_protocol::ids::{DeviceId, UserId};
 use serde::{Deserialize, Serialize};
@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// A user, and the signed-in device the request came from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Caller {
-    /// The user.
     pub user: UserId,
     /// The device: `sid` of the access token.
     pub device: DeviceId,

@@ -1,7 +1,7 @@
 //! Shows the history of claimed people as their claimants'.
 //!
 //! The log keeps the imported account as the author, so a claim costs the same for one message as for a million, and
-//! undoing it restores everything. Whoever shows a message asks for the [`Claims`] of the people in it.
+//! undoing it restores everything. Code that shows a message must apply the [`Claims`] of the people in it.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -41,7 +41,7 @@ impl Claims {
         Self::of(metadata_cache, people).await
     }
 
-    /// Who is shown for `user`.
+    /// The account to display for `user`.
     #[must_use]
     pub fn shown(&self, user: UserId) -> UserId {
         self.0.get(&user).copied().unwrap_or(user)

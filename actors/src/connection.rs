@@ -1,4 +1,4 @@
-//! What actors know of a client's connection: something that takes frames and never makes them wait.
+//! The actors' interface to a client's connection: a non-blocking sink for frames.
 //!
 //! The edge implements it over a socket. Every call returns at once; what the socket cannot take is
 //! queued within [`OUTBOX_FRAMES_MAX`](hubbub_protocol::limits::OUTBOX_FRAMES_MAX) and
@@ -20,11 +20,10 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
 };
 
-/// Replayed events that may wait for one connection: four rooms that are as far behind as they may
-/// be, about 1.6 MB.
+/// Replayed events queued per connection: four rooms with a maximal replay, about 1.6 MB.
 pub const REPLAY_QUEUE_MAX: usize = 4_096;
 
-/// Whether a client has said that nobody looks at it. Clones share it.
+/// Whether a client has reported that it is hidden. Clones share the flag.
 #[derive(Debug, Clone, Default)]
 pub struct Visibility(Arc<AtomicBool>);
 
@@ -33,7 +32,7 @@ impl Visibility {
         self.0.load(Ordering::Relaxed)
     }
 
-    /// Says whether that is a change.
+    /// Returns whether the value changed.
     pub(crate) fn set_hidden(&self, is_hidden: bool) -> bool {
         self.0.swap(is_hidden, Ordering::Relaxed) != is_hidden
     }
@@ -49,9 +48,8 @@ pub trait Connection: Send + Sync + Debug {
     /// `resumed`, `reconnect`, `gap`.
     fn control(&self, frame: Frame);
 
-    /// Pushes the event `seq` of `room`. When the queue is full the event is left out, and one
-    /// `gap` for all that was left out goes ahead of the room's next event, or as soon as the queue
-    /// has space again.
+    /// Pushes the event `seq` of `room`. A full queue drops the event; one `gap` for all dropped events is then sent
+    /// before the room's next event, or as soon as there is space.
     fn event(&self, room: RoomId, seq: Seq, frame: &Arc<Frame>);
 
     /// Pushes `events` of `room`, in the order of their seqs, as [`Connection::event`] pushes each.
@@ -67,21 +65,20 @@ pub trait Connection: Send + Sync + Debug {
         self.event(room, seq, frame);
     }
 
-    /// Pushes something that nobody misses when it is dropped.
+    /// Pushes a frame that may safely be dropped.
     fn ephemeral(&self, frame: &Arc<Frame>);
 
-    /// Pushes what [`Connection::ephemeral`] would, and says whether it was taken, so that the caller can try again.
+    /// Like [`Connection::ephemeral`], but returns whether the frame was accepted, so that the caller can retry.
     fn offer(&self, frame: &Arc<Frame>) -> bool {
         self.ephemeral(frame);
         true
     }
 
-    /// Waits until so little lies unread at the client that one more long answer may be made for it;
-    /// `false` when the connection is over.
+    /// Waits until the client's backlog has room for another large response; `false` if the connection has closed.
     fn space_for_answer(&self) -> BoxFuture<'_, bool> {
         std::future::ready(true).boxed()
     }
 
-    /// Closes the connection with `code` once what is queued has been tried.
+    /// Closes the connection with `code` after trying to flush its queue.
     fn close(&self, code: CloseCode);
 }

@@ -1,4 +1,4 @@
-//! What the actors of a node are given as it starts, and what they count.
+//! The ports, settings and counters shared by a node's actors.
 
 use std::{
     fmt::{self, Debug},
@@ -25,24 +25,23 @@ use hubbub_storage::{HintCache, Store};
 
 use crate::{answer::unavailable, caller::Caller, invisible::InvisibleUsers, meter::Meters};
 
-/// Makes and opens the opaque tokens by which a session is resumed.
+/// Issues and verifies opaque resume tokens.
 pub trait SessionTokens: Send + Sync + fmt::Debug {
     /// A token that only this installation can make.
     fn mint(&self, session: SessionId, user: UserId) -> String;
-    /// What a token says, if this installation made it.
+    /// Decodes a token, if this installation issued it.
     fn open(&self, token: &str) -> Option<(SessionId, UserId)>;
 }
 
-/// What the outside world gives the actors.
+/// The actors' external dependencies.
 #[derive(Clone)]
 pub struct Ports {
-    /// The time.
     pub clock: Arc<dyn Clock>,
     /// Which node orders which shard.
     pub placement: Arc<dyn Placement>,
-    /// The way to the other nodes.
+    /// The transport to other nodes.
     pub bus: Arc<dyn PeerBus>,
-    /// Makes and opens resume tokens.
+    /// Issues and verifies opaque resume tokens.
     pub tokens: Arc<dyn SessionTokens>,
     /// Makes ids.
     pub ids: Arc<TsidGenerator>,
@@ -56,24 +55,24 @@ impl fmt::Debug for Ports {
     }
 }
 
-/// How the actors of a node are set.
+/// Settings for a node's actors.
 #[derive(Debug, Clone)]
 pub struct HubConfig {
     /// How long a room nobody follows stays in memory after its last message.
     pub passivate_after: Duration,
-    /// How long a session waits for its client to come back before only its saved state is left.
+    /// How long a disconnected session stays in memory.
     pub detached_for: Duration,
-    /// How often read markers and resume states are written behind. A crash forgets at most so much
-    /// of them; it never forgets a message.
+    /// How often read markers and resume states are flushed. A crash loses at most one interval of them, and never a
+    /// message.
     pub write_behind_every: Duration,
     /// How long after the last device has gone a user is shown as offline.
     pub offline_after: Duration,
-    /// Actors kept in memory: rooms, relays, users and sessions, a few KB each while idle. From 80 % of
-    /// it on, those nobody needs leave before their time.
+    /// Limit on rooms, relays, users and sessions in memory, a few KB each while idle. From 80 % of it, unused ones are
+    /// evicted early.
     pub actors_max: usize,
-    /// Appenders that work side by side; 1 for a store with one writer.
+    /// The number of parallel appenders; 1 for a store with one writer.
     pub appenders: usize,
-    /// Whether times are measured.
+    /// Whether latencies are measured.
     pub measure: bool,
     /// The bytes of files that one community's messages may have; none for no limit.
     pub community_quota: Option<u64>,
@@ -99,44 +98,37 @@ impl Default for HubConfig {
 pub struct Counters {
     /// Events handed to connections.
     pub delivered: AtomicU64,
-    /// Sessions begun.
     pub sessions_begun: AtomicU64,
-    /// Sessions taken up again.
     pub sessions_resumed: AtomicU64,
     /// Actors that ended by a panic or an error.
     pub actors_failed: AtomicU64,
-    /// Sessions and rooms that left memory to make place.
+    /// Sessions and rooms evicted to stay within the budget.
     pub passivated: AtomicU64,
-    /// Rooms that sessions follow by relays here.
+    /// Subscriptions on this node's relays.
     pub subscriptions: AtomicU64,
 }
 
 impl Counters {
-    /// Adds to a count.
     pub fn add(count: &AtomicU64, more: u64) {
         count.fetch_add(more, Ordering::Relaxed);
     }
 
-    /// Brings what one of many contributes to a count from `before` to `now`.
+    /// Changes one contributor's share of a count from `before` to `now`.
     pub(crate) fn change(count: &AtomicU64, before: u64, now: u64) {
-        // Wraps when it shrinks, as it should.
+        // A decrease wraps around, which subtracts.
         count.fetch_add(now.wrapping_sub(before), Ordering::Relaxed);
     }
 }
 
-/// What every part of a node is given: the store, the ports and the settings, and what it counts and measures.
+/// The store, ports, settings and metrics shared by all parts of a node.
 pub struct Env {
     /// The log and the metadata.
     pub store: Arc<dyn Store>,
-    /// The outside world.
     pub ports: Ports,
-    /// The settings.
     pub config: HubConfig,
     /// Background work.
     pub jobs: Jobs,
-    /// Counts.
     pub counters: Counters,
-    /// Times.
     pub meters: Arc<Meters>,
     /// The invisible users on this node.
     pub invisible: InvisibleUsers,
@@ -149,7 +141,6 @@ impl fmt::Debug for Env {
 }
 
 impl Env {
-    /// Counts and measures nothing yet.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Self {
         let meters = Arc::new(Meters::new(config.measure));
@@ -165,7 +156,6 @@ impl Env {
         }
     }
 
-    /// The time now.
     #[must_use]
     pub fn now(&self) -> Timestamp {
         self.ports.clock.now()
@@ -202,23 +192,23 @@ impl Env {
     }
 }
 
-/// Hears of a device that was signed out through another node.
+/// Called when a device is signed out through another node.
 pub type SignedOut = Box<dyn Fn(DeviceId) + Send + Sync>;
 
-/// What a node says of itself when it is asked, as JSON that each release may add to.
+/// Produces the node's status, as JSON that later releases may extend.
 pub type NodeStatusSource = Box<dyn Fn() -> Bytes + Send + Sync>;
 
 /// Searches messages for a client.
 pub type SearchSource =
     Box<dyn Fn(Caller, SearchQuestion) -> BoxFuture<Result<SearchAnswer, Refusal>> + Send + Sync>;
 
-/// Hears of a room whose settings changed, through whichever node.
+/// Called when a room's settings change on any node.
 pub type RoomChanged = Box<dyn Fn(RoomId) + Send + Sync>;
 
-/// Hears of an account that changed, through whichever node.
+/// Called when an account changes on any node.
 pub type UserChanged = Box<dyn Fn(UserId) + Send + Sync>;
 
-/// What the rest of the node has the actors call.
+/// Callbacks from the actors into the rest of the node.
 #[derive(Default)]
 pub struct Callbacks {
     signed_out: OnceLock<SignedOut>,
@@ -235,7 +225,7 @@ impl fmt::Debug for Callbacks {
 }
 
 impl Callbacks {
-    /// Calls `hear` from now on. The first one counts; so below.
+    /// Registers the callback. As with the setters below, only the first call takes effect.
     pub(crate) fn set_signed_out(&self, hear: SignedOut) {
         let _ = self.signed_out.set(hear);
     }
@@ -279,7 +269,7 @@ impl Callbacks {
         self.signed_out.get().into_iter().for_each(|hear| hear(device));
     }
 
-    /// What this node says of itself; nothing before it can.
+    /// This node's status; empty until its source is registered.
     pub(crate) fn node_status(&self) -> Bytes {
         self.node_status.get().map(|status| status()).unwrap_or_default()
     }

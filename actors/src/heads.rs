@@ -6,7 +6,7 @@
 //! # Invariants
 //!
 //! * What [`Heads::heads`] and [`Heads::activity`] return includes every commit that was answered before the call.
-//! * The `recent` values are at most a batch of commits behind, or 2 s while the room's owner cannot be heard.
+//! * The `recent` values lag by at most one batch of commits, or 2 s while the room's owner is unreachable.
 
 mod exchange;
 mod journal;
@@ -36,7 +36,6 @@ use crate::{
     },
 };
 
-/// See the module.
 #[derive(Debug)]
 pub struct Heads {
     exchange: Arc<Exchange>,
@@ -69,7 +68,7 @@ impl Heads {
         }
     }
 
-    /// Exchanges commits with the other nodes, for ever.
+    /// Exchanges commits with the other nodes, forever.
     pub(crate) async fn run(self: Arc<Self>) {
         tokio::join!(self.exchange.send_commits(), self.exchange.follow_owners());
     }
@@ -79,7 +78,7 @@ impl Heads {
         self.exchange.committed(commit);
     }
 
-    /// Records the head at which a room's actor was loaded: its predecessor may have stored more than it told.
+    /// Records the head at which a room's actor was loaded, since its predecessor may have unreported commits.
     pub(crate) fn loaded(&self, room: RoomId, head: Seq) {
         self.committed(Commit::new(room, (head, head), NewestMessage::default(), false));
     }
@@ -100,22 +99,22 @@ impl Heads {
         self.exchange.take(node, commits, false);
     }
 
-    /// A head as the store has it.
+    /// Reads a head from the store.
     pub(crate) async fn stored(&self, room: RoomId) -> Result<Seq, BatchLoadError> {
         Ok(self.stored_heads.get(room).await?.unwrap_or_default())
     }
 
-    /// What is in memory of a room, without waiting.
+    /// A room's cached activity.
     pub(crate) fn known(&self, room: RoomId) -> Option<Activity> {
         self.exchange.table.read().activity(room)
     }
 
-    /// The same for its head alone, which is also known when its newest message is not.
+    /// A room's cached head, which may be known even if its newest message is not.
     pub(crate) fn known_head(&self, room: RoomId) -> Option<Seq> {
         self.exchange.table.read().head(room)
     }
 
-    /// The heads of rooms, in the order asked.
+    /// The heads of rooms, in the order given.
     pub(crate) async fn heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, Refusal> {
         self.heads_except(rooms, &self.silent_owners(rooms).await).await
     }
@@ -133,7 +132,7 @@ impl Heads {
         Ok(self.heads(&[room]).await?.first().map_or(Seq(0), |head| seq.min(*head)))
     }
 
-    /// The heads and newest messages of rooms, in the order asked.
+    /// The heads and newest messages of rooms, in the order given.
     pub(crate) async fn activity(&self, rooms: &[RoomId]) -> Result<Vec<Activity>, Refusal> {
         self.activity_except(rooms, &self.silent_owners(rooms).await).await
     }

@@ -1,15 +1,13 @@
-//! Which rooms cost this node most, by time at work, deliveries and bytes.
+//! Tracks this node's most expensive rooms by CPU time, deliveries and bytes.
 //!
-//! Each room's actor and relay keep their own numbers, a [`CostCounter`], and add them here about once a second. Here they are
-//! counted by [`Sketch`]es of a fixed size: one for each measure, in two windows that take turns, so that what is told
-//! is of the last 30 to 60 seconds.
-//! There is no clock read and no lock for a recipient: one clock read at each end of 256 deliveries, one lock a second.
-//! A write to a socket is part of the relay's work and measured with it. What a socket does not take is written later, by
-//! the task of its connection, which knows of no room: that time is measured too, and shared among rooms by deliveries.
+//! Each room actor and relay has a [`CostCounter`], which it flushes here about once a second. Costs go into one
+//! fixed-size [`Sketch`] per measure, in two alternating windows, so a report covers the last 30 to 60 seconds. The
+//! overhead is two clock reads per 256 deliveries and one lock per second. Socket writes count as the relay's work.
+//! Writes deferred to a connection's task have no known room, so their time is split among rooms by deliveries.
 //!
-//! Metrics have no label for a room, as there would be as many as rooms; this is what tells instead.
+//! This stands in for a room label on metrics, whose cardinality would be unbounded.
 //!
-//! * [`sketch`] what is promised of the numbers.
+//! See [`sketch`] for the error bounds.
 
 pub mod cost;
 mod counter;
@@ -33,15 +31,14 @@ pub use self::{
 };
 use crate::meter::Meters;
 
-/// How long a window counts before the next begins: long enough to tell a hot room from a burst, short enough to see
-/// it come and go.
+/// The window length: long enough to distinguish a hot room from a burst, short enough to track changes.
 pub const WINDOW: Duration = Duration::from_secs(30);
 
-/// What was counted within one window.
+/// The costs of one window.
 #[derive(Debug)]
 struct Window {
     total: Cost,
-    /// What connections' tasks wrote later, of all rooms.
+    /// Time spent on deferred writes, over all rooms.
     late_ns: u64,
     sketches: [Sketch; Measure::ALL.len()],
 }
@@ -56,7 +53,7 @@ impl Window {
         self.sketches.iter_mut().for_each(|sketch| sketch.add(room, cost));
     }
 
-    /// What was written later of so many deliveries.
+    /// The share of deferred write time for this many deliveries.
     fn late_ns(&self, deliveries: u64) -> u64 {
         let shared = u128::from(self.late_ns) * u128::from(deliveries) / u128::from(self.total.deliveries.max(1));
         u64::try_from(shared).unwrap_or(u64::MAX)
@@ -67,7 +64,7 @@ impl Window {
     }
 }
 
-/// The window that counts, and the one before it.
+/// The current and the previous window.
 #[derive(Debug)]
 struct Windows {
     current: Window,
@@ -83,25 +80,23 @@ impl Windows {
             return;
         }
         let ended = std::mem::replace(&mut self.current, Window::new());
-        // After more than one nothing has happened in the last.
+        // If several windows have passed, the previous one was empty.
         self.before = Some(if windows == 1 { ended } else { Window::new() });
         self.began += WINDOW * u32::try_from(windows).unwrap_or(u32::MAX);
     }
 }
 
-/// What a node tells of its rooms.
+/// A node's report of its most expensive rooms.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HotReport {
-    /// The time it is about.
+    /// The period covered.
     pub period: Duration,
-    /// What all rooms cost together.
+    /// The cost of all rooms.
     pub total: Cost,
-    /// The rooms that cost most by the measure that was asked for, at most two windows' [`ROOMS_COUNTED`], the
-    /// most expensive first.
+    /// The rooms by descending cost in the requested measure; at most twice [`ROOMS_COUNTED`].
     pub rooms: Vec<Counted>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct HotRooms {
     windows: Mutex<Windows>,
@@ -113,7 +108,7 @@ impl HotRooms {
         Self { windows: Mutex::new(Windows { current: Window::new(), began: now, before: None }), meters }
     }
 
-    /// The windows as they are at this moment.
+    /// Locks the windows, rotating them if due.
     fn windows(&self, now: Instant) -> MutexGuard<'_, Windows> {
         let mut windows = self.windows.lock();
         windows.current.late_ns += self.meters.late_ns.swap(0, Ordering::Relaxed);
@@ -121,7 +116,7 @@ impl HotRooms {
         windows
     }
 
-    /// Counts what a room cost.
+    /// Adds to a room's cost.
     pub fn add(&self, room: RoomId, cost: Cost, now: Instant) {
         self.windows(now).current.add(room, cost);
     }
@@ -198,7 +193,7 @@ mod tests {
         assert!(later.period >= WINDOW && later.period < WINDOW * 2, "{:?}", later.period);
     }
 
-    /// Which room it was for is not known when a connection catches up.
+    /// A connection does not know which room a deferred write belongs to.
     #[test]
     fn deferred_write_time_is_split_by_deliveries() {
         let (begun, meters) = (Instant::now(), Arc::<Meters>::default());
@@ -215,7 +210,7 @@ mod tests {
         assert_eq!(counts(&hot, Measure::Cpu, later), [(1, 3_100), (2, 1_100 + 600)], "each window has its own");
     }
 
-    /// A room may have had no place in one of the two windows: as much as the cheapest place there is unsure of it.
+    /// For a window that did not track a room, the error bound is the cost of its cheapest entry.
     #[test]
     fn full_window_reports_its_error_bound() {
         let begun = Instant::now();

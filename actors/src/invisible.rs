@@ -1,4 +1,4 @@
-//! The users on this node who are invisible, so that relays leave them out when they count who is there.
+//! The invisible users on this node, whom relays exclude from online counts.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -8,7 +8,6 @@ use std::{
 use hubbub_protocol::ids::UserId;
 use parking_lot::RwLock;
 
-/// The set of these users.
 #[derive(Debug, Default)]
 pub struct InvisibleUsers {
     users: RwLock<HashSet<UserId>>,

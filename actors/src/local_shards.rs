@@ -14,18 +14,16 @@ use tokio::sync::watch;
 
 use crate::env::Env;
 
-/// See the module.
 #[derive(Debug)]
 pub struct LocalShards {
     env: Arc<Env>,
     releasing: RwLock<HashSet<ShardId>>,
-    /// How many, to be read without the lock.
+    /// The number of shards being released, readable without the lock.
     releasing_count: AtomicUsize,
     map_changes: watch::Sender<u64>,
 }
 
 impl LocalShards {
-    /// What the placement says, with nothing being released.
     #[must_use]
     pub fn new(env: Arc<Env>) -> Self {
         Self {
@@ -47,7 +45,7 @@ impl LocalShards {
         self.releasing_count.load(Ordering::Acquire) > 0 && self.releasing.read().contains(&shard)
     }
 
-    /// How many there are.
+    /// The number of local shards.
     #[must_use]
     pub fn count(&self) -> u32 {
         let (placement, me) = (&self.env.ports.placement, self.env.this_node());
@@ -55,14 +53,14 @@ impl LocalShards {
         u32::try_from((0..placement.shard_bits().count()).filter(here).count()).unwrap_or(u32::MAX)
     }
 
-    /// Takes nothing more for these shards.
+    /// Stops accepting requests for these shards.
     pub(crate) fn begin_release(&self, shards: &[ShardId]) {
         let mut releasing = self.releasing.write();
         releasing.extend(shards);
         self.releasing_count.store(releasing.len(), Ordering::Release);
     }
 
-    /// The map says where these shards are now: whoever waits for that looks again.
+    /// Ends the release of these shards and wakes tasks that wait for a map change.
     pub(crate) fn map_changed(&self, shards: &[ShardId]) {
         let mut releasing = self.releasing.write();
         for shard in shards {
@@ -73,7 +71,7 @@ impl LocalShards {
         self.map_changes.send_modify(|changes| *changes += 1);
     }
 
-    /// Changes of the map from now on.
+    /// Subscribes to changes of the shard map.
     pub(crate) fn map_changes(&self) -> watch::Receiver<u64> {
         self.map_changes.subscribe()
     }

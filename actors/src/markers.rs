@@ -1,12 +1,11 @@
-//! How far people have read, and how often they were mentioned since: kept in memory for those who
-//! are here, and written behind.
+//! Read markers and unread mentions, kept in memory for local users and written behind.
 //!
-//! A marker is answered at once and on disk within [`HubConfig::write_behind_every`]; a crash in
-//! between makes a room look unread again, and loses nothing. A person's own send moves the marker
-//! only when it stood at the event before, so that reading is never assumed.
+//! A marker is acknowledged immediately and stored within [`HubConfig::write_behind_every`]; a crash in between only
+//! makes a room look unread again. A user's own message advances the marker only if it was at the preceding event, so
+//! reading is never assumed.
 //!
-//! A `read` is answered once the user's home and the nodes with the user's other sessions have the marker; a node to which
-//! the user comes a moment later asks the home ([`crate::peers`]).
+//! A `read` is answered once the user's home and the nodes with the user's other sessions have the marker; a node to
+//! which the user comes a moment later asks the home ([`crate::peers`]).
 //!
 //! [`HubConfig::write_behind_every`]: crate::env::HubConfig::write_behind_every
 
@@ -37,7 +36,7 @@ use crate::{badge_changes::BadgeChanges, room::mentions::MentionChange};
 /// Most markers written in one transaction.
 const FLUSH_MAX: usize = 2_000;
 
-/// Read markers of the users who are here.
+/// Read markers of the local users.
 #[derive(Debug)]
 pub struct Markers {
     stored: BatchLoader<UserId, Arc<Stored>>,
@@ -51,7 +50,6 @@ pub struct Markers {
 }
 
 impl Markers {
-    /// Nobody is here yet.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, changes: Arc<BadgeChanges>) -> Self {
         Self {
@@ -65,14 +63,14 @@ impl Markers {
         }
     }
 
-    /// Holds a user's markers in memory for one more session, until [`Markers::release`]. Changes are noted from now on;
-    /// what came before is added by [`Markers::load`].
+    /// Holds a user's markers in memory for one more session, until [`Markers::release`]. Changes are noted from now
+    /// on; what came before is added by [`Markers::load`].
     pub fn acquire(&self, user: UserId) {
         self.readers.lock().entry(user).or_default().sessions += 1;
     }
 
-    /// Reads the markers and mentions of a user who is held. The store knows better than memory about every mention that
-    /// was counted before this call, so a load also mends what a broken link has lost.
+    /// Loads the markers and mentions of an acquired user. The store is authoritative for mentions counted before this
+    /// call, so loading also repairs updates lost with a broken link.
     ///
     /// # Errors
     /// When they cannot be read.
@@ -82,7 +80,7 @@ impl Markers {
         let stored = self.stored.get(user).await?.unwrap_or_default();
         let mut readers = self.readers.lock();
         let Some(reader) = readers.get_mut(&user) else { return Ok(()) };
-        // Nobody has been told anything before the first load.
+        // Before the first load, no client has received any state.
         let before = (reader.loaded_at > 0).then(|| self.all_of(reader, user));
         (reader.is_current, reader.loaded_at) = (true, reader.loaded_at.max(began));
         let dirty = self.dirty.lock();
@@ -121,25 +119,25 @@ impl Markers {
         self.readers.lock().get(&user).is_some_and(|reader| reader.is_current)
     }
 
-    /// Changes on another node may have been missed.
+    /// Marks all readers as stale, since changes on another node may have been missed.
     pub(crate) fn distrust(&self) {
         self.readers.lock().values_mut().for_each(|reader| reader.is_current = false);
     }
 
-    /// The rooms in which a user who is here has unread mentions, among those that were loaded or [noted](Self::note_room).
+    /// The rooms in which a local user has unread mentions, among those that were loaded or [noted](Self::note_room).
     pub(crate) fn rooms_with_mentions(&self, user: UserId) -> Vec<RoomId> {
         let all = self.readers.lock().get(&user).map(|reader| self.all_of(reader, user)).unwrap_or_default();
         all.into_iter().filter(|(_, (_, mentions))| *mentions > 0).map(|(room, _)| room).collect()
     }
 
-    /// Notes a room in which everyone is mentioned, and that a user who is here may never have opened.
+    /// Notes a room in which everyone is mentioned, and that a local user may never have opened.
     pub(crate) fn note_room(&self, user: UserId, room: RoomId) {
         if let Some(reader) = self.readers.lock().get_mut(&user) {
             reader.read(room, Seq(0));
         }
     }
 
-    /// Releases a user's markers for one session; what is not written yet stays until it is.
+    /// Releases a user's markers for one session. Unwritten markers stay until they are flushed.
     pub fn release(&self, user: UserId) {
         let mut readers = self.readers.lock();
         if let Some(reader) = readers.get_mut(&user) {
@@ -155,14 +153,14 @@ impl Markers {
         self.readers.lock().contains_key(&user)
     }
 
-    /// The read marker and unread mentions of a user who is here.
+    /// The read marker and unread mentions of a local user.
     #[must_use]
     pub fn of(&self, user: UserId, room: RoomId) -> (Seq, u64) {
         let readers = self.readers.lock();
         readers.get(&user).map(|reader| marker_of(reader, &self.everyone.lock(), user, room)).unwrap_or_default()
     }
 
-    /// The same of many rooms, in the order asked.
+    /// The markers and unread mentions of several rooms, in the order given.
     #[must_use]
     pub fn of_all(&self, user: UserId, rooms: impl Iterator<Item = RoomId>) -> Vec<(Seq, u64)> {
         let readers = self.readers.lock();
@@ -171,7 +169,7 @@ impl Markers {
         rooms.map(|room| marker_of(reader, &everyone, user, room)).collect()
     }
 
-    /// Moves a marker forward; says whether it moved.
+    /// Moves a marker forward; returns whether it moved.
     pub fn read(&self, user: UserId, room: RoomId, seq: Seq) -> bool {
         if !self.moved_elsewhere(user, room, seq) {
             return false;
@@ -182,7 +180,7 @@ impl Markers {
         true
     }
 
-    /// Takes note of a marker that has moved on another node, which writes it; says whether that is new.
+    /// Records a marker that has moved on another node, which writes it; returns whether that is new.
     pub(crate) fn moved_elsewhere(&self, user: UserId, room: RoomId, seq: Seq) -> bool {
         let mut readers = self.readers.lock();
         match readers.get_mut(&user).map(|reader| reader.read(room, seq)) {
@@ -195,7 +193,7 @@ impl Markers {
         true
     }
 
-    /// Whoever is here and has never read in a room begins at `seq`, as the store has it already.
+    /// Starts local users without a marker in the room at `seq`, matching the store.
     pub(crate) fn start(&self, room: RoomId, seq: Seq) {
         for reader in self.readers.lock().values_mut().filter(|reader| reader.marker(room) == Seq(0)) {
             reader.read(room, seq);
@@ -203,19 +201,19 @@ impl Markers {
         self.changes.mentions(None, room, seq);
     }
 
-    /// Markers of a user's that moved a moment ago, as far as this node knows.
+    /// A user's recently moved markers, as far as this node knows.
     pub(crate) fn recently_moved(&self, user: UserId) -> Vec<(RoomId, Seq)> {
         self.recent.lock().of(user)
     }
 
-    /// Takes note of a user's own message: it is read if all before it is.
+    /// Marks a user's own message as read if all earlier events are.
     pub(crate) fn sent(&self, user: UserId, room: RoomId, seq: Seq) {
         if self.of(user, room).0 == Seq(seq.0 - 1) {
             self.read(user, room, seq);
         }
     }
 
-    /// Counts a mention for a user who is here.
+    /// Counts a mention for a local user.
     pub fn mentioned(&self, user: UserId, room: RoomId, seq: Seq) {
         if let Some(reader) = self.readers.lock().get_mut(&user)
             && !self.withdrawn.lock().has(Some(user), room, seq)
@@ -235,7 +233,7 @@ impl Markers {
         drop(withdrawn);
     }
 
-    /// Counts what has changed of the mentions of a message.
+    /// Applies a change to a message's mentions.
     pub(crate) fn mentions_changed(&self, mention_change: &MentionChange) {
         let (room, mut readers) = (mention_change.room, self.readers.lock());
         self.withdrawn.lock().note(mention_change);
@@ -281,10 +279,10 @@ impl Markers {
         }
     }
 
-    /// Writes what has moved since the last time.
+    /// Writes the markers that moved since the last flush.
     ///
     /// # Errors
-    /// [`StoreError::Write`]: what was not written is kept for the next time.
+    /// [`StoreError::Write`]: unwritten entries are kept for the next flush.
     pub async fn flush(&self, store: &dyn Store) -> Result<(), StoreError> {
         loop {
             let moved: Vec<_> = {
@@ -318,8 +316,8 @@ const fn put_marker(((user, room), seq): &((UserId, RoomId), Seq)) -> Effect {
     Effect::PutMarker { user: *user, room: *room, seq: *seq }
 }
 
-/// How far somebody is told to have read, whose marker stands at `read`: to the end of the room when nothing after the
-/// marker is a message of another's or a mention.
+/// The read position to report for the marker `read`: the room's head, unless a mention or another user's message
+/// follows the marker.
 #[must_use]
 pub fn read_up_to(user: UserId, (read, mentions): (Seq, u64), head: Seq, newest: NewestMessage) -> Seq {
     if mentions == 0 && newest.for_reader(user) <= read { read.max(head) } else { read }

@@ -1,10 +1,10 @@
-//! Lists of members, and the sessions that watch them to be told who comes and goes.
+//! Member lists, and the sessions that watch them for joins and leaves.
 //!
 //! # Invariants
 //!
-//! * A change is told at once; those within [`publishing::TOGETHER`] after it are told together.
-//! * Who has lost sight of a list is told nothing more of it: the session is taken out before the loss is answered, and
-//!   what is told is handed to connections under the lock that takes sessions out.
+//! * A change is published immediately; further changes within [`publishing::TOGETHER`] are batched.
+//! * A session that loses access to a list gets no further updates: it is removed before the revocation is
+//!   acknowledged, under the same lock that publishing holds.
 
 mod publishing;
 mod reading;
@@ -26,13 +26,13 @@ use crate::{connection::Connection, env::Env, metadata_cache::MetadataCache, pee
 /// A list of members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum MemberList {
-    /// Of a community, and of all its rooms without members of their own.
+    /// A community's list, also used by its rooms without their own.
     Community(CommunityId),
-    /// Of a room that has its own.
+    /// A room's own list.
     Room(RoomId),
 }
 
-/// Where the members of a room stand, and where they would if it turned private, or open to its community.
+/// A room's current member list, and the one it would use if its privacy changed.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ListsOfRoom {
     pub(crate) current: MemberList,
@@ -64,9 +64,9 @@ struct Watcher {
 struct Watched {
     /// By list and session.
     watchers: HashMap<MemberList, BTreeMap<SessionId, Watcher>>,
-    /// Who has come or gone and was not told of yet.
+    /// Unpublished joins and leaves.
     changed: HashMap<MemberList, BTreeSet<UserId>>,
-    /// Whose nickname has changed, likewise.
+    /// Unpublished nickname changes.
     renamed: HashMap<MemberList, BTreeSet<UserId>>,
 }
 
@@ -92,7 +92,7 @@ impl MemberLists {
         }
     }
 
-    /// A session watches the members of a room.
+    /// Subscribes a session to a room's member list.
     pub(crate) fn watch(
         &self,
         lists: ListsOfRoom,
@@ -107,7 +107,6 @@ impl MemberLists {
         }
     }
 
-    /// It does not any more.
     pub(crate) fn unwatch(&self, lists: ListsOfRoom, session: SessionId) {
         let mut watched = self.watched.lock();
         for list in lists.each() {
@@ -120,7 +119,7 @@ impl MemberLists {
         }
     }
 
-    /// The sessions that watch a list, or those among `only`, each with the room by which it does.
+    /// The watching sessions, optionally limited to `only`, each with its watched room.
     pub(crate) fn watchers(&self, only: Option<Vec<SessionId>>) -> Vec<(SessionId, RoomId)> {
         let watched = self.watched.lock();
         let lists = watched.watchers.values();
@@ -131,7 +130,7 @@ impl MemberLists {
         found.into_iter().map(|(session, watcher)| (*session, watcher.room)).collect()
     }
 
-    /// Takes note of who came or went, according to changed metadata.
+    /// Records the joins and leaves in changed metadata.
     pub(crate) fn metadata_changed(&self, metadata: &[MetadataChange]) {
         for changed_item in metadata {
             match changed_item {

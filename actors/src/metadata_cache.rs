@@ -226,7 +226,7 @@ impl MetadataCache {
         Ok(self.memberships(user).await?.has(room))
     }
 
-    /// The newest seqs of rooms, in the order asked.
+    /// The newest seqs of rooms, in the order given.
     ///
     /// # Errors
     /// `unavailable`.
@@ -234,7 +234,7 @@ impl MetadataCache {
         self.heads.heads(rooms).await
     }
 
-    /// The newest messages of rooms, in the order asked.
+    /// The newest messages of rooms, in the order given.
     ///
     /// # Errors
     /// `unavailable`.

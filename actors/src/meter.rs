@@ -1,67 +1,64 @@
-//! How fast a node is, measured where it happens: how long messages take from one stage to the next.
+//! Measures the latency of each stage that a message passes through.
 //!
-//! A stage takes a [`Stamp`] at its beginning and hands it on with the message; whoever ends the stage puts the time
-//! between into a [`Histogram`]. `node` shows them to operators; `docs/metrics.md` says what they mean.
+//! A [`Stamp`] taken at the start of a stage travels with the message, and the elapsed time is recorded in a
+//! [`Histogram`] at its end. `node` exports the histograms, and `docs/metrics.md` describes them.
 //!
 //! # Invariants
 //!
 //! * Nothing here locks, allocates or waits: a histogram is a row of counters.
 //! * A clock is read once for a message or a batch, never once for a recipient.
-//! * With meters that are off no clock is read and nothing is counted: their stamps are [`Stamp::NONE`], and a time
-//!   from or to such a stamp is left out.
+//! * Disabled meters read no clock and record nothing: their stamps are [`Stamp::NONE`], which histograms ignore.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use tokio::time::Instant;
 
-/// Upper bounds of the times that are told apart, in microseconds; what is longer than the last counts for itself.
+/// Upper bounds of the buckets, in microseconds. Longer durations go into an overflow bucket.
 ///
-/// From a delivery within one node, tens of microseconds, to what clients give up on.
+/// They range from a local delivery (tens of microseconds) to client timeouts.
 pub const BOUNDS_US: [u64; 14] =
     [100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 5_000_000];
 
-/// A moment, in microseconds since the meters were made, counted from 1; 0 is no moment.
+/// Microseconds since the meters were created, counted from 1; 0 means unset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Stamp(u64);
 
 impl Stamp {
-    /// No moment: what is measured from or to it is left out.
+    /// The unset stamp. Durations from or to it are ignored.
     pub const NONE: Self = Self(0);
 
-    /// Its number, for those who carry it without knowing what it is.
+    /// The raw value, for code that carries a stamp opaquely.
     #[must_use]
     pub const fn raw(self) -> u64 {
         self.0
     }
 
-    /// The stamp of that number.
     #[must_use]
     pub const fn from_raw(raw: u64) -> Self {
         Self(raw)
     }
 
-    /// Whether it is no moment.
     #[must_use]
     pub const fn is_none(self) -> bool {
         self.0 == 0
     }
 }
 
-/// How often something took how long.
+/// A histogram of durations.
 #[derive(Debug, Default)]
 pub struct Histogram {
-    /// One for each of [`BOUNDS_US`], and one for what is longer; a time counts in one of them.
+    /// One non-cumulative bucket for each of [`BOUNDS_US`], plus one for overflow.
     counts: [AtomicU64; BOUNDS_US.len() + 1],
     sum_us: AtomicU64,
 }
 
 impl Histogram {
-    /// Takes one time in.
+    /// Records one duration.
     pub fn observe(&self, from: Stamp, to: Stamp) {
         self.observe_many(from, to, 1);
     }
 
-    /// Takes the same time in for each of `times`.
+    /// Records the same duration `times` times.
     pub fn observe_many(&self, from: Stamp, to: Stamp, times: u64) {
         if from.is_none() || to.is_none() {
             return;
@@ -72,13 +69,13 @@ impl Histogram {
         self.sum_us.fetch_add(took_us.saturating_mul(times), Ordering::Relaxed);
     }
 
-    /// How often each of [`BOUNDS_US`] was kept and no smaller one; the last are those that were longer.
+    /// The non-cumulative count for each of [`BOUNDS_US`], followed by the overflow count.
     #[must_use]
     pub fn counts(&self) -> [u64; BOUNDS_US.len() + 1] {
         std::array::from_fn(|at| self.counts[at].load(Ordering::Relaxed))
     }
 
-    /// All times together.
+    /// The sum of all durations.
     #[must_use]
     pub fn sum_us(&self) -> u64 {
         self.sum_us.load(Ordering::Relaxed)
@@ -90,18 +87,18 @@ impl Histogram {
 pub struct Meters {
     on: bool,
     origin: Instant,
-    /// From a request's arrival at its room until what it stores is given to the appender.
+    /// From a request's arrival at its room until its events are submitted to the appender.
     pub queue: Histogram,
     /// From there until it is on disk.
     pub append: Histogram,
     /// From there until it is given to the relay and the author is answered.
     pub fan_out: Histogram,
-    /// One batch of an appender, from its being made up to the store's answer.
+    /// From assembling a batch until the store responds.
     pub batch: Histogram,
-    /// From the commit of an event, or its arrival from the room's owner, to the write for the last of those who
-    /// follow here: once for what is handed on together. Also once for each connection that had to be waited for.
+    /// From an event's commit, or its arrival from the owner, until the write to the last local follower. Recorded once
+    /// per run of events, and once per connection whose write was deferred.
     pub delivery: Histogram,
-    /// Nanoseconds in which connections' tasks wrote what sockets had not taken at once, taken out by who reads it.
+    /// Nanoseconds that connection tasks spent on deferred writes. The reader resets it.
     pub late_ns: AtomicU64,
     /// Appends so far that are not part of an import, which gives way to them. Counted also when not measuring.
     pub live_appends: AtomicU64,
@@ -114,7 +111,6 @@ impl Default for Meters {
 }
 
 impl Meters {
-    /// Meters that measure, or that do not.
     #[must_use]
     pub fn new(on: bool) -> Self {
         Self {
@@ -136,7 +132,7 @@ impl Meters {
         self.on
     }
 
-    /// This moment; none when nothing is measured.
+    /// The current time, or [`Stamp::NONE`] if the meters are disabled.
     #[must_use]
     pub fn stamp(&self) -> Stamp {
         if !self.on {

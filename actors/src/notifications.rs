@@ -1,7 +1,7 @@
 //! Notifications: one stored decision for each recipient and cause, which the inbox, badges and Web Push read.
 //!
 //! * `follower` reads the logs of this node's shards from where it stopped.
-//! * `batch` collects what follows from them.
+//! * `batch` collects the resulting decisions.
 //! * Events that may concern a crowd go to the `backlog` instead, which `deferred` decides beside the follower.
 //! * `messages` handles each event; `candidates` finds whom a text concerns, with `keywords`; `rules` decides.
 //! * `inbox` and [`pushes`] read the decisions; `settings` holds what users have chosen.

@@ -1,13 +1,13 @@
-//! What is seen of an actor from outside: each is asked itself.
+//! Queries individual actors for their status.
 
 use std::time::Duration;
 
 use ractor::{ActorRef, Message, RpcReplyPort, rpc::CallResult};
 
-/// How long an actor is waited for; its handlers take micro- to milliseconds.
+/// Timeout for a status query. Handlers take microseconds to milliseconds.
 pub const OBSERVE_WAIT: Duration = Duration::from_secs(2);
 
-/// What was found when an actor was asked.
+/// The result of a status query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Observed<T> {
     /// It is not in the memory of this node.
@@ -29,7 +29,7 @@ pub(crate) async fn ask<M: Message, T: Send + 'static>(
     match actor.call(observe, Some(OBSERVE_WAIT)).await {
         Ok(CallResult::Success(status)) => Observed::Here(status),
         Ok(CallResult::Timeout) => Observed::Silent,
-        // It ended between being found and being asked.
+        // The actor stopped between the lookup and the query.
         Ok(CallResult::SenderError) | Err(_) => Observed::NotHere,
     }
 }

@@ -1,22 +1,21 @@
-//! The other nodes, as the actors of this one speak to them.
+//! Communication with the actors of other nodes.
 //!
-//! * [`wire`] what is sent, with its numbers.
-//! * [`inbox`] takes what others send, and hears of links that break.
-//! * [`forward`] what is asked of rooms that another node orders, in order, through moves and failures; [`queues`] where
-//!   it waits.
-//! * [`room_links`] what a room's owner and the nodes that subscribe to the room send each other.
-//! * [`tree`] who sends events on to whom, when very many nodes subscribe to a room.
+//! * [`wire`] the messages and their kind numbers.
+//! * [`inbox`] handles incoming messages and link changes.
+//! * [`forward`] forwards requests to remote rooms, in order despite moves and failures; [`queues`] holds them
+//!   meanwhile.
+//! * [`room_links`] traffic between a room's owner and its subscriber nodes.
+//! * [`tree`] the forwarding tree for rooms with many subscriber nodes.
 //! * [`invalidator`] makes every node forget changed metadata and enforce lost permissions before a change is answered.
-//! * [`homes`] where each user has a home, and which nodes have sessions of whom.
-//! * [`reports`] what homes and the nodes that have their users tell each other, by way of an [`outbox`].
+//! * [`homes`] each user's home node, and the nodes with the user's sessions.
+//! * [`reports`] presence reports between homes and other nodes, queued in an [`outbox`].
 //! * [`notifier`] sends to users, wherever they are.
-//! * `first_markers` where those who join begin to read.
+//! * `first_markers` the initial read markers of new members.
 //! * [`reachability`] which nodes cannot be reached.
 //!
 //! # Invariants
 //!
-//! * Nothing here is needed for the truth: the log and the metadata are in the store, and whoever missed a message of
-//!   another node's reads them there.
+//! * The store is the source of truth: a node that misses a message recovers from the stored log and metadata.
 
 pub(crate) mod first_markers;
 pub mod forward;
@@ -48,17 +47,17 @@ pub use self::{
     inbox::HubInbox, invalidator::Invalidator, notifier::Notifier, reachability::Reachability, wire::MetadataChange,
 };
 
-/// How long a question to every node waits for the slowest. A node that is gone is known as down after about 2 s; one
-/// that is cut off forgets what it knows by itself (see [`invalidator`]).
+/// Timeout for a broadcast request. A dead node is marked down after about 2 s, and a partitioned one invalidates its
+/// own cache (see [`invalidator`]).
 const REPLY_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// The stream for everything that concerns no single room.
+/// The stream foreverything that concerns no single room.
 pub(crate) const CONTROL: Stream = Class::Control.stream_for(0);
 
-/// The answers of nodes, and the nodes that run an earlier release, which does not know the question.
+/// The responses, and the nodes whose earlier release does not support the request.
 type Answers<A> = (Vec<(NodeId, A)>, Vec<NodeId>);
 
-/// Speaks to the other nodes.
+/// Sends messages and requests to other nodes.
 #[derive(Debug, Clone)]
 pub struct Peers {
     bus: Arc<dyn PeerBus>,
@@ -84,7 +83,7 @@ impl Peers {
         self.placement.live_peers()
     }
 
-    /// `message` as it is sent; `None` for one that is too large, which is told in the log.
+    /// Encodes `message`. Logs an error and returns `None` if it is too large.
     pub(crate) fn pack(&self, message: &impl PeerMessage) -> Option<Envelope> {
         Envelope::pack(self.placement.map_version(), message)
             .inspect_err(|error| tracing::error!(%error, "a message to another node could not be packed"))
@@ -105,12 +104,12 @@ impl Peers {
         }
     }
 
-    /// Asks every other node, and waits up to [`REPLY_TIMEOUT`] for their answers; those that give none are left out.
+    /// Sends a request to all other nodes, and returns the responses that arrive within [`REPLY_TIMEOUT`].
     pub(crate) async fn request_all<A: PeerMessage>(&self, question: &impl PeerMessage) -> Vec<(NodeId, A)> {
         self.request_each(&self.live(), question).await.0
     }
 
-    /// The same for a question that is new in this release. Also returns the nodes that do not know it.
+    /// Like [`Self::request_all`], but also returns the nodes whose release does not support the request.
     pub(crate) async fn request_all_or_older<A: PeerMessage>(&self, question: &impl PeerMessage) -> Answers<A> {
         self.request_each(&self.live(), question).await
     }
@@ -122,7 +121,7 @@ impl Peers {
         users.into_iter().map(UserId::from_raw).collect()
     }
 
-    /// Asks some of the other nodes.
+    /// Sends a request to the given nodes.
     pub(crate) async fn request_each<A: PeerMessage>(
         &self,
         nodes: &[NodeId],
@@ -139,7 +138,7 @@ impl Peers {
                 match asked.await {
                     Ok(answer) => answer.open::<A>().ok().map(|answer| Either::Left((node, answer))),
                     Err(RequestError::Rejected(Rejection::UnknownKind)) => Some(Either::Right(node)),
-                    // That there is no link was logged when it went.
+                    // The loss of the link was already logged.
                     Err(error @ RequestError::Send(_)) => {
                         tracing::debug!(node.id = %node, %error, "a node could not be asked");
                         None

@@ -1,4 +1,4 @@
-//! The supervisor of users and sessions: one that dies is cleared away, and its client resumes.
+//! Supervises users and sessions. A failed actor is removed, and its client resumes.
 
 use std::sync::Arc;
 
@@ -10,14 +10,12 @@ use crate::{
     user::UserRegistry,
 };
 
-/// The mailbox of the supervisor of users and sessions.
 #[derive(Debug)]
 pub enum PeopleMessage {
-    /// Tells the status.
+    /// Requests the actor's status.
     Observe(RpcReplyPort<PeopleStatus>),
 }
 
-/// The status of the supervisor of users and sessions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PeopleStatus {
     /// Users and sessions that failed since the start.
@@ -28,7 +26,6 @@ pub struct PeopleStatus {
 #[derive(Debug)]
 pub struct PeopleActor;
 
-/// The state of the supervisor of users and sessions.
 #[derive(Debug)]
 pub struct PeopleState {
     env: Arc<Env>,

@@ -4,7 +4,7 @@
 //!
 //! 1. The role of everyone, the member's other roles and the member's personal permissions are added up. The owner
 //!    and administrators have every permission, and the remaining steps do not apply to them.
-//! 2. The room's overwrite for everyone.
+//! 2. The room's overwrite foreveryone.
 //! 3. In a private room, `view` is granted to those on its member list and taken from all others.
 //! 4. The overwrites for the member's roles: all denials, then all allowances.
 //! 5. The overwrite for the member.
@@ -37,15 +37,13 @@ pub use self::explain::{explain_conversation, explain_lock};
 /// The metadata that decides a user's permissions in a community, at one moment.
 #[derive(Debug, Clone)]
 pub struct MemberContext {
-    /// The community.
     pub community: Arc<Community>,
     /// Its roles and rules.
     pub policy: Arc<Policy>,
-    /// The user.
     pub user: UserId,
     /// The membership, if there is one.
     pub member: Option<Arc<Member>>,
-    /// The moment.
+    /// The time at which permissions are evaluated.
     pub now: Timestamp,
 }
 

@@ -1,4 +1,4 @@
-//! Places in the queue of an actor: ractor's mailboxes have no bound of their own.
+//! Permits that bound an actor's queue, since ractor's mailboxes are unbounded.
 
 use std::sync::{
     Arc,
@@ -14,7 +14,6 @@ use crate::meter::Stamp;
 pub struct QueuePlace(Arc<AtomicUsize>);
 
 impl QueuePlace {
-    /// Counts one more.
     pub(crate) fn take(queued: &Arc<AtomicUsize>) -> Self {
         queued.fetch_add(1, Ordering::AcqRel);
         Self(queued.clone())
@@ -27,7 +26,7 @@ impl Drop for QueuePlace {
     }
 }
 
-/// A place in an actor's queue; given back when dropped.
+/// A slot in an actor's queue, released on drop.
 #[derive(Debug)]
 pub struct Permit {
     _queued: QueuePlace,
@@ -35,7 +34,7 @@ pub struct Permit {
 }
 
 impl Permit {
-    /// Takes a place in a queue that has `queued` places taken.
+    /// Acquires a slot in the queue whose length is `queued`.
     pub(crate) fn take(queued: &Arc<AtomicUsize>) -> Result<Self, Full> {
         if queued.fetch_add(1, Ordering::AcqRel) >= ROOM_QUEUE_MAX {
             queued.fetch_sub(1, Ordering::AcqRel);
@@ -44,14 +43,14 @@ impl Permit {
         Ok(Self { _queued: QueuePlace(queued.clone()), since: Stamp::NONE })
     }
 
-    /// The same, with the moment at which it was taken.
+    /// Sets the time of acquisition.
     #[must_use]
     pub const fn at(mut self, since: Stamp) -> Self {
         self.since = since;
         self
     }
 
-    /// The moment at which it was taken.
+    /// The time of acquisition.
     #[must_use]
     pub const fn since(&self) -> Stamp {
         self.since

@@ -1,8 +1,8 @@
-//! What users keep for themselves: favourite rooms and marks as unread (here), `saved` messages with reminders,
-//! `scheduled` messages and `drafts`.
+//! Users' personal data: favourite rooms and unread marks (here), `saved` messages with reminders, `scheduled` messages
+//! and `drafts`.
 //!
 //! A change is stored first, and then a `user` push tells the user's devices to read the list again. What is due at a
-//! time is carried out by whichever node leases it.
+//! time is executed by whichever node leases it.
 
 mod drafts;
 mod saved;
@@ -29,9 +29,9 @@ use crate::{
     user_locks::UserLocks,
 };
 
-/// How often the store is asked what is due.
+/// How often the store is polled for due items.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// Reminders or scheduled messages that are handled at a time, and how long other nodes leave them alone.
+/// The batch size and lease duration for due reminders and scheduled messages.
 const DUE_MAX: usize = 500;
 const LEASE_MS: i64 = 10_000;
 /// How far ahead a reminder or a message may be scheduled: a year.

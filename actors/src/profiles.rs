@@ -1,4 +1,4 @@
-//! What a nickname and a profile may contain. Pure.
+//! Validates nicknames and profiles. Pure.
 
 use hubbub_protocol::{
     error::Refusal,

@@ -1,8 +1,8 @@
-//! Actors in memory, by key, and the way messages reach them.
+//! Finds actors by key and routes messages to them.
 //!
-//! An actor to which nothing is sent for some seconds *rests*: its state stays, and the actor, which is by far the
-//! larger part, ends. The next message starts an actor with that state, unless the state can handle it alone.
-//! Others see no difference.
+//! An actor that is idle for a few seconds *rests*: it stops, which frees most of its memory, and its state is kept.
+//! The next message starts a new actor with that state, unless the state can handle it alone. This is transparent to
+//! senders.
 //!
 //! * [`actor`] the actor that holds such a state.
 //! * [`Mailbox`] and [`Stripes`] serve rooms and relays too, which never rest.
@@ -34,21 +34,21 @@ pub use self::{
 };
 use crate::observed::{self, Observed};
 
-/// Rounds, one a second, without a message before an actor rests. To wake one costs some 30 µs, so somebody who writes
-/// now and then had better not be woken for each message.
+/// Idle rounds, one per second, before an actor rests. Waking costs about 30 µs, which an occasional sender should not
+/// pay for every message.
 const IDLE_ROUNDS: u32 = 5;
 
 fn send_all(pushes: &Pushes) {
     pushes.iter().for_each(|(connection, frame)| connection.ephemeral(frame));
 }
 
-/// One in memory: either its actor is there, or its state rests.
+/// A running actor or its resting state.
 #[derive(Debug)]
 struct Entry<M: ActorMessage> {
     info: M::Info,
     active: Option<Mailbox<Queued<M>>>,
     resting: Option<Box<dyn Resting<M>>>,
-    /// The round in which it was sent to last.
+    /// The round of its last message.
     used: u32,
 }
 
@@ -76,7 +76,6 @@ impl<M: ActorMessage> Entry<M> {
     }
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct Registry<M: ActorMessage> {
     entries: Stripes<M::Key, Entry<M>>,
@@ -92,7 +91,7 @@ impl<M: ActorMessage> Default for Registry<M> {
 }
 
 impl<M: ActorMessage> Registry<M> {
-    /// Puts a state in unless the key is taken, and says whether it did; the first message starts the actor.
+    /// Inserts a state unless the key exists; returns whether it did. The first message starts the actor.
     #[must_use]
     pub(crate) fn insert(&self, key: M::Key, info: M::Info, state: Box<dyn Resting<M>>) -> bool {
         let mut entries = self.entries.lock(key);
@@ -102,7 +101,7 @@ impl<M: ActorMessage> Registry<M> {
         true
     }
 
-    /// Takes an actor out that is over, whatever is queued for it.
+    /// Removes a finished actor, even if messages are queued.
     pub(crate) fn remove(&self, key: M::Key) {
         let mut entries = self.entries.lock(key);
         if let Some(entry) = entries.remove(&key) {
@@ -110,7 +109,7 @@ impl<M: ActorMessage> Registry<M> {
         }
     }
 
-    /// Takes an actor out if nothing is queued for it; says whether it did.
+    /// Removes an actor if its queue is empty; returns whether it did.
     pub(crate) fn retire(&self, key: M::Key) -> bool {
         let mut entries = self.entries.lock(key);
         if entries.get(&key).and_then(|entry| entry.active.as_ref()).map_or(0, Mailbox::queued) > 0 {
@@ -122,7 +121,7 @@ impl<M: ActorMessage> Registry<M> {
         true
     }
 
-    /// Clears away an actor that has failed.
+    /// Removes a failed actor.
     pub(crate) fn failed(&self, actor: ActorId) {
         for mut entries in self.entries.all() {
             let key = entries.iter().find(|(_, entry)| entry.is_of(actor)).map(|(key, _)| *key);
@@ -160,12 +159,11 @@ impl<M: ActorMessage> Registry<M> {
         });
         let sent = entry.send(self.round(), message);
         drop(entries);
-        // Nothing is queued before what a resting state sends, so it overtakes nothing.
+        // A resting state has no queue, so these pushes overtake nothing.
         let _ = sent.map(|pushes| send_all(&pushes));
     }
 
-    /// Keeps the state of an actor, which ends, if nothing is queued for it but what it handles now; gives the state
-    /// back otherwise.
+    /// Stores the state of a stopping actor, or returns it if further messages are queued.
     fn rest<S: Resting<M> + 'static>(&self, key: M::Key, state: Box<S>) -> Result<(), Box<S>> {
         let mut entries = self.entries.lock(key);
         let Some(entry) = entries.get_mut(&key) else { return Err(state) };
@@ -176,8 +174,7 @@ impl<M: ActorMessage> Registry<M> {
         Ok(())
     }
 
-    /// Has actors rest to which nothing was sent for [`IDLE_ROUNDS`], if they may by what is known of them. Called once
-    /// a round.
+    /// Puts actors to rest that have been idle for [`IDLE_ROUNDS`] and pass `may_rest`. Called once per round.
     pub(crate) fn rest_if_idle(&self, may_rest: impl Fn(&M::Info) -> bool) {
         let round = self.round.fetch_add(1, Ordering::Relaxed).wrapping_add(1);
         for mut entries in self.entries.all() {
@@ -194,17 +191,17 @@ impl<M: ActorMessage> Registry<M> {
         self.round.load(Ordering::Relaxed)
     }
 
-    /// Finds actors by more than their key.
+    /// The secondary index.
     pub(crate) const fn index(&self) -> &M::Index {
         &self.index
     }
 
-    /// What `read` makes of what is known of an actor.
+    /// Applies `read` to an actor's info.
     pub(crate) fn with_info<T>(&self, key: M::Key, read: impl FnOnce(&M::Info) -> T) -> Option<T> {
         self.entries.lock(key).get(&key).map(|entry| read(&entry.info))
     }
 
-    /// What `read` makes of those actors of whom it makes something.
+    /// Applies `read` to every actor's info, and collects the `Some` results.
     pub(crate) fn filter_map<T>(&self, read: impl Fn(M::Key, &M::Info) -> Option<T>) -> Vec<T> {
         let mut found = Vec::new();
         for entries in self.entries.all() {
@@ -219,26 +216,26 @@ impl<M: ActorMessage> Registry<M> {
         self.filter_map(|key, _| Some(key))
     }
 
-    /// How many are in memory.
+    /// The number of entries, including resting ones.
     #[must_use]
     pub fn count(&self) -> usize {
         self.entries.all().map(|entries| entries.len()).sum()
     }
 
-    /// How many of them have an actor.
+    /// The number of running actors.
     #[must_use]
     pub fn awake(&self) -> usize {
         self.entries.all().map(|entries| entries.values().filter(|entry| entry.active.is_some()).count()).sum()
     }
 
-    /// The status of one: its state tells it while it rests, else its actor is asked.
+    /// An entry's status, from its resting state or its actor.
     pub async fn observe(&self, key: M::Key) -> Observed<M::Status> {
         let actor = match self.status_or_actor(key) {
             Ok(status) => return status,
             Err(actor) => actor,
         };
         match observed::ask(Some(actor), |reply| Queued::uncounted(M::observe(reply))).await {
-            // It has ended, or gone to rest, while it was being asked.
+            // The actor stopped or went to rest during the query.
             Observed::NotHere => self.status_or_actor(key).unwrap_or(Observed::Silent),
             status => status,
         }

@@ -1,21 +1,19 @@
-//! A room's relay on this node: takes each event once from the room's owner and hands it to every
-//! session here that follows the room.
+//! A room's relay on this node: receives each event once from the owner and fans it out to local followers.
 //!
 //! One relay per room and node; the owner may be on another node. The relay calls each connection directly, with bytes
 //! that all of them share: no delivery passes through another actor.
 //!
 //! # Invariants
 //!
-//! * A subscriber is handed strictly increasing seqs without a hole; a hole in what the owner sent is
-//!   healed from the log before anything later is handed on.
-//! * A client is told that the log goes back only if the store says so: a relay that has not heard all yet catches up
-//!   first.
+//! * A subscriber receives consecutive seqs. A gap in the owner's stream is filled from the log before later events are
+//!   delivered.
+//! * A client is told of a rollback only if the store confirms it; a lagging relay catches up first.
 //! * The answer to `subscribe` goes ahead of the first event, and events from the log ahead of live
 //!   ones.
-//! * After [`RelayMessage::Revoke`] is answered, nothing more reaches that user from here: a follower
-//!   is judged when it arrives, and whoever takes a permission away changes the metadata before it revokes.
+//! * Once [`RelayMessage::Revoke`] is acknowledged, this relay sends that user nothing more: followers are checked on
+//!   arrival, and metadata changes before the revocation is sent.
 //! * A follower who is not admitted is told why; one whose permissions are not cached waits until they are read.
-//! * The event that tells of a member's removal is the last of the room that reaches the member.
+//! * A member's removal is the last event of the room that the member receives.
 
 mod delivery;
 mod ephemeral;
@@ -59,24 +57,24 @@ pub use self::{
     message::{Follower, RelayMessage, RelayStatus, Subscription},
 };
 
-/// Events kept for those who subscribe or heal: a few minutes of a busy room, about 100 KB.
+/// Events kept for replay and gap filling: a few minutes of a busy room, about 100 KB.
 const RING_MAX: usize = 256;
 /// Longest time between two `unread` pushes of a room to one session.
 const UNREAD_EVERY: Duration = Duration::from_secs(5);
-/// Shortest time between two `typing` pushes of a room.
+/// Minimum interval between `typing` pushes of a room.
 const TYPING_PUSH_EVERY: Duration = Duration::from_millis(500);
-/// That time grows by itself for every so many followers, up to the longest one.
+/// The typing interval grows by its base value for each such number of followers, up to its maximum.
 const TYPING_FOLLOWERS_STEP: usize = 25;
 const TYPING_PUSH_EVERY_MAX: Duration = Duration::from_secs(3);
-/// How long somebody counts as typing after saying so.
+/// How long a typing notice lasts.
 const TYPING_FOR_MS: u64 = 6_000;
-/// Followers beyond which nobody is told who types.
+/// Typing is not pushed in rooms with more followers than this.
 const TYPING_FOLLOWERS_MAX: usize = 1_000;
-/// How long a relay nobody follows stays.
+/// How long a relay without followers stays alive.
 const EMPTY_FOR: Duration = Duration::from_secs(10);
-/// Events read from the log at once when healing.
+/// Events per read when filling a gap from the log.
 const HEAL_EVENTS: usize = 1_000;
-/// Sessions handed an event before other tasks of the thread get their turn: about 1 ms of writes.
+/// Deliveries between yields to other tasks: about 1 ms of writes.
 const FAN_OUT_SLICE: usize = 256;
 
 impl std::fmt::Debug for RelayState {
@@ -85,26 +83,17 @@ impl std::fmt::Debug for RelayState {
     }
 }
 
-/// What relays use.
 #[derive(Debug)]
 pub struct Dependencies {
-    /// The store, the ports, the settings, counts and times.
     pub env: Arc<Env>,
-    /// What relays are linked to.
     pub supervisors: Arc<Supervisors>,
-    /// Which rooms and relays are in memory.
     pub slots: Arc<Slots>,
-    /// Metadata and permissions.
     pub metadata_cache: Arc<MetadataCache>,
-    /// How far those who are here have read.
     pub markers: Arc<Markers>,
-    /// What rooms cost.
     pub hot: Arc<HotRooms>,
-    /// The way to the owners of rooms on other nodes.
     pub links: Arc<RoomLinks>,
     /// Checks followers again when metadata may have changed.
     pub invalidator: Arc<Invalidator>,
-    /// The rooms, which send their events.
     pub rooms: Rooms,
 }
 
@@ -142,23 +131,22 @@ impl Relays {
         }
     }
 
-    /// Lets it follow no more.
+    /// Unsubscribes a session.
     pub(crate) fn unfollow(&self, room: RoomId, session: SessionId) {
         self.deps.slots.with_relay(room, |relay| relay.cast(RelayMessage::Unfollow { session }).is_ok());
     }
 
-    /// Tells those who follow a room, here and on other nodes, that somebody types.
+    /// Sends a typing notice to a room's followers on all nodes.
     pub(crate) fn typing(&self, room: RoomId, user: UserId) {
         self.deps.slots.with_relay(room, |relay| relay.cast(RelayMessage::Typing { user }).is_ok());
         self.deps.links.typing(room, user, None);
     }
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct RelayActor;
 
-/// A session that wants to follow, and has not been answered.
+/// A subscription that awaits its response.
 struct PendingFollower {
     _permit: Permit,
     follower: Box<Follower>,
@@ -166,18 +154,17 @@ struct PendingFollower {
     answer: Answer<Subscription>,
 }
 
-/// The state of a relay.
 pub struct RelayState {
     deps: Arc<Dependencies>,
     room: RoomId,
     me: ActorRef<RelayMessage>,
-    /// The newest seq delivered; none until the owner has told after which one it sends.
+    /// The newest seq delivered; `None` until the owner confirms the subscription.
     head: Option<Seq>,
-    /// The newest deliveries, for those who subscribe or heal.
+    /// The newest deliveries, for replay and gap filling.
     ring: VecDeque<Delivery>,
-    /// While the ring is being filled: the seq that the owner told first, and the one that it told last.
+    /// While the ring is being filled: the first and the latest head reported by the owner.
     filling_ring: Option<(Seq, Seq)>,
-    /// Deliveries that came ahead of others: those are read from the log.
+    /// Deliveries held until the gap before them has been read from the log.
     out_of_order: VecDeque<Delivery>,
     healing: bool,
     live: Vec<Follower>,
@@ -185,11 +172,11 @@ pub struct RelayState {
     people: HashMap<UserId, u32>,
     /// Those of them who are invisible, as of this version of the node's set.
     invisible: (HashSet<UserId>, u64),
-    /// Whether the owner has told how many people follow elsewhere since the relay last subscribed.
+    /// Whether the owner has pushed a remote online count since the relay last subscribed.
     counted_meanwhile: bool,
-    /// How many people follow on other nodes, as the owner there says.
+    /// The online count on other nodes, as reported by the owner.
     elsewhere: u64,
-    /// How many people follow here, as counted last, and as the owner on another node knows.
+    /// The local online count, as last computed and as last reported to a remote owner.
     counted: u64,
     reported: u64,
     people_timer: bool,
@@ -201,17 +188,17 @@ pub struct RelayState {
     unread_sent_at: Timestamp,
     /// Followers whose permissions are being read.
     checking: HashMap<SessionId, PendingFollower>,
-    /// Followers before the owner has answered.
+    /// Followers waiting for the owner's response.
     waiting: Vec<PendingFollower>,
-    /// Followers who know of more than the relay has delivered.
+    /// Followers whose cursor is ahead of the relay.
     early: HashMap<SessionId, PendingFollower>,
-    /// Followers whose past is being read.
+    /// Followers whose replay is being read.
     replaying: HashMap<SessionId, PendingFollower>,
-    /// After which seqs the log is being read for them.
+    /// The cursors of the replay reads in progress.
     reading: BTreeSet<Seq>,
     typing: HashMap<UserId, Timestamp>,
     typing_timer: bool,
-    /// Whether followers do not know yet who types.
+    /// Whether typing has changed since the last push.
     typing_changed: bool,
     empty_timer: bool,
     cost: CostCounter,
@@ -314,7 +301,7 @@ fn wants(follower: &Follower, delivery: &Delivery) -> bool {
 }
 
 impl Drop for RelayState {
-    /// A relay that dies leaves its followers to its successor, with the seq they have got to.
+    /// A failed relay passes its followers and their position to its successor.
     fn drop(&mut self) {
         Counters::change(&self.deps.env.counters.subscriptions, self.followed, 0);
         let Some(head) = self.head else { return };

@@ -1,11 +1,11 @@
-//! A session: one device's stay, which outlives its connections.
+//! A session: one device's subscriptions and settings, which outlive its connections.
 //!
 //! * [`sessions`] [`Sessions`], which begins, resumes and ends sessions.
-//! * [`state`] what a client follows, while its connections come and go.
-//! * [`requests`] what a client asks, taken in order.
-//! * [`resuming`] a client that comes back, and what it missed.
-//! * [`registry`] which are in memory; a quiet one rests without an actor.
-//! * [`snapshots`] what is written behind, so that a session can go on after its node has died.
+//! * [`state`] the subscriptions and the current connection.
+//! * [`requests`] handles a client's requests in order.
+//! * [`resuming`] restores subscriptions and replays missed events.
+//! * [`registry`] the sessions in memory; an idle one rests without an actor.
+//! * [`snapshots`] state that is written behind, so that a session survives its node.
 
 mod answering;
 mod arrival;
@@ -52,38 +52,24 @@ pub use self::{
 };
 pub use crate::env::SessionTokens;
 
-/// What sessions use.
 #[derive(Debug)]
 pub struct Dependencies {
-    /// The clock, the settings and the tokens.
     pub(crate) env: Arc<Env>,
-    /// What their actors are linked to.
     pub(crate) supervisors: Arc<Supervisors>,
-    /// Those in memory.
     pub(crate) registry: Arc<SessionRegistry>,
-    /// What is written of them.
     pub(crate) snapshots: Arc<Snapshots>,
-    /// Metadata and permissions.
     pub(crate) metadata_cache: Arc<MetadataCache>,
-    /// How far their users have read.
     pub(crate) markers: Arc<Markers>,
-    /// Their room lists and badges.
     pub(crate) syncer: Arc<Syncer>,
-    /// The accounts and choices of their users.
     pub(crate) preferences: PreferenceLoader,
-    /// Lists of members that they watch.
     pub(crate) member_lists: Arc<MemberLists>,
-    /// The presence of their users, and of whom they watch.
     pub(crate) users: Users,
-    /// The rooms that they ask and follow.
     pub(crate) rooms: Rooms,
-    /// The relays that send events to them.
     pub(crate) relays: Relays,
-    /// What was read elsewhere a moment ago.
+    /// Shares read markers with other nodes.
     pub(crate) notifier: Arc<Notifier>,
     /// Nodes that may have a session that is resumed here.
     pub(crate) peers: Peers,
-    /// What searches.
     pub(crate) callbacks: Arc<Callbacks>,
     /// Propagates changed metadata to every node.
     pub(crate) invalidator: Arc<Invalidator>,

@@ -1,11 +1,10 @@
-//! The supervisor of the rooms and relays of one shard: what happens when one of them ends.
+//! Supervises the rooms and relays of one shard.
 //!
-//! An actor that dies takes no other with it: its slot is cleared, so that the next message starts a
-//! successor, and a relay's followers are handed to the relay's.
+//! Failures are isolated: a failed actor's slot is cleared, so that the next message starts a successor. A relay's
+//! followers pass to its successor.
 //!
-//! A room that fails [`FAILURES_MAX`] times in [`FAILURES_WITHIN_MS`] is left alone for a minute:
-//! what is sent to it is answered `unavailable`. When the store fails that is not the room's doing and
-//! does not count, so that rooms are there again as soon as the store is.
+//! A room that fails [`FAILURES_MAX`] times in [`FAILURES_WITHIN_MS`] is quarantined for a minute, during which
+//! requests get `unavailable`. Store failures do not count, so rooms recover as soon as the store does.
 
 use std::{
     collections::{HashMap, VecDeque},
@@ -34,14 +33,14 @@ use crate::{
     supervision::Supervisors,
 };
 
-/// Failures of one room after which it is left alone.
+/// Failures after which a room is quarantined.
 pub const FAILURES_MAX: usize = 3;
-/// The time within which they count, in milliseconds.
+/// The window for counting failures, in milliseconds.
 pub const FAILURES_WITHIN_MS: u64 = 60_000;
-/// How long a dead relay's state is waited for, before its followers are taken over.
+/// Time for a failed relay's state to be dropped, before its followers are taken over.
 const ORPHANS_AFTER: Duration = Duration::from_millis(50);
 
-/// Whether an actor ended because the store failed it, and not by a fault of its own.
+/// Whether a store failure caused the actor to stop.
 fn is_of_the_store(error: &ActorProcessingErr) -> bool {
     let read = error.downcast_ref::<StoreError>().or_else(|| match error.downcast_ref() {
         Some(BatchLoadError::Store(error)) => Some(error),
@@ -57,18 +56,16 @@ fn is_of_the_store(error: &ActorProcessingErr) -> bool {
 pub enum ShardMessage {
     /// Take over the followers of a relay that died.
     TakeOver(RoomId),
-    /// Tells how the supervisor stands.
+    /// Requests the actor's status.
     Observe(RpcReplyPort<ShardStatus>),
 }
 
-/// How a shard's supervisor stands.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShardStatus {
     /// Rooms that failed within [`FAILURES_WITHIN_MS`], by id, and how often.
     pub failing: Vec<(RoomId, usize)>,
 }
 
-/// What the supervisors of shards use.
 #[derive(Debug)]
 pub struct Dependencies {
     pub(crate) env: Arc<Env>,
@@ -83,7 +80,6 @@ pub struct Dependencies {
 #[derive(Debug)]
 pub struct ShardActor;
 
-/// The state of a shard's supervisor.
 #[derive(Debug)]
 pub struct ShardState {
     deps: Arc<Dependencies>,
@@ -146,11 +142,11 @@ impl ShardState {
             self.count(room);
         }
         self.me.send_after(ORPHANS_AFTER, move || ShardMessage::TakeOver(room));
-        // Those who follow are told where the successor's stretch begins.
+        // Restart the room, so that its subscribers learn the successor's head.
         self.deps.rooms.wake(room);
     }
 
-    /// Counts a failure, and leaves the room alone when there are too many.
+    /// Counts a failure, and quarantines the room after too many.
     fn count(&mut self, room: RoomId) {
         let now = self.deps.env.now();
         self.forget_old();
@@ -192,7 +188,7 @@ impl ShardState {
     }
 }
 
-/// Hands one follower on, whose permissions are read anew: it may have lost them while it had no relay.
+/// Resubscribes a follower with fresh permissions, since it may have lost them while it had no relay.
 async fn follow_again(deps: &Dependencies, room: RoomId, head: Seq, mut follower: Box<Follower>) {
     let connection = follower.connection.clone();
     // The client was answered when it subscribed. After a failure it must resume, or it would wait for events in vain.

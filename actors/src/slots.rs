@@ -1,4 +1,4 @@
-//! Which rooms and relays are active on this node, and the way messages reach them.
+//! Tracks the active rooms and relays on this node, and routes messages to them.
 //!
 //! # Invariants
 //!
@@ -7,8 +7,8 @@
 //!   under the same lock, so none can overtake one that caused the start.
 //! * An actor is taken out only when nothing is queued for it ([`Slots::retire_room`]), so a message
 //!   is never sent to an actor that has decided to end.
-//! * A room that is ordered elsewhere gives back what it had not begun with. Until it has, no request gets to its
-//!   successor ([`Slots::enter_room`]), so that none overtakes an earlier one of the same session.
+//! * A room that moves hands back its unstarted requests. Until then no request reaches its successor
+//!   ([`Slots::enter_room`]), which preserves each session's order.
 
 mod leaving;
 
@@ -32,21 +32,21 @@ use crate::{
 #[derive(Debug)]
 struct Active {
     mailbox: Mailbox<RoomMessage>,
-    /// Counts what was sent to any room, as it stood when this one was sent to last.
+    /// The logical time of the room's last message, for LRU eviction.
     used: u64,
-    /// Once it is loaded: the activation of its shard.
+    /// The shard's epoch, once the room is loaded.
     epoch: Option<Epoch>,
 }
 
 #[derive(Debug, Default)]
 struct Slot {
     room: Option<Active>,
-    /// Actors that were taken out, and have requests to give back.
+    /// Removed actors that still have requests to hand back.
     leaving: Vec<ActorId>,
     relay: Option<Mailbox<RelayMessage>>,
-    /// People who follow by the relay here.
+    /// The local relay's online count.
     people: u64,
-    /// Other nodes that subscribe to the room, when it is ordered here, and how many people follow it there.
+    /// A local room's subscriber nodes, with their online counts.
     subscriber_nodes: BTreeMap<NodeId, u64>,
 }
 
@@ -73,7 +73,7 @@ impl Slot {
     }
 }
 
-/// What is active here, by room.
+/// The active actors, by room.
 #[derive(Debug, Default)]
 pub struct Slots {
     rooms: Stripes<RoomId, Slot>,
@@ -86,7 +86,7 @@ impl Slots {
     /// relay, if there is one, and the other nodes that subscribe.
     ///
     /// # Errors
-    /// [`Full`]: the room has as much queued as it may have; nothing was sent.
+    /// [`Full`]: the room's queue is full; nothing was sent.
     pub fn to_room(
         &self,
         room: RoomId,
@@ -102,8 +102,8 @@ impl Slots {
         Ok(())
     }
 
-    /// Runs `send` on the mailbox of the room's actor, which is started first when there is none: all that it sends gets to
-    /// one actor. `None` while earlier requests are still to be given back, or are waiting elsewhere, as `is_behind` says.
+    /// Runs `send` on the mailbox of the room's actor, starting it if needed, so that all its messages reach one actor.
+    /// Returns `None` while earlier requests are being handed back or, according to `is_behind`, are queued elsewhere.
     pub fn enter_room<T>(
         &self,
         room: RoomId,
@@ -113,7 +113,7 @@ impl Slots {
     ) -> Option<T> {
         let mut slots = self.rooms.lock(room);
         let is_leaving = slots.get(&room).is_some_and(|slot| !slot.leaving.is_empty());
-        // Asked last: what is given back waits elsewhere before its actor has left.
+        // Check `is_behind` last: requests are requeued before their actor stops counting as leaving.
         if is_leaving || is_behind() {
             return None;
         }
@@ -167,8 +167,8 @@ impl Slots {
         self.rooms.lock(room).get(&room)?.relay.as_ref().map(|relay| with(relay.actor()))
     }
 
-    /// Takes the room's actor out if nothing is queued for it and nobody follows; says whether it
-    /// did. The actor ends itself afterwards.
+    /// Removes the room's actor if it has no queued messages or followers; returns whether it did. The actor then stops
+    /// itself.
     pub fn retire_room(&self, room: RoomId) -> bool {
         let mut slots = self.rooms.lock(room);
         if slots.get(&room).is_some_and(|slot| !slot.is_idle()) {
@@ -178,7 +178,7 @@ impl Slots {
         true
     }
 
-    /// At most `rooms` of the rooms that could leave memory, least recently used first.
+    /// Up to `rooms` evictable rooms, least recently used first.
     #[must_use]
     pub fn least_used(&self, rooms: usize) -> Vec<RoomId> {
         let mut idle: Vec<(u64, RoomId)> = Vec::new();
@@ -190,8 +190,8 @@ impl Slots {
         idle.into_iter().take(rooms).map(|(_, room)| room).collect()
     }
 
-    /// Takes the room's actor out if nothing is queued for it and nobody follows, and gives it: it
-    /// has to be ended once all it handed in is settled.
+    /// Removes and returns the room's actor if it has no queued messages or followers. The caller must stop it once its
+    /// appends have settled.
     #[must_use]
     pub fn take_idle(&self, room: RoomId) -> Option<ActorRef<RoomMessage>> {
         let mut slots = self.rooms.lock(room);
@@ -201,7 +201,7 @@ impl Slots {
         slots.remove(&room)?.room.map(|active| active.mailbox.actor().clone())
     }
 
-    /// Takes note that a room was loaded under an activation of its shard.
+    /// Records the epoch under which a room was loaded.
     pub fn loaded(&self, room: RoomId, actor: ActorId, epoch: Epoch) {
         if let Some(slot) = self.rooms.lock(room).get_mut(&room).filter(|slot| slot.has_room(actor))
             && let Some(active) = &mut slot.room
@@ -210,9 +210,9 @@ impl Slots {
         }
     }
 
-    /// Takes the room's actor out, whatever is queued for it; it has to be told to give that back. It leaves for another
-    /// owner, and the nodes that subscribe with it; or, with a `newer` epoch of this node's own, it is loaded anew if it was
-    /// loaded under an older one.
+    /// Removes the room's actor, which the caller must ask to hand back its requests. Without `newer`, the room moves
+    /// to another owner and its subscriber nodes are dropped. With it, only an actor loaded under an older epoch is
+    /// removed.
     #[must_use]
     pub fn take_room(&self, room: RoomId, newer: Option<Epoch>) -> Option<ActorRef<RoomMessage>> {
         let mut slots = self.rooms.lock(room);
@@ -231,7 +231,7 @@ impl Slots {
         taken
     }
 
-    /// Takes an actor out that is about to end, so that the next request starts a successor.
+    /// Removes a stopping actor, so that the next request starts a successor.
     pub fn remove_room(&self, room: RoomId, actor: ActorId) {
         self.change(room, |slot| {
             if slot.has_room(actor) {
@@ -240,7 +240,7 @@ impl Slots {
         });
     }
 
-    /// Changes a room's slot, if there is one, and removes one that is empty then.
+    /// Updates a room's slot if it exists, and removes it if it is then empty.
     fn change<T>(&self, room: RoomId, change: impl FnOnce(&mut Slot) -> T) -> Option<T> {
         let mut slots = self.rooms.lock(room);
         let slot = slots.get_mut(&room)?;
@@ -251,12 +251,11 @@ impl Slots {
         Some(changed)
     }
 
-    /// Takes note of a node that subscribes to the room, and of how many people follow it there.
+    /// Records a subscriber node and its online count.
     pub fn add_subscriber_node(&self, room: RoomId, node: NodeId, people: u64) {
         self.rooms.lock(room).entry(room).or_default().subscriber_nodes.insert(node, people);
     }
 
-    /// Takes note that it does not any more.
     pub fn remove_subscriber_node(&self, room: RoomId, node: NodeId) {
         self.change(room, |slot| slot.subscriber_nodes.remove(&node));
     }
@@ -268,7 +267,7 @@ impl Slots {
         slots.get(&room).map(|slot| slot.subscriber_nodes.keys().copied().collect()).unwrap_or_default()
     }
 
-    /// Forgets a node whose link is broken; gives the active rooms that it subscribed to.
+    /// Forgets a node whose link is broken; returns the active rooms that it subscribed to.
     pub fn forget_node(&self, node: NodeId) -> Vec<(RoomId, ActorRef<RoomMessage>)> {
         let mut followed = Vec::new();
         for mut slots in self.rooms.all() {
@@ -284,7 +283,7 @@ impl Slots {
         followed
     }
 
-    /// Takes note of how many people follow on a subscriber node; says whether that is new.
+    /// Records a subscriber node's online count; returns whether it changed.
     #[must_use]
     pub fn count_people(&self, room: RoomId, node: NodeId, people: u64) -> bool {
         let mut slots = self.rooms.lock(room);
@@ -292,14 +291,14 @@ impl Slots {
         known.is_some_and(|known| std::mem::replace(known, people) != people)
     }
 
-    /// Takes note of how many people follow by the relay here.
+    /// Records the local relay's online count.
     pub fn count_people_here(&self, room: RoomId, people: u64) {
         if let Some(slot) = self.rooms.lock(room).get_mut(&room) {
             slot.people = people;
         }
     }
 
-    /// How many people follow by the relay here.
+    /// The local relay's online count.
     #[must_use]
     pub fn people_here(&self, room: RoomId) -> u64 {
         self.rooms.lock(room).get(&room).map_or(0, |slot| slot.people)
@@ -314,7 +313,7 @@ impl Slots {
         of_others.sum::<u64>() + if node == here { 0 } else { slot.people }
     }
 
-    /// Takes the relay out if nothing is queued for it; says whether it did.
+    /// Removes the relay if its queue is empty; returns whether it did.
     pub fn retire_relay(&self, room: RoomId) -> bool {
         let retired = self.change(room, |slot| {
             let is_idle = slot.relay.as_ref().is_none_or(|relay| relay.queued() == 0);
@@ -326,7 +325,7 @@ impl Slots {
         retired.unwrap_or(true)
     }
 
-    /// Clears away an actor that has ended, however it did. Says which room it belonged to.
+    /// Removes a stopped or failed actor, and returns its room.
     pub fn ended(&self, actor: ActorId) -> Option<RoomId> {
         let room = self.rooms_of_actors.lock().remove(&actor)?;
         self.change(room, |slot| {
@@ -347,7 +346,7 @@ impl Slots {
         self.with_relay(room, |_| ()).is_some()
     }
 
-    /// How many rooms and relays are in memory, those about to end among them.
+    /// The number of rooms and relays in memory, including stopping ones.
     #[must_use]
     pub fn actors(&self) -> usize {
         self.rooms_of_actors.lock().len()
@@ -362,7 +361,7 @@ impl Slots {
         })
     }
 
-    /// How many requests wait for rooms, or are at work there.
+    /// The number of room requests that are queued or in progress.
     #[must_use]
     pub fn queued(&self) -> usize {
         self.rooms.all().map(|slots| slots.values().map(Slot::queued).sum::<usize>()).sum()

@@ -1,4 +1,4 @@
-//! What the supervisors of a node's actors share with others.
+//! State shared between a node's supervisors and its other components.
 
 use std::{collections::HashMap, sync::OnceLock};
 
@@ -12,66 +12,61 @@ use ractor::ActorCell;
 
 use crate::relay::Follower;
 
-/// How long a room is left alone, in milliseconds.
+/// How long a room stays quarantined, in milliseconds.
 const LEFT_ALONE_MS: u64 = 60_000;
 
-/// Followers of one relay that died, and the seq they have got to.
+/// The followers of a failed relay, and their position.
 #[derive(Debug)]
 pub struct Orphans {
-    /// The room.
     pub room: RoomId,
     /// The last seq that all of them have.
     pub head: Seq,
-    /// Who they are.
     pub followers: Vec<Box<Follower>>,
 }
 
-/// The supervisors that actors are linked to as they start, and what happens to those that failed.
+/// The supervisors that new actors link to, with quarantined rooms and orphaned followers.
 #[derive(Debug, Default)]
 pub struct Supervisors {
     shards: OnceLock<Vec<ActorCell>>,
     people: OnceLock<ActorCell>,
-    /// Rooms that failed again and again, and since when they are left alone.
+    /// Repeatedly failing rooms, with the start of their quarantine.
     quarantine: Mutex<HashMap<RoomId, Timestamp>>,
-    /// Until a relay's successor has them.
+    /// Followers waiting for their relay's successor.
     orphans: Mutex<Vec<Orphans>>,
 }
 
 const UNSET: &str = "the hub starts its supervisors first";
 
 impl Supervisors {
-    /// Takes the supervisors of rooms and relays, by shard, and that of users and sessions.
+    /// Registers the shard supervisors and the supervisor of users and sessions.
     pub(crate) fn set(&self, shards: Vec<ActorCell>, people: ActorCell) {
         // There is one hub, which starts once.
         let _ = (self.shards.set(shards), self.people.set(people));
     }
 
-    /// Those of rooms and relays, by shard.
+    /// The supervisors of rooms and relays, by shard.
     pub(crate) fn shards(&self) -> &[ActorCell] {
         self.shards.get().expect(UNSET)
     }
 
-    /// That of the rooms and relays of one shard.
     pub(crate) fn of_shard(&self, shard: ShardId) -> ActorCell {
         self.shards()[usize::try_from(shard.0).unwrap_or(0)].clone()
     }
 
-    /// That of users and sessions.
+    /// The supervisor of users and sessions.
     pub(crate) fn people(&self) -> ActorCell {
         self.people.get().expect(UNSET).clone()
     }
 
-    /// All of them.
     pub(crate) fn all(&self) -> impl Iterator<Item = &ActorCell> {
         self.shards().iter().chain(self.people.get())
     }
 
-    /// Leaves a room alone from now on, for [`LEFT_ALONE_MS`].
+    /// Quarantines a room for [`LEFT_ALONE_MS`].
     pub(crate) fn quarantine(&self, room: RoomId, now: Timestamp) {
         self.quarantine.lock().insert(room, now);
     }
 
-    /// Whether a room is left alone.
     pub(crate) fn is_quarantined(&self, room: RoomId, now: impl FnOnce() -> Timestamp) -> bool {
         let mut quarantine = self.quarantine.lock();
         if quarantine.is_empty() {

@@ -10,8 +10,8 @@
 //!
 //! # Invariants
 //!
-//! * Once [`Syncer::metadata_changed`] has returned, nothing is pushed on the strength of the old metadata: those whom they
-//!   concern are *stale*, and get nothing until their views have been built anew.
+//! * Once [`Syncer::metadata_changed`] has returned, no push uses the old metadata: affected followers are *stale*, and
+//!   get nothing until their views are rebuilt.
 //! * What a follower was told is recorded only when its connection has taken the frame, so no change is lost.
 //!
 //! # Failure
@@ -50,7 +50,6 @@ use crate::{
     peers::wire::MetadataChange,
 };
 
-/// See the module.
 #[derive(Debug)]
 pub struct Syncer(Shared);
 
@@ -74,7 +73,7 @@ impl Syncer {
         })
     }
 
-    /// Serves the followers, for ever.
+    /// Serves the followers, forever.
     pub(crate) async fn run(self: Arc<Self>) {
         loop {
             let tasks = async { tokio::join!(self.0.push_badges(), self.0.refresh_lists(), self.0.look_up()) };
@@ -95,7 +94,7 @@ impl Syncer {
         self.0.state.lock().followers.remove(user, session);
     }
 
-    /// Takes note that a session gets a room's events, or no longer does.
+    /// Records that a session gets a room's events, or no longer does.
     pub(crate) fn set_live(&self, user: UserId, session: SessionId, room: RoomId, is_live: bool) {
         let followers = &mut self.0.state.lock().followers;
         let Some(slot) = followers.find(user, session) else { return };

@@ -1,17 +1,17 @@
-//! The hot tails of rooms: their newest events, kept where all nodes can read them at once.
+//! Hot tails: rooms' newest events, kept in the shared cache.
 //!
-//! * [`tail`] the value: a stretch of a log without a hole, and what makes it believable.
-//! * [`page`] the newest page of messages, folded out of one.
+//! * [`tail`] a contiguous range of a log, and its validation.
+//! * [`page`] builds the newest page of messages from a tail.
 //!
-//! The node that orders a room puts its tail into the cache, a moment behind the commits. Whoever needs a room's newest
-//! events takes the tail and asks the store for one stretch: the tail's last event and all that came after. A tail whose
-//! last event is not the store's, byte for byte, is thrown away; one that is too old, too.
+//! A room's owner writes its tail to the cache shortly after each commit. A reader fetches the tail, then reads its
+//! last event and all later ones from the store. The tail is discarded if that event is not byte-identical, or if it is
+//! too old.
 //!
 //! # Invariants
 //!
-//! * What [`read`] gives is the log as the store has it at that moment, up to its head. A tail that is missing, old,
-//!   frozen, or another room's changes what is read from the store, not what comes out.
-//! * Permissions are judged before, by metadata, and nothing here knows of them.
+//! * [`read`] returns the log as currently stored, up to its head. A missing, stale, frozen or foreign tail affects
+//!   only how much is read from the store.
+//! * Callers check permissions; this module does not.
 //! * Without a cache nothing is kept in memory.
 
 pub mod page;
@@ -33,11 +33,11 @@ use parking_lot::Mutex;
 use self::tail::{REST_MAX, Tail};
 use crate::relay::Delivery;
 
-/// Rooms whose tail is kept in memory to be put: at 64 KiB each at most, 64 MiB.
+/// Limit on tails in memory: at most 64 KiB each, 64 MiB in all.
 const ROOMS_MAX: usize = 1_000;
-/// How often tails that have changed are put.
+/// How often changed tails are written to the cache.
 pub(crate) const PUT_EVERY: Duration = Duration::from_secs(1);
-/// Puts of one round: 4 MiB in all. Rooms beyond it wait for the next, the longest waiting first.
+/// Cache writes per round, 4 MiB in all. Further rooms wait for the next round, oldest change first.
 const PUTS_MAX: usize = 16;
 
 /// Tails of rooms that are ordered here.
@@ -54,15 +54,15 @@ struct State {
 #[derive(Debug)]
 struct Entry {
     tail: Tail,
-    /// The first change that was not put yet, or the last one that was.
+    /// The first unwritten change, or else the last written one.
     change: u64,
     dirty: bool,
-    /// Whether what was in the cache before has been merged, or found not to fit.
+    /// Whether the previously cached tail has been merged or rejected.
     merged: bool,
 }
 
 impl Tails {
-    /// Takes in events that are on disk, in the order of the log.
+    /// Appends committed events, in log order.
     pub(crate) fn committed(&self, cache: &dyn HintCache, room: RoomId, events: &[Delivery]) {
         if !cache.status().configured {
             return;
@@ -95,7 +95,7 @@ impl Tails {
         }
     }
 
-    /// Begins with the newest event of a room that was loaded, so that what is in the cache can be merged with it.
+    /// Starts a loaded room's tail with its newest event, so that the cached tail can be merged.
     pub(crate) fn loaded(&self, cache: &dyn HintCache, room: RoomId, last: Option<&StoredEvent>) {
         let Some(last) = last.filter(|_| cache.status().configured) else { return };
         let mut state = self.0.lock();
@@ -110,7 +110,7 @@ impl Tails {
         }
     }
 
-    /// Puts what has changed.
+    /// Writes changed tails to the cache.
     pub(crate) async fn put(&self, cache: &dyn HintCache) {
         let mut waiting = self.dirty_rooms();
         for _ in 0..PUTS_MAX {
@@ -173,7 +173,7 @@ impl Tails {
 }
 
 impl State {
-    /// Forgets the fourth of the rooms that has been silent for longest: their tails are in the cache, or are missed.
+    /// Evicts the least recently active quarter of the rooms, whether or not their tails are cached.
     fn evict(&mut self) {
         let mut silent: Vec<(u64, RoomId)> = self.rooms.iter().map(|(room, entry)| (entry.change, *room)).collect();
         silent.sort_unstable();
@@ -182,14 +182,14 @@ impl State {
     }
 }
 
-/// The newest events of a room, without a hole and up to the head that the store has now; `None` when the cache does not
-/// help, and the store has to be asked for everything.
+/// The newest events of a room, without a gap and up to the head that the store has now; `None` when the cache does not
+/// help, and the store has to be asked foreverything.
 pub(crate) async fn read(store: &dyn Store, cache: &dyn HintCache, room: RoomId) -> Option<Vec<(Seq, Bytes)>> {
     if !cache.status().configured {
         return None;
     }
     let tail = Tail::decode(&cache.get(Hint::Tail(room)).await?)?;
-    // A store that fails is told of by whoever reads everything from it next.
+    // The caller's fallback read reports any store failure.
     let rest = store.events(room, tail.before_last(), REST_MAX).await.ok()?;
     tail.confirmed(rest)
 }

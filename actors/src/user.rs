@@ -1,24 +1,23 @@
-//! A user who is here: the devices, and the presence that others see.
+//! Users on this node: their devices and presence.
 //!
-//! One actor per user and node with a device connected or somebody watching. That of the user's *home*, the node that
-//! owns the shard of the user's id, decides on the user's presence ([`home`]): it knows which nodes have devices and
-//! which have watchers. Those of other nodes are *remote* ([`remote`]): they report what they have and are told the
-//! presence. A change is told to watchers at once, and further changes within two seconds are told together.
+//! A user has an actor on each node with a connected device or a watcher. The actor on the user's *home*, the node that
+//! owns the shard of the user's id, tracks those nodes and determines the presence ([`home`]). The others are *remote*
+//! ([`remote`]): they report their state and receive the presence. A change is published immediately, and further
+//! changes within two seconds are batched.
 //!
-//! * [`state`] devices, watchers and what they are told; `nicknames` tells them of a new nickname.
-//! * [`presence`] what nodes tell each other; [`crate::peers::reports`] sends it.
-//! * [`rehoming`] what is reported anew when homes move and links break.
+//! * [`state`] devices, watchers and their pushes; `nicknames` pushes nickname changes.
+//! * [`presence`] the reports between nodes; [`crate::peers::reports`] sends them.
+//! * [`rehoming`] repeats reports when homes move or links break.
 //!
 //! # Invariants
 //!
-//! * A user leaves memory only when nobody needs it and nothing is queued for it: a device that is
-//!   attached at that moment is never left to an actor that has decided to end.
-//! * Reports between homes and other nodes are whole states, sent until they are taken, so after any loss, move or death
-//!   all nodes come to the same presence. No datagrams: a batch that is confirmed costs hardly more.
+//! * A user is dropped only when unused and with an empty queue, so a device never attaches to a stopping actor.
+//! * Reports are full states, resent until acknowledged, so presence converges after any loss, move or failure.
+//!   Acknowledged batches cost little more than datagrams would.
 //!
 //! # Failure
 //!
-//! A node that cannot reach the home shows the presence that it was told last, or what it knows itself.
+//! A node that cannot reach the home shows the last presence received, or its local state.
 
 mod dependencies;
 mod home;
@@ -42,10 +41,10 @@ pub use self::{
     state::UserActor,
 };
 
-/// How long the user's home may take to hear of a device: it takes one round trip, as a rule.
+/// Timeout for registering a device with the user's home, normally one round trip.
 const KNOWN_WITHIN: Duration = Duration::from_millis(250);
 
-/// The users who are here.
+/// The users on this node.
 #[derive(Debug, Clone)]
 pub struct Users(Arc<Dependencies>);
 
@@ -54,20 +53,19 @@ impl Users {
         Self(deps)
     }
 
-    /// Those in memory.
     #[must_use]
     pub fn registry(&self) -> &Arc<UserRegistry> {
         &self.0.registry
     }
 
-    /// Sends to a user, who is in memory from now on if not before.
+    /// Sends to a user, creating the state if needed.
     pub fn send(&self, user: UserId, message: UserMessage) {
         self.0.registry.send_or_insert(user, || ((), UserState::new(self.0.clone(), user)), message);
     }
 
     /// Sends to a user who is in memory.
     pub fn send_if_here(&self, user: UserId, message: UserMessage) {
-        // Whoever is not here has no need of it.
+        // A user who is not in memory does not need the message.
         let _ = self.0.registry.send(user, message);
     }
 
@@ -77,19 +75,18 @@ impl Users {
         self.0.registry.count()
     }
 
-    /// How many of them have an actor.
+    /// The number of running actors.
     #[must_use]
     pub fn awake(&self) -> usize {
         self.0.registry.awake()
     }
 
-    /// Has those rest to whom nothing happens; called once a second.
+    /// Puts idle users to rest; called once a second.
     pub fn rest_quiet(&self) {
         self.0.registry.rest_if_idle(|()| true);
     }
 
-    /// Lets the user's home on another node know that a device is here, so that whoever has an answer from here on is
-    /// sent what is pushed.
+    /// Registers a device with the user's remote home, so that it misses no push after its first response.
     pub(crate) async fn expect(&self, user: UserId, session: SessionId) {
         // The user's actor finds the account in the cache then, and so knows whether to stay invisible.
         let _ = self.0.metadata_cache.user(user).await;
@@ -98,7 +95,7 @@ impl Users {
         }
         let (known, wait) = oneshot::channel();
         self.send(user, UserMessage::Expect { session, known });
-        // A home that cannot be reached, or takes its time, is told later.
+        // An unreachable or slow home gets the report later.
         let _ = tokio::time::timeout(KNOWN_WITHIN, wait).await;
     }
 }

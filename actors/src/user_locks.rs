@@ -1,18 +1,17 @@
-//! One change at a time per user: for what is read from the store first and written after, where two at once would both
-//! find nothing, such as joining twice or beginning the same conversation twice.
+//! Per-user locks for read-then-write operations, such as joining or starting a conversation, which would otherwise
+//! create duplicates.
 //!
 //! # Invariants
 //!
-//! * Whoever holds a lock takes no second one, so nobody waits in a circle.
-//! * A lock is good on this node only; what must hold over all nodes is the store's to promise.
+//! * A holder never takes a second lock, so there are no deadlocks.
+//! * Locks are local to a node; the store enforces cluster-wide guarantees.
 
 use hubbub_protocol::ids::UserId;
 use tokio::sync::{Mutex, MutexGuard};
 
-/// Locks there are: of a thousand who join at once, about a hundred wait for another's join. 160 KB.
+/// Lock stripes, 160 KB. Of 1,000 concurrent joins, about 100 wait for another user's.
 const LOCKS: usize = 4_096;
 
-/// The locks of a node.
 #[derive(Debug)]
 pub struct UserLocks(Vec<Mutex<()>>);
 
@@ -29,7 +28,7 @@ impl UserLocks {
         self.0.iter().filter(|lock| lock.try_lock().is_err()).count()
     }
 
-    /// Waits until nobody else holds the lock of `user`, and holds it.
+    /// Acquires the lock for `user`.
     pub async fn lock(&self, user: UserId) -> MutexGuard<'_, ()> {
         // The low bits of an id count within a millisecond; those above tell when it was made.
         let mixed = user.raw() ^ (user.raw() >> 12) ^ (user.raw() >> 22);

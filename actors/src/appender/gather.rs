@@ -1,4 +1,4 @@
-//! What makes up the next batch.
+//! Collects queued jobs into the next batch.
 
 use tokio::sync::mpsc;
 
@@ -14,8 +14,8 @@ pub(super) async fn next_job(left: &mut Option<Job>, queue: &mut mpsc::Receiver<
     }
 }
 
-/// Takes what waits, up to the bounds of one batch; what is done between two batches ends it. Gives also the job that was
-/// taken from the queue and does not belong to it.
+/// Dequeues appends up to the batch limits or the first between-batches job. Also returns any dequeued job that is not
+/// part of the batch.
 pub(super) fn collect(
     first: Job,
     queue: &mut mpsc::Receiver<Job>,
@@ -42,8 +42,8 @@ pub(super) fn collect(
     (appends, None)
 }
 
-/// Takes what else is to be done after the same appends: rooms that are loaded at the same time take their shards
-/// over together. A shard that is released comes last, so that no later activation goes ahead of it.
+/// Dequeues further between-batches jobs, so that rooms loading concurrently activate their shards together. Stops
+/// after a release, so that no later activation overtakes it.
 fn collect_rest(queue: &mut mpsc::Receiver<Job>, after: &mut Vec<BetweenBatches>) -> Option<Job> {
     while after.len() < APPENDER_QUEUE_MAX && !matches!(after.last(), Some(BetweenBatches::Release(..))) {
         match queue.try_recv().ok()? {

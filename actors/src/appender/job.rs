@@ -1,4 +1,4 @@
-//! What an appender is given to do, and the bounds of it.
+//! An appender's jobs and their limits.
 
 use std::sync::{Arc, atomic::AtomicBool};
 
@@ -12,13 +12,12 @@ use crate::room::RoomRef;
 pub(super) const BATCH_EVENTS_MAX: usize = 1_024;
 /// Appends that may wait for an appender: two batches of one event each, some ten milliseconds of work.
 pub const APPENDER_QUEUE_MAX: usize = 2 * BATCH_EVENTS_MAX;
-/// Appends that are enough for a batch: with so many it does not linger.
+/// A batch with this many appends does not linger.
 pub(super) const LINGER_APPENDS: usize = 32;
 
 /// Events of one room on their way to the disk.
 #[derive(Debug)]
 pub struct Append {
-    /// The room's shard.
     pub shard: ShardId,
     /// The activation of the room that accepted them.
     pub room: RoomRef,
@@ -36,19 +35,19 @@ pub struct Append {
     pub handed_in: Instant,
 }
 
-/// What stands in an appender's queue.
+/// An entry in an appender's queue.
 pub(super) enum Job {
     Append(Box<Append>),
-    /// Done once everything handed in before is settled.
+    /// Done once all earlier appends have settled.
     BetweenBatches(BetweenBatches),
 }
 
-/// What is done between two batches.
+/// A job that runs between two batches.
 pub(super) enum BetweenBatches {
-    /// Say that everything is settled.
+    /// Signal that all earlier appends have settled.
     Barrier(oneshot::Sender<()>),
     /// Take the shard over, unless it is ours already; answered with the epoch, `None` when it is another node's.
     Activate(ShardId, oneshot::Sender<Result<Option<Epoch>, StoreError>>),
-    /// Release these shards, or what is older than the epoch.
+    /// Release these shards; with an epoch, only older activations.
     Release(Vec<(ShardId, Option<Epoch>)>, oneshot::Sender<()>),
 }

@@ -1,20 +1,20 @@
-//! How busy the threads are that run the node's tasks: what says whether the processor is short.
+//! Measures the utilization of the runtime's worker threads, to detect a shortage of CPU.
 //!
-//! A thread that has been woken counts as at work until it has nothing left to do, also while another program has its
-//! core. So other work on the machine shows here as soon as it holds this node up.
+//! A woken thread counts as busy until it parks, even while it is preempted. Other load on the machine therefore shows
+//! here as soon as it delays this node.
 
 use std::time::Duration;
 
 use tokio::{runtime::Handle, time::Instant};
 
-/// Shortest time between two looks: a look reads a counter of each thread.
+/// Minimum time between samples; each reads one counter per thread.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// Time over which the share is averaged, so that one burst does not make it.
+/// The averaging window, long enough to smooth out a burst.
 const AVERAGED_S: f64 = 0.5;
 
-/// The share of its time that a thread is at work, averaged over the threads and lately.
+/// Moving average of the worker threads' utilization.
 pub(super) struct Load {
-    /// Time for which the threads have been at work since the start, on average.
+    /// Mean busy time per thread since startup.
     worked: Box<dyn Fn() -> Duration + Send>,
     seen: Duration,
     at: Instant,
@@ -36,7 +36,7 @@ impl Load {
         Self { seen: worked(), worked: Box::new(worked), at: Instant::now(), share: 0.0 }
     }
 
-    /// From 0, idle, to 1, always at work.
+    /// Utilization, from 0 (idle) to 1 (always busy).
     pub(super) fn share(&mut self) -> f64 {
         let passed = self.at.elapsed();
         if passed >= LOOK_EVERY {
@@ -59,7 +59,7 @@ mod tests {
 
     use super::*;
 
-    /// Lets time pass of which the threads are at work for so many parts in a hundred.
+    /// Advances time with the threads busy for the given percentage of it.
     async fn pass(load: &mut Load, worked_ms: &AtomicU64, ms: u64, percent: u64) -> f64 {
         for _ in 0..ms / 10 {
             tokio::time::advance(Duration::from_millis(10)).await;

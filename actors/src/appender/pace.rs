@@ -1,35 +1,34 @@
-//! Whether a batch lingers for more appends, and how long: by how many events come, and by how busy the processor is.
+//! Chooses how long a batch lingers for more appends, from the event rate and CPU utilization.
 
 use std::time::Duration;
 
-/// Share of their time that the node's threads are at work, from which a batch lingers. Below, cores idle, and lingering
-/// would save what nobody needs.
+/// Utilization at which batches start to linger. Below it there is no need to save CPU.
 const BUSY_FROM: f64 = 0.5;
-/// Share from which it lingers as long as it may.
+/// Utilization at which batches linger for the full time.
 const BUSY_FULLY: f64 = 0.85;
-/// Events a second from which a batch lingers: below, a commit each is less than a hundredth of a core.
+/// Event rate at which batches start to linger. Below it, one commit per event costs under 1 % of a core.
 const LINGER_ABOVE_PER_S: f64 = 30.0;
-/// Events that a batch lingers for.
+/// The batch size that lingering aims for.
 const EVENTS_WANTED: f64 = 20.0;
-/// On a node that is fully at work, from 4,000 events a second on.
+/// Linger time on a fully busy node at 4,000 events a second or more.
 const LINGER_MIN: Duration = Duration::from_millis(5);
-/// The same up to 500 events a second: the longest there is.
+/// Linger time on a fully busy node at up to 500 events a second.
 const LINGER_MAX: Duration = Duration::from_millis(40);
-/// The timer's resolution: a shorter time is none.
+/// The timer's resolution; shorter waits are skipped.
 const RESOLUTION: Duration = Duration::from_millis(1);
-/// Waits in a row to whose later part nobody came, after which none is waited for: who sends as fast as they are
-/// answered come at once or not at all, and would only be slowed down. Of people who send independently, 50 a second,
-/// six such waits in a row are one in ten thousand.
+/// Lingering is suspended after this many consecutive waits without a late arrival. Closed-loop senders arrive
+/// immediately or not at all, so it only slows them down. With 50 independent sends a second, the chance of six such
+/// waits in a row is 1 in 10,000.
 const FRUITLESS_MAX: u32 = 6;
-/// For how long none is waited for then.
+/// How long lingering stays suspended.
 const NO_WAIT_FOR: Duration = Duration::from_secs(2);
 
-/// How many events a second an appender has lately taken.
+/// An appender's recent event rate.
 #[derive(Debug)]
 pub(super) struct Pace {
     per_s: f64,
     at: tokio::time::Instant,
-    /// Waits in a row to whose later part nobody came.
+    /// Consecutive waits without a late arrival.
     fruitless: u32,
     no_wait_until: tokio::time::Instant,
 }
@@ -40,7 +39,7 @@ impl Pace {
         Self { per_s: 0.0, at: now, fruitless: 0, no_wait_until: now }
     }
 
-    /// How long a batch waits, if it does, while the node's threads are `at_work` for that share of their time.
+    /// How long a batch lingers, if at all, at the utilization `at_work`.
     pub(super) fn linger(&self, at_work: f64) -> Option<Duration> {
         let busy = ((at_work - BUSY_FROM) / (BUSY_FULLY - BUSY_FROM)).clamp(0.0, 1.0);
         let linger = self.longest().mul_f64(busy);
@@ -48,7 +47,7 @@ impl Pace {
         (gathers && linger >= RESOLUTION).then_some(linger)
     }
 
-    /// Takes in how a wait of `linger`, which ends now, went: when who came last came.
+    /// Records a wait of `linger` that ends now, whose last append arrived at `last`.
     pub(super) fn waited(&mut self, linger: Duration, last: tokio::time::Instant) {
         let came_late = last.elapsed() < linger.mul_f32(0.75);
         self.fruitless = if came_late { 0 } else { self.fruitless + 1 };
@@ -58,12 +57,12 @@ impl Pace {
         }
     }
 
-    /// How long a batch waits on a node that is fully at work.
+    /// The linger time on a fully busy node.
     fn longest(&self) -> Duration {
         Duration::from_secs_f64(EVENTS_WANTED / self.per_s.max(1.0)).clamp(LINGER_MIN, LINGER_MAX)
     }
 
-    /// Takes a batch of `events` in. A pause of a second or more forgets what was before.
+    /// Records a batch of `events`. A pause of a second or more resets the rate.
     pub(super) fn note(&mut self, events: usize) {
         let passed_s = self.at.elapsed().as_secs_f64().max(0.000_1);
         self.at = tokio::time::Instant::now();
@@ -95,7 +94,7 @@ mod tests {
         pace
     }
 
-    /// A wait to which somebody came after `after_ms`.
+    /// Simulates a wait whose last append arrives after `after_ms`.
     async fn wait(pace: &mut Pace, after_ms: u64) {
         let linger = pace.linger(1.0).expect("it waits");
         let after = Duration::from_millis(after_ms);
@@ -122,8 +121,8 @@ mod tests {
         }
     }
 
-    /// Of a node with an event `every` so often, whose threads are at work for `else_percent` of their time with other
-    /// things and for 0.4 ms with each commit: the shortest and the longest wait once it has settled.
+    /// The shortest and longest steady-state wait, given one event per `every`, a background load of `else_percent` and
+    /// 0.4 ms of work per commit.
     async fn waits_of(every: Duration, else_percent: u32) -> (Duration, Duration) {
         let worked_us = Arc::new(AtomicU64::new(0));
         let source = worked_us.clone();
@@ -144,7 +143,7 @@ mod tests {
         (shortest, longest)
     }
 
-    /// A wait makes fewer commits, and these make the work less by which it was chosen.
+    /// Lingering lowers the load that it is computed from; this feedback must not oscillate.
     #[tokio::test(start_paused = true)]
     async fn steady_load_gives_stable_linger() {
         for every_us in [2_000, 1_000, 400] {
@@ -162,7 +161,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn sequential_sender_suspends_lingering() {
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
-        // They come one after the other or several together, but at once, as they are answered.
+        // Closed-loop senders arrive right after their responses, singly or in groups.
         for at_once in 0..FRUITLESS_MAX {
             wait(&mut pace, (at_once % 2).into()).await;
         }

@@ -1,4 +1,4 @@
-//! The task of an appender: one batch after the other, under the fence.
+//! The appender's task, which commits one fenced batch at a time.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -30,12 +30,12 @@ use super::{
 };
 use crate::{env::Env, meter::Meters};
 
-/// Pause between two tries to learn what became of a batch.
+/// Pause between attempts to resolve a batch's outcome.
 const RESOLVE_PAUSE: Duration = Duration::from_millis(100);
-/// How long a batch is tried before its authors are answered `unavailable`. By time and not by tries: over a
-/// database that takes nothing a try makes two connections, or waits for an answer.
+/// How long a batch is tried before its authors get `unavailable`. This limits time rather than attempts, because an
+/// attempt on an unavailable database may connect twice or hang.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
-/// How long one look at what became of it may take, also when that time is over.
+/// Minimum timeout for one attempt to resolve a batch, even past the deadline.
 const RESOLVE_MIN: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy)]
@@ -119,8 +119,8 @@ impl Task {
                 fail(append);
             }
         }
-        // Each room is told once: it delivers all of a batch together.
-        // The map's order depends on addresses, which the simulation cannot reproduce.
+        // Notify each room once, so that it delivers the batch together. The map's order depends on addresses, which
+        // the simulation cannot reproduce.
         for append in &alive {
             if let Some(events) = rooms.remove(&Arc::as_ptr(&append.failed)) {
                 append.room.committed(events, at);
@@ -128,7 +128,7 @@ impl Task {
         }
     }
 
-    /// Does what was to be done after the appends, all activations together.
+    /// Runs the between-batches jobs, combining all activations.
     async fn finish(&mut self, after: Vec<BetweenBatches>) {
         let wanted: Vec<ShardId> = after.iter().filter_map(BetweenBatches::activates).collect();
         let activated = if wanted.is_empty() { Ok(()) } else { self.activate(wanted).await };
@@ -136,7 +136,7 @@ impl Task {
             error!(error = %ErrorChain(error), "could not take shards over; their rooms cannot be loaded");
         }
         for done in after {
-            // Whoever asked may have ended meanwhile.
+            // The receiver may be gone.
             match done {
                 BetweenBatches::Barrier(done) => {
                     let _: Result<(), ()> = done.send(());
@@ -160,7 +160,7 @@ impl Task {
         }
     }
 
-    /// Takes over those of `shards` that are not ours yet, and are in the map.
+    /// Activates those of `shards` that the map assigns to this node and that are not active yet.
     async fn activate(&mut self, mut shards: Vec<ShardId>) -> Result<(), StoreError> {
         shards.sort_unstable();
         shards.dedup();
@@ -226,7 +226,7 @@ impl Task {
         loop {
             let left = ANSWER_WITHIN.saturating_sub(begun.elapsed());
             match tokio::time::timeout(left.max(RESOLVE_MIN), store.resolve(batch)).await {
-                // Nothing of it was stored, and the shards are ours still.
+                // Nothing was stored, and this node still owns the shards.
                 Ok(Ok(outcomes))
                     if outcomes.iter().zip(&batch.shards).all(|(outcome, part)| is_unstored(outcome, part)) =>
                 {
@@ -249,7 +249,7 @@ impl Task {
         }
     }
 
-    /// Brings the fence up to date; says whether the part is committed.
+    /// Brings the fence up to date; returns whether the part is committed.
     fn settle(&mut self, part: &ShardAppend, outcome: AppendOutcome) -> bool {
         match outcome {
             AppendOutcome::Committed => {

@@ -52,7 +52,7 @@ impl Words {
         Ok(Some(Self { finder, wildcards, is_turkish }))
     }
 
-    /// The places of the entries in `text`, without what their wildcards stand for.
+    /// The positions of matches in `text`, excluding the parts matched by wildcards.
     fn places<'a>(&'a self, text: &'a str) -> impl Iterator<Item = Range<usize>> + 'a {
         self.finder.find_overlapping_iter(text).filter_map(|found| {
             let (open_start, open_end) = self.wildcards[found.pattern().as_usize()];

@@ -149,7 +149,7 @@ impl ImportedPeople {
         let claim = claim.ok_or_else(|| Refusal::not_found("claim"))?;
         let mut others = store.claims_of(claim.user).await.or_unavailable()?;
         others.retain(|other| other.person.community == action.community && other.person.user != person);
-        // What another claim of the same member also gives passes to that claim.
+        // Access that another claim of this member also grants is transferred to that claim.
         let mut lost = claim.gained.clone();
         for other in &mut others {
             other.gained.extend(&(&lost & &other.rooms));
@@ -187,8 +187,8 @@ impl ImportedPeople {
         }
     }
 
-    /// Makes a later archive's list of a room's members hold for the people who have been claimed. `wanted` are the
-    /// imported people on that list, and `claims` all those of the community.
+    /// Applies a room's member list from a later archive to claimed people. `wanted` are the imported people on that
+    /// list, and `claims` are all claims in the community.
     ///
     /// # Errors
     /// `unavailable`.

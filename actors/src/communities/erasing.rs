@@ -1,6 +1,6 @@
-//! Removes a person's name and messages: an imported person's at the owner's word, an account's at its own.
+//! Erases a person's name and messages, at the request of the owner (imported people) or the user (accounts).
 //!
-//! Every step can be repeated, so a job finishes an interrupted removal.
+//! Every step is idempotent, so a job finishes an interrupted removal.
 
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ use super::{
 };
 use crate::{answer::OrUnavailable as _, author_scan::AuthorScan, caller::Caller, peers::MetadataChange, secrets};
 
-/// What is shown in place of a removed name.
+/// The placeholder for a removed name.
 const FORMER: &str = "Former member";
 
 /// The account without anything that identifies its person.
@@ -84,7 +84,7 @@ impl PersonalData {
         Ok(Removal::new(&self.shared, job.by, job.person, Reach::Everything).run().await?.messages)
     }
 
-    /// Begins a search for everything that `user` has written.
+    /// Begins a search foreverything that `user` has written.
     ///
     /// # Errors
     /// `unavailable`.
@@ -153,8 +153,8 @@ impl PersonalData {
         Err(Refusal::new(ErrorCode::Conflict, message))
     }
 
-    /// Erases an account whose sessions have ended, and the people that it has claimed; with `messages`, all their words
-    /// too. Returns how many messages were deleted, and the bots that were paused.
+    /// Erases an account whose sessions have ended, and the people that it has claimed; with `messages`, all their
+    /// words too. Returns how many messages were deleted, and the bots that were paused.
     ///
     /// # Errors
     /// `conflict` while it owns a community, `unavailable`.
@@ -182,7 +182,7 @@ impl PersonalData {
             store.erase_profile(*person).await.or_unavailable()?;
         }
         self.shared.invalidator.metadata_changed(people.iter().copied().map(MetadataChange::User).collect()).await;
-        // Leaving comes before the search, since no room takes another message afterwards.
+        // Leave before scanning, so that no room accepts another message afterwards.
         for community in store.communities_of(user).await.or_unavailable()? {
             Members::new(&self.shared)
                 .remove_member(Caller::without_device(user), community.id, user, None)

@@ -1,4 +1,4 @@
-//! What webhooks and bots share: they are created, changed and deleted in the community's log, with an audit entry.
+//! Code shared by webhooks and bots. Their changes go through the community's log, with an audit entry.
 
 mod bots;
 mod orphans;
@@ -33,14 +33,13 @@ use crate::{
     room::request::Record,
 };
 
-/// Why a webhook or bot is paused whose creator was banned or erased.
+/// The pause reason for a webhook or bot whose creator was banned or erased.
 const ORPHANED: &str = "its creator was banned or erased";
 const MANAGE: &str = "manage webhooks and bots";
 
-/// The job that ends the token of a paused bot. Sessions are not the actors', so the application runs it.
+/// The job that revokes a paused bot's token. The application runs it, since it manages sign-ins.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SignOutBot {
-    /// The bot.
     pub bot: EntryId,
 }
 

@@ -26,7 +26,7 @@ use super::shared::{
 };
 use crate::{answer::OrUnavailable as _, caller::Caller};
 
-/// Who belongs to communities and private rooms, and how they get there.
+/// Manages membership of communities and private rooms.
 #[derive(Debug, Clone)]
 pub struct Members {
     shared: Arc<Shared>,

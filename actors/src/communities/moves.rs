@@ -1,4 +1,4 @@
-//! Moving messages to another room or into a thread: who may, and the job that finishes a move after a crash.
+//! Moves messages to another room or thread: the permission checks, and the job that finishes a move after a crash.
 //!
 //! A room has at most one such job. A request that finds another one finishes that first, so a retry after a crash
 //! continues with the copies that exist.

@@ -1,6 +1,6 @@
 //! Removes what a person has put into rooms. A ban's purge and an erasure differ only in their [`Reach`].
 //!
-//! It goes through the person's events and undoes what each has left. Every step can be repeated.
+//! It goes through the person's events and undoes what each has left. Every step is idempotent.
 
 mod titles;
 
@@ -24,22 +24,22 @@ use crate::{
     author_scan::AuthorScan,
 };
 
-/// How long requests that were let in before an erasure get to be stored.
+/// Time for requests accepted before an erasure to commit.
 const SETTLE: Duration = Duration::from_millis(250);
-/// Searches for what was written meanwhile. The person is signed out, so the first finds nearly all.
+/// Limit on rescans for concurrent writes. The person is signed out, so the first finds nearly all.
 const ROUNDS_MAX: usize = 20;
-/// Events that are rewritten in one transaction, and that wait for it at most.
+/// Limits on events rewritten per transaction, and on pending rewrites.
 const REWRITES_AT_ONCE: usize = 200;
 const REWRITES_MAX: usize = 100_000;
 
-/// What a removal takes.
+/// The scope of a removal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Reach {
     /// Messages, reactions and titles, in one community and one span of time.
     Purge(CommunityId, RangeInclusive<Timestamp>),
     /// The person's name where it is quoted.
     Name,
-    /// That and all their words, also in forwards by others.
+    /// The name and all of the person's content, including forwards by others.
     Everything,
 }
 
@@ -52,17 +52,16 @@ pub(crate) struct Removed {
     pub(crate) with_integrations: BTreeSet<CommunityId>,
 }
 
-/// See the module.
 pub(crate) struct Removal {
     shared: Arc<Shared>,
-    /// In whose name its events are stored.
+    /// The user to whom the removal's events are attributed.
     by: UserId,
     user: UserId,
     reach: Reach,
     removed: Removed,
-    /// Events without their words. They are stored last, so that a reaction and its removal change together.
+    /// Redacted events. They are stored last, so that a reaction and its removal change together.
     rewritten: Vec<Event>,
-    /// The person's threads, which go if nobody has answered.
+    /// The person's threads, which are deleted if they have no replies.
     threads: Vec<RoomId>,
 }
 
@@ -173,7 +172,7 @@ impl Removal {
                 is_rewritten = self.forget_first_name(*thread, title, message.as_ref()).await?;
                 self.threads.push(*thread);
             }
-            // Whoever creates a group is the first to join it.
+            // A group's first member is its creator.
             EventBody::MemberJoined { .. } if event.seq == Seq(1) && is_own_room => {
                 self.forget_first_name(room, "", None).await?;
             }

@@ -2,8 +2,8 @@
 //!
 //! # Order of effects
 //!
-//! First a cut is appended to the room's log: clients, search and pages take it as a purge, and it keeps the room's head in
-//! the store. A job that commits with it then deletes the events in small transactions, beside the appends.
+//! First a cut is appended to the room's log: clients, search and pages take it as a purge, and it keeps the room's
+//! head in the store. A job that commits with it then deletes the events in small transactions, beside the appends.
 
 mod expired;
 
@@ -32,16 +32,16 @@ use super::shared::Shared;
 use crate::{answer::OrUnavailable as _, caller::Caller, peers::MetadataChange, room::side_effects::SideEffects};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
-/// How often all communities are gone through, and how soon after a start.
+/// The interval between passes over all communities, and the delay before the first.
 const EVERY: Duration = Duration::from_hours(1);
 const FIRST_AFTER: Duration = Duration::from_secs(5);
 const COMMUNITIES_AT_ONCE: usize = 500;
-/// Time for the followers of the log to read a cut before the events that they stand on are deleted.
+/// Time for log followers to read a cut before the events at their positions are deleted.
 const REMOVE_AFTER_MS: i64 = 2_000;
 /// Events that are deleted in one transaction, and the pause that lets appends in between.
 const REMOVED_AT_ONCE: usize = 500;
 const REMOVE_PAUSE: Duration = Duration::from_millis(20);
-/// How long a preview counts.
+/// Time limit for a preview's count.
 const PREVIEW_WITHIN: Duration = Duration::from_secs(5);
 
 /// Applies a community's settings after they have changed.
@@ -85,7 +85,6 @@ fn limited(all: Vec<Room>, days_of: impl Fn(&Room) -> Option<u32>) -> Vec<Limite
     rooms.into_iter().map(with_threads).collect()
 }
 
-/// See the module.
 #[derive(Debug, Clone)]
 pub struct Retention {
     shared: Arc<Shared>,
@@ -167,7 +166,7 @@ impl Retention {
         Ok(preview)
     }
 
-    /// Has the community's settings applied now instead of within the hour.
+    /// Applies the community's settings now instead of within the hour.
     pub(super) async fn apply_soon(&self, community: CommunityId) {
         let jobs = &self.shared.env.jobs;
         if let Err(error) = jobs.enqueue(vec![jobs.job(&Apply { community })]).await {
@@ -180,7 +179,7 @@ impl Retention {
         loop {
             let communities = self.shared.env.store.list_communities(None, after, COMMUNITIES_AT_ONCE).await?;
             for community in &communities {
-                // One room that fails must not keep the others' messages.
+                // A failure in one room must not stop retention in the others.
                 outcome = outcome.and(self.apply(community, true).await);
             }
             after = communities.last().map(|last| last.id);
@@ -190,8 +189,8 @@ impl Retention {
         }
     }
 
-    /// `is_routine` leaves a room alone until its oldest message is overdue by a 24th of the retention, at most a day, so
-    /// that its log is not filled with cuts.
+    /// `is_routine` leaves a room alone until its oldest message is overdue by a 24th of the retention, at most a day,
+    /// so that its log is not filled with cuts.
     async fn apply(&self, community: &Community, is_routine: bool) -> Result<(), Refusal> {
         let store = &*self.shared.env.store;
         let days_of = |room: &Room| room.retention_days.or(community.retention_days);

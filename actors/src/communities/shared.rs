@@ -1,4 +1,4 @@
-//! What all subjects share: their parts, the checks of permissions, and the steps of a change.
+//! Dependencies, permission checks and change steps shared by the community services.
 
 pub(super) mod audited_change;
 pub(super) mod changing;
@@ -39,12 +39,10 @@ use crate::{
     user_locks::UserLocks,
 };
 
-/// The parts that all subjects use.
+/// The dependencies of all community services.
 #[derive(Debug)]
 pub(crate) struct Shared {
-    /// The store, the clock and the ids.
     pub(crate) env: Arc<Env>,
-    /// Metadata and permissions.
     pub(crate) metadata_cache: Arc<MetadataCache>,
     /// Serialises each user's operations.
     pub(crate) user_locks: Arc<UserLocks>,
@@ -69,9 +67,7 @@ pub(crate) struct Shared {
 /// Who changes a community, and why.
 #[derive(Debug, Clone)]
 pub struct Action {
-    /// Who acts.
     pub by: UserId,
-    /// The community.
     pub community: CommunityId,
     /// The reason, for the audit log; already validated.
     pub reason: Option<String>,
@@ -116,7 +112,8 @@ impl Shared {
         Ok(rest_community_with(community, self.metadata_cache.community_member_count(community.id).await?))
     }
 
-    /// Adds the caller's permissions. A failed read leaves them out, so that it cannot turn a finished change into an error.
+    /// Adds the caller's permissions. A failed read leaves them out, so that it cannot turn a finished change into an
+    /// error.
     pub(crate) async fn with_permissions(&self, caller: Caller, community: rest::Community) -> rest::Community {
         let permissions = self.metadata_cache.permissions(caller.user, community.id).await.ok();
         rest::Community { permissions, ..community }
@@ -192,7 +189,7 @@ pub(crate) fn new_room(env: &Env, community: CommunityId, name: String, kind: Ro
     metadata::Room::new(RoomId::from_raw(env.next_id()), Some(community), kind, name, env.now())
 }
 
-/// The fields of a push that name a room, and what has become of it.
+/// The fields of a push that identify a room and flag its change.
 pub(crate) fn about_room(room: RoomId, flag: Option<&str>) -> Map<String, Value> {
     let flag = flag.map(|flag| (flag.to_owned(), true.into()));
     std::iter::once(("room".to_owned(), room.to_string().into())).chain(flag).collect()

@@ -1,7 +1,7 @@
-//! How nodes tell each other of their commits.
+//! Exchanges commits between nodes.
 //!
-//! A node asks each owner of shards once, and is then sent that owner's commits in small batches. Whoever needs a head
-//! that is certainly current asks again, together with all others who do.
+//! A node subscribes to each shard owner once, and then receives its commits in small batches. Callers that need an
+//! up-to-date head share one further request.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -37,18 +37,17 @@ use crate::{
 };
 
 const STREAM: Stream = Class::Deliver.stream_for(0);
-/// Shortest time between two batches of commits.
+/// Minimum interval between batches of commits.
 const SEND_EVERY: Duration = Duration::from_millis(50);
 /// How long an owner may take to answer, before the store is read instead.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
-/// Pauses between attempts to reach an owner. The longer one is how old the heads of its rooms get meanwhile.
+/// Backoff range for reaching an owner. The maximum also bounds how stale the heads of its rooms get.
 const RETRY_MIN: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
-/// In a storm, owners are asked this often; so many rounds may follow each other at once.
+/// Rate limit for requests to owners: the sustained interval and the burst size.
 const ASK_EVERY: Duration = Duration::from_millis(25);
 const ASK_BURST: u32 = 20;
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Exchange {
     pub(super) table: RwLock<Table>,
@@ -58,7 +57,7 @@ pub(super) struct Exchange {
     changes: Arc<BadgeChanges>,
     journal: Mutex<Journal>,
     has_unsent: Notify,
-    /// The owners whose commits arrive here without a hole. Locked before `table`.
+    /// The owners whose commits arrive here without a gap. Locked before `table`.
     positions: Mutex<HashMap<NodeId, Position>>,
     owners_changed: Notify,
     next_round: Mutex<Option<Instant>>,
@@ -126,7 +125,8 @@ impl Exchange {
         self.journal.lock().answer(node, question.position)
     }
 
-    /// Takes commits of `node`. After a hole, an answer starts anew; anything else makes this node ask.
+    /// Applies commits from `node`. After a gap, a response resets the position; an unsolicited batch triggers a
+    /// request.
     pub(super) fn take(&self, node: NodeId, Commits { journal, from, commits }: &Commits, is_answer: bool) {
         let mut positions = self.positions.lock();
         let next = match positions.get(&node) {
@@ -153,7 +153,7 @@ impl Exchange {
         }
     }
 
-    /// Fetches what `node` has committed so far; says whether the heads of its rooms are current then.
+    /// Fetches what `node` has committed so far; returns whether the heads of its rooms are current then.
     async fn ask(&self, node: NodeId) -> bool {
         let position = self.positions.lock().get(&node).copied();
         let Some(question) = self.peers.pack(&GetCommits { position }) else { return false };
@@ -177,7 +177,8 @@ impl Exchange {
         *self.next_round.lock() = Some(next);
         let answers = join_all(nodes.into_iter().map(|node| async move { (node, self.ask(node).await) })).await;
         if let Some(due) = next.checked_sub(ASK_EVERY * ASK_BURST).filter(|due| *due > now) {
-            // After the answers rather than before the questions, so that all who come meanwhile share one round.
+            // Wait after the responses rather than before the requests, so that callers arriving meanwhile share one
+            // round.
             sleep_until(due).await;
         }
         answers
@@ -200,8 +201,8 @@ impl Exchange {
         }
     }
 
-    /// Asks every owner for its commits. The heads of one that does not answer, because it is cut off or of an earlier
-    /// release, are forgotten again and again, so that they come from the store.
+    /// Subscribes to every owner's commits. If an owner is unreachable or of an earlier release, its heads are
+    /// invalidated repeatedly, so that they come from the store.
     pub(super) async fn follow_owners(&self) {
         let mut pause = RETRY_MIN;
         loop {

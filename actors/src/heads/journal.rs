@@ -1,4 +1,4 @@
-//! The latest commits of the rooms that this node owns, numbered, and how far each other node has been sent them.
+//! A numbered journal of this node's latest commits, with each other node's position in it.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,10 +14,9 @@ const COMMITS_MAX: usize = 8_192;
 /// A journal's id, and the number of the next commit that a node needs of it.
 pub(super) type Position = (u64, u64);
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Journal {
-    /// Tells this process's numbers from those of an earlier one.
+    /// Distinguishes this process's numbering from that of an earlier one.
     id: u64,
     /// The number of the oldest commit kept.
     first: u64,
@@ -35,7 +34,7 @@ impl Journal {
         self.first + self.commits.len() as u64
     }
 
-    /// Adds a commit; says whether any node wants it.
+    /// Adds a commit; returns whether any node wants it.
     pub(super) fn push(&mut self, commit: Commit) -> bool {
         if self.readers.is_empty() {
             return false;
@@ -48,17 +47,17 @@ impl Journal {
         true
     }
 
-    /// The commits from the number `next` on; none, from the end, if that one is not kept.
+    /// The commits from number `next` on, or an empty batch at the end if `next` is no longer kept.
     fn since(&self, next: Option<u64>) -> Commits {
         let from = next.filter(|next| (self.first..=self.end()).contains(next)).unwrap_or_else(|| self.end());
         let skipped = usize::try_from(from - self.first).unwrap_or(self.commits.len());
         Commits { journal: self.id, from, commits: self.commits.range(skipped..).copied().collect() }
     }
 
-    /// Answers a node, which is sent all later commits.
+    /// Responds to a node and subscribes it to later commits.
     pub(super) fn answer(&mut self, node: NodeId, position: Option<Position>) -> Commits {
         let end = self.end();
-        // Its number stays if it has one, so that what is sent to it has no hole even if this answer is late.
+        // Keep an existing position, so that the stream has no gap even if this response is late.
         self.readers.entry(node).or_insert(end);
         self.since(position.filter(|(id, _)| *id == self.id).map(|(_, next)| next))
     }

@@ -9,14 +9,14 @@ use serde::{Deserialize, Serialize};
 /// Rooms kept: at about 70 bytes each, 35 MB. Past it all are forgotten, and read again.
 const ROOMS_MAX: usize = 500_000;
 
-/// How far a room has got.
+/// A room's head and newest message.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Activity {
     pub(crate) head: Seq,
     pub(crate) newest: NewestMessage,
 }
 
-/// Events of one room that are on disk. One without events tells the head at which the room's actor was loaded.
+/// Committed events of one room. An empty commit reports the head at which the room's actor was loaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Commit {
     pub(crate) room: RoomId,
@@ -43,11 +43,10 @@ struct Entry {
     incomplete_since: u64,
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     rooms: HashMap<RoomId, Entry>,
-    /// Counts the moments after which an earlier read may be out of date.
+    /// A logical clock that advances whenever earlier reads may have become stale.
     clock: u64,
     forgotten_at: u64,
 }
@@ -61,7 +60,7 @@ impl Table {
         self.rooms.get(&room).filter(|entry| entry.is_complete).map(|entry| entry.activity)
     }
 
-    /// To be noted before a read of the store, for [`Table::read`].
+    /// The logical time; take it before reading the store, for [`Table::read`].
     pub(super) const fn now(&self) -> u64 {
         self.clock
     }
@@ -79,7 +78,7 @@ impl Table {
         let now = self.clock;
         let entry = self.entry(room, after);
         let known = entry.activity.head;
-        // Only a loaded actor may take the head back: the database has then lost its newest events.
+        // Only a newly loaded actor may rewind the head, which means that the database lost its newest events.
         if head == known || head < known && after != head {
             return;
         }
@@ -92,7 +91,7 @@ impl Table {
         }
     }
 
-    /// Takes what was read since the moment `began`: a head, and after it the newest messages.
+    /// Merges a store read that started at `began`, and read the head before the newest messages.
     pub(super) fn read(&mut self, began: u64, room: RoomId, head: Seq, newest: Option<NewestMessage>) {
         if self.forgotten_at > began {
             return;

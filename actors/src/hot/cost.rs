@@ -1,46 +1,45 @@
-//! What a room costs a node, and by what rooms are compared.
+//! A room's cost, and the measures for ranking rooms.
 
 use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-/// By what rooms are compared. New ones go to the end.
+/// A measure for ranking rooms. New variants go at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Measure {
-    /// Time at work.
+    /// CPU time.
     Cpu,
-    /// Events times those they were handed to.
+    /// Events multiplied by their recipients.
     Deliveries,
     /// Bytes handed to connections.
     Bytes,
 }
 
 impl Measure {
-    /// All of them, each in its place.
+    /// All measures, in declaration order.
     pub const ALL: [Self; 3] = [Self::Cpu, Self::Deliveries, Self::Bytes];
 }
 
-/// What a room cost.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cost {
     /// Events committed.
     pub events: u64,
-    /// Events times the connections they were handed to.
+    /// Events multiplied by their recipients.
     pub deliveries: u64,
-    /// Bytes of those, as JSON, with the header of the frame.
+    /// Delivered JSON bytes, including frame headers.
     pub bytes: u64,
-    /// Time at work in the room's actor and its relay, the writes to sockets among it, as measured. In a report also the
-    /// room's share, by deliveries, of what connections' tasks wrote later ([`Meters::late_ns`]).
+    /// Measured time in the room's actor and relay, including socket writes. A report adds the room's share of deferred
+    /// writes ([`Meters::late_ns`]).
     ///
     /// [`Meters::late_ns`]: crate::meter::Meters::late_ns
     pub cpu_ns: u64,
-    /// What of that was the actor's that orders the room: it leaves with the room's shard. Told within a node only.
+    /// The part of `cpu_ns` spent in the room's actor, which moves with the shard. Not sent to other nodes.
     #[serde(skip)]
     pub ordering_ns: u64,
 }
 
 impl Cost {
-    /// It, by one measure.
+    /// The cost in one measure.
     #[must_use]
     pub const fn by(&self, measure: Measure) -> u64 {
         match measure {

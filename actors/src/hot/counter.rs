@@ -1,7 +1,7 @@
-//! What one actor has cost since it reported last: plain numbers, so that work is counted without a lock.
+//! Accumulates one actor's cost between reports, without a lock.
 //!
-//! An actor whose last report is [`REPORT_EVERY`] ago reports at once, so a quiet room needs no timer; a busy one has one
-//! timer a second. What is left is reported when the actor ends.
+//! An actor whose last report is [`REPORT_EVERY`] ago reports at once, so a quiet room needs no timer; a busy one has
+//! one timer a second. What is left is reported when the actor ends.
 
 use std::{
     sync::Arc,
@@ -12,10 +12,9 @@ use hubbub_protocol::ids::RoomId;
 
 use super::{HotRooms, cost::Cost};
 
-/// Shortest time between two reports of one actor: 10,000 busy rooms make 20,000 a second, 0.2 µs each.
+/// Minimum interval between reports of one actor: 10,000 busy rooms make 20,000 a second, 0.2 µs each.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct CostCounter {
     hot: Arc<HotRooms>,
@@ -30,30 +29,30 @@ impl CostCounter {
         Self { hot: hot.clone(), room, cost: Cost::default(), reported_at: None, timer: false }
     }
 
-    /// The relay has worked from `begun` until now.
+    /// Records relay work from `begun` until now.
     pub(crate) fn worked(&mut self, begun: Instant) {
         self.cost.cpu_ns += u64::try_from(begun.elapsed().as_nanos()).unwrap_or(u64::MAX);
     }
 
-    /// The actor that orders the room has worked from `begun` until now.
+    /// Records work of the room's actor from `begun` until now.
     pub(crate) fn ordered(&mut self, begun: Instant) {
         let before = self.cost.cpu_ns;
         self.worked(begun);
         self.cost.ordering_ns += self.cost.cpu_ns - before;
     }
 
-    /// Events were committed.
     pub(crate) fn committed(&mut self, events: usize) {
         self.cost.events += events as u64;
     }
 
-    /// Events of `bytes` together were handed to each of `followers`.
+    /// Records the delivery of events totalling `bytes` to each of `followers`.
     pub(crate) fn delivered(&mut self, events: usize, bytes: usize, followers: usize) {
         self.cost.deliveries += (events * followers) as u64;
         self.cost.bytes += (bytes * followers) as u64;
     }
 
-    /// Reports, if it is time; else says how long to wait before [`CostCounter::timer_fired`], unless a timer runs already.
+    /// Reports if due. Otherwise returns the delay before calling [`CostCounter::timer_fired`], unless a timer is
+    /// already running.
     pub(crate) fn report(&mut self) -> Option<Duration> {
         if self.cost == Cost::default() || self.timer {
             return None;
@@ -73,11 +72,10 @@ impl CostCounter {
         }
     }
 
-    /// The wait is over.
     pub(crate) fn timer_fired(&mut self) {
         self.timer = false;
         self.reported_at = None;
-        // It reports, and so waits for nothing.
+        // The report is due, so no new timer is needed.
         self.report();
     }
 }

@@ -1,15 +1,15 @@
-//! Which rooms cost most, in bounded memory: the *Space-Saving* sketch.
+//! Finds the most expensive rooms in bounded memory, with the *Space-Saving* sketch.
 //!
-//! [`ROOMS_COUNTED`] rooms have a place. A room without one takes that of the room that cost least, and inherits what
-//! that one had: so much it may have cost before, and was not counted.
+//! It tracks [`ROOMS_COUNTED`] rooms. An untracked room replaces the cheapest entry, and inherits that entry's cost as
+//! its error bound.
 //!
 //! # Invariants
 //!
-//! With K places, and N the cost of all rooms together:
+//! With K entries and a total cost of N:
 //!
-//! * A room with a place cost at least what was counted, and at most [`Counted::may_have_cost`].
-//! * What is unsure of a room is at most N / K.
-//! * A room that cost more than N / K has a place.
+//! * A tracked room's true cost is between its counted cost and [`Counted::may_have_cost`].
+//! * A room's error is at most N / K.
+//! * Every room that cost more than N / K is tracked.
 
 use std::collections::HashMap;
 
@@ -18,30 +18,27 @@ use serde::{Deserialize, Serialize};
 
 use super::cost::{Cost, Measure};
 
-/// Rooms that have a place in a sketch: whoever makes up a 128th of a node's work is among them.
-/// 128 × 48 bytes, and three measures in two windows: 36 KiB a node. To find the cheapest takes some 100 ns.
+/// Entries per sketch, enough for any room with 1/128 of a node's work. At 48 bytes each, three measures in two windows
+/// take 36 KiB. Finding the cheapest takes about 100 ns.
 pub const ROOMS_COUNTED: usize = 128;
 
-/// A room with a place, and what it cost since it took it.
+/// A tracked room and its cost since tracking began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counted {
-    /// The room.
     pub room: RoomId,
-    /// What was counted, by each measure.
     pub cost: Cost,
-    /// How much more it may have cost, by the measure of the sketch.
+    /// The maximum undercount, in the sketch's measure.
     pub unsure: u64,
 }
 
 impl Counted {
-    /// The most that it may have cost.
+    /// The upper bound on the room's cost.
     #[must_use]
     pub const fn may_have_cost(&self, by: Measure) -> u64 {
         self.cost.by(by).saturating_add(self.unsure)
     }
 }
 
-/// See the module.
 #[derive(Debug, Clone)]
 pub struct Sketch {
     by: Measure,
@@ -50,18 +47,17 @@ pub struct Sketch {
 }
 
 impl Sketch {
-    /// One that has counted nothing.
     #[must_use]
     pub fn new(by: Measure) -> Self {
         Self { by, places: Vec::new(), at: HashMap::new() }
     }
 
-    /// Counts what a room cost.
+    /// Adds to a room's cost.
     pub fn add(&mut self, room: RoomId, cost: Cost) {
         if let Some(&at) = self.at.get(&room) {
             self.places[at].cost += cost;
         } else if cost.by(self.by) == 0 {
-            // It has done nothing that this sketch is about.
+            // No cost in this sketch's measure.
         } else if self.places.len() < ROOMS_COUNTED {
             self.at.insert(room, self.places.len());
             self.places.push(Counted { room, cost, unsure: 0 });
@@ -78,13 +74,13 @@ impl Sketch {
         costs.enumerate().min_by_key(|(_, cost)| *cost).map(|(at, _)| at)
     }
 
-    /// The rooms that have a place, in no order.
+    /// The tracked rooms, unordered.
     #[must_use]
     pub fn rooms(&self) -> &[Counted] {
         &self.places
     }
 
-    /// The most that a room without a place may have cost.
+    /// The upper bound on an untracked room's cost.
     #[must_use]
     pub fn unseen(&self) -> u64 {
         if self.places.len() < ROOMS_COUNTED {
@@ -114,7 +110,7 @@ mod tests {
         (sketch, truth)
     }
 
-    /// Far more rooms than places, some of them much busier than others.
+    /// Far more rooms than entries, with skewed costs.
     fn work() -> impl Strategy<Value = Vec<(u64, u64)>> {
         let room = prop_oneof![0..2_000_u64, 0..200_u64, 0..5_u64];
         prop::collection::vec((room, 0..10_000_u64), 0..4_000)

@@ -1,24 +1,23 @@
-//! Messages that mention everyone: counted for whoever asks, since most who are here never do.
+//! Mentions of everyone, counted on demand because most local users never need the count.
 
 use std::collections::HashMap;
 
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
-/// Messages kept of one room. Who has left more of them unread since coming here sees this many.
+/// Mentions kept per room, which caps how many a user accumulates after being loaded.
 const OF_ROOM_MAX: usize = 100;
 /// Rooms with such messages: at about 100 bytes each, 5 MB. Past it those of some room are forgotten.
 const ROOMS_MAX: usize = 50_000;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct EveryoneMentions {
-    /// Each with those whom it does not count for, sorted, and the moment at which it was added.
+    /// Each mention has its exempt users, sorted, and the logical time at which it was added.
     rooms: HashMap<RoomId, Vec<(Seq, Vec<UserId>, u64)>>,
     added: u64,
 }
 
 impl EveryoneMentions {
-    /// A moment, above 0, that is not before any mention so far, and before every later one.
+    /// The logical time: positive, not before any existing mention, and before every later one.
     pub(super) const fn now(&self) -> u64 {
         self.added + 1
     }
@@ -39,7 +38,7 @@ impl EveryoneMentions {
         }
     }
 
-    /// It does not count for these users.
+    /// Exempts these users from a mention.
     pub(super) fn exempt(&mut self, room: RoomId, seq: Seq, users: impl Iterator<Item = UserId>) {
         if let Some((_, exempt, _)) =
             self.rooms.get_mut(&room).into_iter().flatten().find(|(known, ..)| *known == seq)
@@ -50,7 +49,7 @@ impl EveryoneMentions {
         }
     }
 
-    /// It does not any more.
+    /// Withdraws a mention.
     pub(super) fn remove(&mut self, room: RoomId, seq: Seq) {
         if let Some(mentions) = self.rooms.get_mut(&room) {
             mentions.retain(|(known, ..)| *known != seq);
@@ -60,7 +59,7 @@ impl EveryoneMentions {
         }
     }
 
-    /// Those after `read` that count for `user`, and were added after the moment `since`.
+    /// The mentions after `read` that count for `user` and were added after the logical time `since`.
     pub(super) fn of(&self, room: RoomId, user: UserId, read: Seq, since: u64) -> impl Iterator<Item = Seq> {
         let mentions = self.rooms.get(&room).map_or(&[][..], Vec::as_slice);
         mentions

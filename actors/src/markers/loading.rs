@@ -5,10 +5,11 @@ use std::sync::Arc;
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 use hubbub_storage::{Store, StoreError, read_state::ReadState};
 
-/// Threads of one user whose mentions are counted, the newest: more than are listed, as some may be hidden from the user.
+/// Threads of one user whose mentions are counted, the newest: more than are listed, as some may be hidden from the
+/// user.
 const THREADS_MAX: usize = 500;
 
-/// What the store keeps of a user.
+/// A user's stored markers and mentions.
 #[derive(Debug, Default)]
 pub(super) struct Stored {
     pub(super) read: Vec<(RoomId, Seq)>,

@@ -1,10 +1,9 @@
-//! The markers and mentions of one user who is here: 16 bytes a room, as a node holds them for its whole crowd.
+//! One local user's markers and mentions, in 16 bytes per room because a node holds them for all its users.
 
 use hubbub_protocol::ids::{RoomId, Seq};
 
 use super::unread::Unread;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     pub(super) sessions: usize,
@@ -14,7 +13,7 @@ pub(super) struct Reader {
     pub(super) loaded_at: u64,
     /// Sorted by room.
     markers: Vec<(RoomId, Seq)>,
-    /// Mentions after the markers, but for those of everyone. Sorted by room.
+    /// Mentions after the markers, except mentions of everyone. Sorted by room.
     mentions: Vec<(RoomId, Unread)>,
 }
 
@@ -56,7 +55,7 @@ impl Reader {
         }
     }
 
-    /// Moves a marker forward; says whether it did. The room is among [`Reader::rooms`] afterwards in any case.
+    /// Moves a marker forward; returns whether it did. The room is among [`Reader::rooms`] afterwards in any case.
     pub(super) fn read(&mut self, room: RoomId, seq: Seq) -> bool {
         let marker = entry(&mut self.markers, room);
         if seq <= *marker {
@@ -83,7 +82,7 @@ impl Reader {
         }
     }
 
-    /// Takes one back.
+    /// Withdraws an unread mention.
     pub(super) fn remove_mention(&mut self, room: RoomId, seq: Seq) {
         if seq > self.marker(room) {
             self.change_mentions(room, |unread| unread.remove(seq));
@@ -94,7 +93,7 @@ impl Reader {
         self.mentions.clone()
     }
 
-    /// Forgets the mentions that were `counted` earlier, to count them anew.
+    /// Forgets the mentions that were `counted` earlier, to count them again.
     pub(super) fn forget_mentions(&mut self, room: RoomId, counted: &Unread) {
         self.change_mentions(room, |unread| unread.forget(counted));
     }

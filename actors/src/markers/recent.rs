@@ -1,15 +1,15 @@
-//! Markers that moved a moment ago, here or on a node that has told this one: the store may not have them yet.
+//! Recently moved markers, local or reported by other nodes, which the store may not have yet.
 
 use std::collections::BTreeMap;
 
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
-/// Writes of markers after which all that moved before the first of them is in the store, even where it is slow.
+/// Flushes after which a moved marker has reached even a slow store.
 const WRITES: u32 = 8;
 
 type Moved = BTreeMap<(UserId, RoomId), Seq>;
 
-/// See the module. What moved is kept for [`WRITES`] writes at least, and twice as many at most.
+/// Keeps each moved marker for between [`WRITES`] and twice as many flushes.
 #[derive(Debug, Default)]
 pub(super) struct Recent {
     newer: Moved,
@@ -23,14 +23,14 @@ impl Recent {
         *known = (*known).max(seq);
     }
 
-    /// What moved of a user's; a room may come twice.
+    /// A user's recently moved markers; a room may appear twice.
     pub(super) fn of(&self, user: UserId) -> Vec<(RoomId, Seq)> {
         let all = (user, RoomId::from_raw(0))..=(user, RoomId::from_raw(u64::MAX));
         let moved = self.older.range(all.clone()).chain(self.newer.range(all));
         moved.map(|((_, room), seq)| (*room, *seq)).collect()
     }
 
-    /// Markers have been written once more.
+    /// Ages the entries by one flush.
     pub(super) fn written(&mut self) {
         self.writes += 1;
         if self.writes == WRITES {

@@ -2,21 +2,20 @@
 
 use hubbub_protocol::ids::Seq;
 
-/// Mentions that are known one by one: of older ones only the number is.
+/// Mentions tracked individually; older ones are only counted.
 const KNOWN_MAX: usize = 100;
 
-/// See the module.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Unread {
-    /// How many there were up to `counted_to`.
+    /// The number of mentions up to `counted_to`.
     counted: u64,
     counted_to: Seq,
-    /// Later ones, by the events that mention, in order.
+    /// The seqs of later mentions, in order.
     known: Vec<Seq>,
 }
 
 impl Unread {
-    /// How many there are, with those `of_everyone`.
+    /// The number of unread mentions, including `of_everyone`.
     pub(super) fn count(&self, of_everyone: impl Iterator<Item = Seq>) -> u64 {
         let of_everyone =
             of_everyone.filter(|seq| *seq > self.counted_to && self.known.binary_search(seq).is_err());
@@ -40,7 +39,7 @@ impl Unread {
         }
     }
 
-    /// Takes one back that was unread.
+    /// Withdraws an unread mention.
     pub(super) fn remove(&mut self, seq: Seq) {
         if let Ok(at) = self.known.binary_search(&seq) {
             self.known.remove(at);
@@ -49,13 +48,13 @@ impl Unread {
         }
     }
 
-    /// Forgets those of `earlier`, and the older ones of which only the number is known, to count them anew.
+    /// Drops the mentions in `earlier` and the count of older ones, before a recount.
     pub(super) fn forget(&mut self, earlier: &Self) {
         (self.counted, self.counted_to) = (0, Seq(0));
         self.known.retain(|mention| earlier.known.binary_search(mention).is_err());
     }
 
-    /// All up to `seq` are read.
+    /// Marks the mentions up to `seq` as read.
     pub(super) fn read(&mut self, seq: Seq) {
         if seq >= self.counted_to {
             self.counted = 0;

@@ -1,7 +1,7 @@
-//! Mentions that an edit or a deletion took back a moment ago.
+//! Mentions recently withdrawn by an edit or deletion.
 //!
-//! A mention reaches a node by way of the user's home or the store, and its withdrawal comes directly. Without this memory,
-//! a mention that arrives second would count for as long as the user stays.
+//! A mention reaches a node via the user's home or the store, and its withdrawal comes directly. Without this memory, a
+//! mention that arrives second would count for as long as the user stays.
 
 use std::collections::HashMap;
 
@@ -9,13 +9,12 @@ use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
 use crate::room::mentions::MentionChange;
 
-/// Writes of markers for which a withdrawal is kept at least, and half as many as at most: 8 to 16 s.
+/// A withdrawal is kept for between this many flushes and twice as many: 8 to 16 s.
 const WRITES: u32 = 16;
 
-/// Whom an event still mentions; `None` stands for everyone.
+/// Whom an event still mentions; `None` stands foreveryone.
 type Remaining = HashMap<(RoomId, Seq), Vec<Option<UserId>>>;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct Withdrawn {
     newer: Remaining,
@@ -37,7 +36,7 @@ impl Withdrawn {
         remaining.is_some_and(|remaining| !remaining.contains(&whom) && !remaining.contains(&None))
     }
 
-    /// Markers have been written once more.
+    /// Ages the entries by one flush.
     pub(super) fn age(&mut self) {
         self.writes += 1;
         if self.writes == WRITES {

@@ -1,4 +1,4 @@
-//! Tells those who watch a list of members who has come, gone or changed their nickname.
+//! Publishes joins, leaves and nickname changes to the watchers of a member list.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -15,11 +15,11 @@ use hubbub_protocol::{
 
 use super::{MemberList, MemberLists, Watcher};
 
-/// Changes that are told together: a community that many join at once costs a watcher one frame a second.
+/// The batching interval: a burst of joins costs a watcher one frame a second.
 pub(super) const TOGETHER: Duration = Duration::from_secs(1);
 
 impl MemberLists {
-    /// Tells watchers what has changed, again and again.
+    /// The loop that publishes changes to watchers.
     pub(crate) async fn run(self: Arc<Self>) {
         loop {
             self.news.notified().await;
@@ -41,7 +41,7 @@ impl MemberLists {
     async fn publish(&self, list: MemberList, changed: &[UserId]) {
         let (mut joined, mut left) = (Vec::new(), Vec::new());
         for user in changed {
-            // What cannot be read now is left out: the list itself can still be asked for.
+            // Skip entries that cannot be read; clients can still fetch the list.
             match self.has(list, *user).await {
                 Ok(true) => joined.push(*user),
                 Ok(false) => left.push(*user),
@@ -50,7 +50,7 @@ impl MemberLists {
         }
         let mut frames: HashMap<RoomId, Arc<Frame>> = HashMap::new();
         for room in self.watched_rooms(list) {
-            // It may have turned private, or open, since it is watched.
+            // The room's privacy may have changed since the watch began.
             if self.of_room(room).await.is_ok_and(|lists| lists.current == list) {
                 let push = Push::Members { room, joined: joined.clone(), left: left.clone(), changed: Vec::new() };
                 frames.insert(room, Arc::new(Frame::of(&push)));

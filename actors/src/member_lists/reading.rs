@@ -1,4 +1,4 @@
-//! Reads lists of members, as far as they are watched.
+//! Reads the watched parts of member lists.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -8,7 +8,7 @@ use hubbub_protocol::{
 use super::{ListsOfRoom, MemberList, MemberLists};
 use crate::answer::OrUnavailable as _;
 
-/// Furthest place of a list that can be watched: nobody scrolls beyond, and it is read whole.
+/// The last position that can be watched. The list is read from its start, and nobody scrolls this far.
 const WINDOW_MAX: usize = 10_000;
 
 impl MemberLists {
@@ -19,7 +19,7 @@ impl MemberLists {
         }
     }
 
-    /// The people from one place of a list to another, by id.
+    /// The members in a range of positions, ordered by id.
     pub(crate) async fn window(&self, list: MemberList, from: u64, to: u64) -> Result<Vec<UserId>, Refusal> {
         let limit = usize::try_from(to).map_err(|_| Refusal::field("window", "`window` is beyond any list"))?;
         if limit > WINDOW_MAX {
@@ -40,7 +40,7 @@ impl MemberLists {
         Ok(users.into_iter().skip(usize::try_from(from).unwrap_or(usize::MAX)).collect())
     }
 
-    /// The lists of a room's members; of a thread, those of the room that it grew out of.
+    /// A room's member lists; a thread uses its parent's.
     pub(crate) async fn of_room(&self, room: RoomId) -> Result<ListsOfRoom, Refusal> {
         let gone = || Refusal::not_found("room");
         let metadata = self.metadata_cache.room(room).await?.ok_or_else(gone)?;

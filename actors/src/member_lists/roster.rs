@@ -83,7 +83,8 @@ impl Roster {
     }
 
     /// The positions `range` of the list of those who can see `room`, which is not a thread. A member stands under the
-    /// highest role that is listed separately. `context` is that of any user, and `listed` is the room's own member list.
+    /// highest role that is listed separately. `context` is that of any user, and `listed` is the room's own member
+    /// list.
     pub(crate) fn window(
         &self,
         context: &MemberContext,

@@ -52,7 +52,7 @@ impl Rosters {
         Self { store, entries: Mutex::new(entries.expiring_after(AGE_MAX)), known: Mutex::default() }
     }
 
-    /// Takes note that a user's membership or roles have changed, in one community or in any.
+    /// Records that a user's membership or roles have changed, in one community or in any.
     pub(super) fn note(&self, community: Option<CommunityId>, user: UserId) {
         let entries = self.entries.lock();
         let note = |community: &CommunityId| {

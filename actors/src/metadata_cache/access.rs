@@ -20,9 +20,7 @@ use crate::{
 /// What a user may do in a room.
 #[derive(Debug, Clone)]
 pub struct Access {
-    /// The room.
     pub room: Arc<Room>,
-    /// The permissions.
     pub permissions: Permissions,
     /// The automod rules that the user's texts must pass, if there are any.
     pub screening: Option<Arc<Screening>>,

@@ -13,13 +13,12 @@ use hubbub_storage::{
 use super::memberships::Memberships;
 use crate::automod::CompiledPolicy;
 
-/// Room lists or counts that one read of many reads at a time, a part of the connections that read.
+/// Concurrent reads of room lists or counts per batch, a fraction of the read pool.
 const LISTS_AT_ONCE: usize = 4;
 
 type Rooms = Arc<Vec<Arc<Room>>>;
 type AccountAndMemberships = (Option<Arc<User>>, Arc<Memberships>);
 
-/// See the module.
 pub(super) struct BatchReads {
     pub(super) rooms: BatchLoader<RoomId, Arc<Room>>,
     pub(super) communities: BatchLoader<CommunityId, Arc<Community>>,

@@ -1,7 +1,7 @@
-//! A cache of metadata that counts hits and misses, and refuses a value that was read before its key was forgotten.
+//! A metadata cache that counts hits and misses, and rejects a value read before its key was invalidated.
 //!
-//! Each key has a *stamp*, which changes when the key is forgotten. Keys share [`STRIPES`] counters, so forgetting one
-//! key affects almost no other.
+//! Each key has a *stamp*, which changes on invalidation. Keys share [`STRIPES`] counters, so invalidating one key
+//! affects almost no other.
 
 use std::{
     hash::Hash,
@@ -16,7 +16,6 @@ use crate::bounded_cache::BoundedCache;
 /// One cache's statistics since startup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CacheStatus {
-    /// What it caches.
     pub name: &'static str,
     /// Lookups served from the cache.
     pub hits: u64,
@@ -46,7 +45,6 @@ macro_rules! keys {
 
 keys!(CommunityId, RoomId, UserId);
 
-/// See the module.
 pub(super) struct CountedCache<K, V> {
     cache: BoundedCache<K, V>,
     stamps: Box<[AtomicU64]>,
@@ -79,7 +77,7 @@ impl<K: Key, V: Clone + Send + Sync + 'static> CountedCache<K, V> {
         self.stripe(key).load(Ordering::Acquire)
     }
 
-    /// Stores a value, unless its key may have been forgotten since `stamp`; says whether it did.
+    /// Stores a value, unless its key may have been forgotten since `stamp`; returns whether it did.
     pub(super) fn fill(&self, key: K, stamp: u64, value: V) -> bool {
         let _changing = self.changing.lock();
         let is_current = self.stamp(key) == stamp;

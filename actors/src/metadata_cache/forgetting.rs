@@ -7,19 +7,19 @@ use hubbub_protocol::ids::{CommunityId, RoomId, UserId};
 use super::{MetadataCache, counted_cache::between_increments};
 
 impl MetadataCache {
-    /// Grows with every entry that is dropped: while it stands still, what was read before still holds.
+    /// Incremented on every invalidation. Earlier reads stay valid while it is unchanged.
     #[must_use]
     pub fn version(&self) -> u64 {
         self.version.load(Ordering::Acquire)
     }
 
-    /// Grows with every dropped entry that a user's permissions rest on, but not with the memberships of others.
+    /// Incremented on invalidations that affect this user's permissions, but not for other users' memberships.
     #[must_use]
     pub fn version_for(&self, user: UserId) -> u64 {
         self.shared_version.load(Ordering::Acquire) + self.memberships.stamp(user)
     }
 
-    /// Drops every entry: some may have changed without this node being told.
+    /// Drops every entry, in case this node missed invalidations.
     pub fn forget_everything(&self) {
         self.changed_for_all(|| {
             self.rooms.forget_all();

@@ -56,7 +56,7 @@ impl MetadataCache {
         self.cached(&self.participants, room, read).await
     }
 
-    /// The same for several conversations, in the order asked.
+    /// The same for several conversations, in the order given.
     ///
     /// # Errors
     /// `unavailable`.

@@ -1,16 +1,15 @@
-//! What a user belongs to.
+//! A user's memberships of communities and rooms.
 
 use std::sync::Arc;
 
 use hubbub_protocol::ids::{CommunityId, RoomId};
 use hubbub_storage::metadata::Member;
 
-/// See the module.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Memberships {
     /// By community.
     pub(super) communities: Vec<Arc<Member>>,
-    /// Rooms of own membership, by id.
+    /// Rooms in which the user is an explicit member, by id.
     pub(super) rooms: Vec<RoomId>,
 }
 
@@ -21,7 +20,7 @@ impl Memberships {
         self.communities.get(at).cloned()
     }
 
-    /// Whether the user is a member of a room of own membership.
+    /// Whether the user is an explicit member of a room.
     pub(super) fn has(&self, room: RoomId) -> bool {
         self.rooms.binary_search(&room).is_ok()
     }

@@ -15,7 +15,8 @@ use crate::permissions::is_open;
 const NAMES_MAX: usize = 50;
 
 impl MetadataCache {
-    /// Reads the names in `text` into the cache, for [`MetadataCache::cached_name`]. One that cannot be read stays unknown.
+    /// Reads the names in `text` into the cache, for [`MetadataCache::cached_name`]. One that cannot be read stays
+    /// unknown.
     pub(crate) async fn read_names(&self, text: &str) {
         if !text.contains("<@") && !text.contains("<#") {
             return;

@@ -1,6 +1,7 @@
 //! Users with the nicknames that a viewer may know: those in the viewer's own communities.
 //!
-//! Nicknames are part of the memberships, which the read of an account brings along, so they need no query of their own.
+//! Nicknames are part of the memberships, which the read of an account brings along, so they need no query of their
+//! own.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! The deferred events of this node's shards, and which of them may be decided now.
 //!
-//! The store has them all; this is the copy that is worked on.
+//! This is a working copy of the list in the store.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +9,9 @@ use hubbub_storage::inbox::Deferred;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-/// With so many events waiting, at about 50 bytes each, the follower reads no further.
+/// With this many events waiting, at about 50 bytes each, the follower reads no further.
 const EVENTS_MAX: usize = 10_000;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Backlog {
     events: Mutex<BTreeSet<Deferred>>,

@@ -43,7 +43,7 @@ pub(super) struct About {
     pub(super) event_seq: Seq,
     pub(super) by: UserId,
     pub(super) ts: Timestamp,
-    /// Whom it mentions by name, and whether everyone.
+    /// The message's mentions of users and of everyone.
     pub(super) mentioned: Vec<Mention>,
 }
 
@@ -60,7 +60,6 @@ impl About {
     }
 }
 
-/// See the module.
 pub(super) struct Batch<'a> {
     pub(super) deps: &'a Dependencies,
     pub(super) keywords: &'a Keywords,

@@ -1,4 +1,4 @@
-//! Whom a message may concern, before their settings and permissions are considered.
+//! Finds a message's candidate recipients, before settings and permissions are applied.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ pub(super) fn everyone_in(room: &metadata::Room) -> UserId {
 }
 
 impl Batch<'_> {
-    /// Those whom a text concerns.
+    /// The candidate recipients of a text.
     pub(super) async fn of_text(
         &self,
         about: &About,

@@ -14,7 +14,7 @@ use crate::answer::OrUnavailable as _;
 
 /// Events in progress, each with its audience in memory: 2 MB for 50,000 people. Others wait in the backlog.
 const AT_ONCE: usize = 16;
-/// The same for one room, which so cannot take every place.
+/// The limit per room, so that one room cannot take every slot.
 const AT_ONCE_IN_ROOM: usize = 4;
 
 impl Notifications {
@@ -40,7 +40,7 @@ impl Notifications {
             tokio::select! {
                 Some((event, decided)) = running.next() => match decided {
                     Ok(()) => _ = begun.remove(&event),
-                    // It stays among those begun, and so is left to the next call.
+                    // The event stays marked as started, so only the next call retries it.
                     Err(refusal) => result = Err(refusal),
                 },
                 () = backlog.added() => {}

@@ -8,7 +8,6 @@ use crate::{
     user_locks::UserLocks,
 };
 
-/// The dependencies of `Notifications`.
 #[derive(Debug)]
 pub(crate) struct Dependencies {
     pub(crate) env: Arc<Env>,

@@ -12,7 +12,7 @@ use crate::answer::{OrUnavailable, busy};
 
 /// How long notifications are kept.
 const KEPT: Duration = Duration::from_hours(30 * 24);
-/// The longest wait for deferred events, after which a node looks for those that it had to leave.
+/// The polling interval for deferred events that an earlier round left unfinished.
 const DEFERRED_EVERY: Duration = Duration::from_secs(5);
 
 impl Notifications {

@@ -25,7 +25,7 @@ use crate::answer::OrUnavailable;
 
 /// Versions of a message that are searched for the one before an edit.
 const VERSIONS_MAX: usize = 1_000;
-/// Of those who have blocked an author, how many are spared the badge of their `@everyone`.
+/// Limit on the users who are exempted from an `@everyone` because they blocked its author.
 const BLOCKERS_MAX: usize = 10_000;
 /// How long a reply's copy is tried again while its room does not answer, which holds up notifications.
 const MIRROR_FOR_MS: u64 = 60_000;
@@ -33,7 +33,7 @@ const MIRROR_FOR_MS: u64 = 60_000;
 /// The last message of a room in a batch, and those who have been notified of it for a cause of their own.
 type Last = (About, BTreeSet<UserId>);
 
-/// What the events of a batch have added up to so far.
+/// State accumulated over the events of a batch.
 #[derive(Default)]
 struct Run {
     last: BTreeMap<RoomId, Last>,
@@ -46,7 +46,7 @@ impl Run {
     }
 }
 
-/// Whether a text may concern any number of people. Even finding out who they are can take long.
+/// Whether a text may have an unbounded audience, which is slow even to list.
 fn calls_a_crowd(about: &About, mentions: &Mentions) -> bool {
     about.room.community.is_some() && (mentions.everyone || !mentions.roles.is_empty())
 }
@@ -93,7 +93,7 @@ impl Batch<'_> {
                     let first = self.deps.env.store.message(event.room, seq).await.or_unavailable()?;
                     if let Some(first) = first.filter(|first| first.imported.is_none()) {
                         run.follow(*thread, [first.by], Seq(0));
-                        // A thread that was moved here is stored together with its message, and is no news.
+                        // A moved thread is stored together with its message, and notifies nobody.
                         if first.moved.is_none() || first.ts != event.ts {
                             run.follow(*thread, [event.by], Seq(0));
                             Box::pin(self.titled(about, &first)).await?;

@@ -18,16 +18,15 @@ use crate::answer::{OrUnavailable, unless_refused};
 
 /// A notification that could not be pushed for this long is dropped: an hour.
 const PUSH_FOR_MS: u64 = 3_600_000;
-/// How long a node has the pushes that it has taken to itself.
+/// How long a node's lease on pushes lasts.
 pub const LEASE_MS: i64 = 30_000;
-/// The pages that are read beyond a full first one, and their size. So many crowds can be overtaken at once.
+/// The number and size of extra pages read after a full first one. Each can skip one large audience.
 const LATER_PAGES_MAX: usize = 16;
 const LATER_PAGE: usize = 50;
 
-/// What a browser is given to show.
+/// The payload that a browser displays.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct PushContent {
-    /// Why.
     pub reason: Cause,
     /// The message's room.
     pub room: RoomId,
@@ -53,8 +52,8 @@ pub struct DuePush {
 }
 
 impl Notifications {
-    /// Leases pushes that are due, and says whether more may be waiting. Those whose
-    /// message has been read or deleted, or can no longer be seen, are finished here.
+    /// Leases pushes that are due, and returns whether more may be waiting. Those whose message has been read or
+    /// deleted, or can no longer be seen, are finished here.
     ///
     /// # Errors
     /// `unavailable`.
@@ -87,7 +86,7 @@ impl Notifications {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(unknown) => unknown.insert(self.content_of(&newest).await?),
             };
-            // A reminder may be of a message from before the user lost the right to read the history.
+            // A reminder may be of a message from before the user lost the permission to read the history.
             let may_read = access.is_some_and(|access| {
                 newest.cause != Cause::Reminder || access.permissions.has(Permissions::HISTORY)
             });

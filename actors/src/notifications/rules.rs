@@ -1,4 +1,4 @@
-//! The pure rules: what becomes of a message that concerns a user.
+//! Pure rules that decide how a user is notified of a message.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 use jiff::{civil::Time, tz::TimeZone};
 
-/// What is known of a user whom a message concerns.
+/// The settings and state of a candidate recipient.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Recipient {
     /// The level that the user has chosen for the message's own room or thread.

@@ -96,8 +96,8 @@ impl Notifications {
         Ok(())
     }
 
-    /// Removes the level of a room, or of the community with this log. This needs no access, so that a user can clean up
-    /// after leaving.
+    /// Removes the level of a room, or of the community with this log. This needs no access, so that a user can clean
+    /// up after leaving.
     ///
     /// # Errors
     /// `unavailable`.

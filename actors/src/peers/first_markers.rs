@@ -1,4 +1,4 @@
-//! The first read markers of those who join a community or a room: what was said before is no news.
+//! Initial read markers for new members of a community or room, so that earlier messages do not show as unread.
 //!
 //! The owner of the log stores them for all who joined together, then tells every node with one message, and only then
 //! answers the joins. A session that is on a node by then has them from the message, and a later one from the store, so
@@ -27,15 +27,14 @@ use super::{
 };
 use crate::{markers::Markers, metadata_cache::MetadataCache};
 
-/// How long a join waits for a node to take its markers. Past it they still arrive, late.
+/// How long a join waits for a node to acknowledge its markers. They still arrive after a timeout.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
 /// Markers in one statement: at most 0.1 s of the database.
 const WRITE_MAX: usize = 10_000;
 
-/// A user, the log that the user joined, and the event that tells of it.
+/// A user, the joined log, and the seq of the join event.
 type Join = (UserId, RoomId, Seq);
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct FirstMarkers {
     batches: BatchLoader<Join, ()>,
@@ -61,15 +60,14 @@ impl FirstMarkers {
         Self { batches, markers }
     }
 
-    /// Who has just joined begins to read there: at the event `seq` that tells of it, or at the end of all rooms of the
-    /// community whose log this is.
+    /// Sets a new member's markers: to the join event `seq` in a room, or to the heads of all rooms in a community.
     pub(crate) async fn joined(&self, user: UserId, log: RoomId, seq: Seq) {
         if let Err(error) = self.batches.get((user, log, seq)).await {
             tracing::warn!(user.id = %user, %error, "rooms look unread to a new member");
         }
     }
 
-    /// Takes first markers that another node has stored.
+    /// Applies first markers that another node has stored.
     pub(super) fn take(&self, began: &BeganToRead) {
         note(&self.markers, began);
     }
@@ -113,7 +111,7 @@ impl Parts {
         groups.into_iter().map(|(markers, users)| BeganToRead { users, markers }).collect()
     }
 
-    /// The heads of the open rooms in which something was said; `None` if `log` is not a community's.
+    /// The heads of the non-empty open rooms; `None` if `log` is not a community's.
     async fn heads_of_community(&self, log: RoomId) -> Option<Vec<(RoomId, Seq)>> {
         let rooms =
             self.metadata_cache.rooms_of(log.as_community()).await.ok().filter(|rooms| !rooms.is_empty())?;

@@ -84,7 +84,7 @@ enum Tried {
     Replied(Vec<Result<RoomReply, Refusal>>),
     /// Nothing was done.
     NotTaken,
-    /// It may have been carried out.
+    /// It may have been executed.
     Unknown,
 }
 

@@ -1,17 +1,16 @@
-//! Where each user has a home, and which nodes have sessions of the users who live here.
+//! Maps users to home nodes, and tracks which nodes have sessions of the users homed here.
 //!
-//! A user's *home* is the node that owns the shard of the user's id. It knows which nodes have the user, so that what
-//! is for the user goes there and nowhere else: one message to the home for all the users who live there, one from it
-//! to each node that has some of them ([`super::notifier`]).
+//! A user's *home* is the node that owns the shard of the user's id. It routes updates only to nodes that have the
+//! user: the sender sends one message per home, and the home one per destination node ([`super::notifier`]).
 //!
 //! # Invariants
 //!
-//! * While links and map stand still, nothing that is sent to a user is lost on the way to a device that the home has
-//!   heard of ([`super::reports`]), and it comes once.
-//! * What was reported under an older epoch of the shard may be outdated: in between another node may have been the
-//!   home, and was told of the end. It counts until every node has had the time to report anew, and no longer.
-//! * Whoever knows less sends to more: a home that is new, or has a new link, sends to every node for a while; whoever
-//!   cannot reach a home, or is taken for one by mistake, tells all nodes.
+//! * While links and the map are stable, an update reaches each device known to the home ([`super::reports`]) exactly
+//!   once.
+//! * A report from an older epoch may be stale, since an interim home may have received its withdrawal. It counts only
+//!   until every node has had time to report again.
+//! * Uncertain routing falls back to broadcast: for a while after a home or its link is new, when a home is
+//!   unreachable, and when a node is mistaken for the home.
 
 use std::{
     collections::{BTreeMap, HashMap, HashSet},
@@ -33,35 +32,34 @@ use tokio::sync::oneshot;
 use super::{Peers, outbox::Outbox, wire::UserUpdate};
 use crate::{env::Env, user::presence::NodePresence};
 
-/// What a node has of a user, as far as sending goes.
+/// A node's state for one user, as needed for routing.
 #[derive(Debug, Clone, Copy)]
 struct Reach {
     devices: bool,
     sessions: bool,
-    /// Of the shard, as the node knew it.
+    /// The epoch of the home's shard, as the reporting node knew it.
     epoch: Epoch,
 }
 
-/// Things that are new for a while; the number tells a thing from itself, when it becomes new once more.
+/// Unsettled entries, each with a generation number that changes when it is added again.
 type Fresh<T> = Mutex<HashMap<T, u64>>;
 
-/// Shards that a node has got, each with its number among what is new.
+/// Newly acquired shards, each with its generation number.
 pub(crate) type NewShards = Vec<(ShardId, u64)>;
 
-/// See the module.
 #[derive(Debug)]
 pub struct Homes {
     env: Arc<Env>,
     pub(super) peers: Peers,
-    /// Nodes with a session, of the users who live here.
+    /// For each user homed here, the nodes with a session.
     reached: Mutex<HashMap<UserId, BTreeMap<NodeId, Reach>>>,
-    /// Shards that this node has, and since which epoch.
+    /// This node's shards, with their epochs.
     shards: Mutex<HashMap<ShardId, Epoch>>,
-    /// Those that it got a moment ago: not every node has reported yet.
+    /// Recently acquired shards, for which some nodes may not have reported yet.
     new_shards: Fresh<ShardId>,
     /// Nodes whose link is new: they have not reported yet either.
     new_nodes: Fresh<NodeId>,
-    /// The next number of what is new; 0 is for what is new as the node begins.
+    /// The next generation number; 0 is used at startup.
     next: AtomicU64,
     /// Reports that are on their way.
     pub(super) outbox: Outbox,
@@ -90,7 +88,7 @@ impl Homes {
         self.env.shard_of(RoomId::from_raw(user.raw()))
     }
 
-    /// Who owns it, as far as this node knows.
+    /// The ownership of the user's shard, as far as this node knows.
     pub(crate) fn ownership_of(&self, user: UserId) -> Ownership {
         self.env.ports.placement.ownership(self.shard_of(user))
     }
@@ -105,14 +103,14 @@ impl Homes {
         self.home_of(user) == self.env.this_node()
     }
 
-    /// Whether every node has had the time to tell what it has of this user. A shard that the map has just given to
-    /// this node is not settled, also before this is told of it.
+    /// Whether every node has had time to report on this user. A newly assigned shard is unsettled even before
+    /// [`Self::map_changed`] is called.
     pub(crate) fn is_settled(&self, user: UserId) -> bool {
         let shard = self.shard_of(user);
         self.shards.lock().contains_key(&shard) && !self.new_shards.lock().contains_key(&shard)
     }
 
-    /// Takes note of what a node has of a user.
+    /// Records a node's report on a user.
     pub(super) fn node_reported(&self, user: UserId, node: NodeId, has: &NodePresence, epoch: Epoch) {
         let mut reached = self.reached.lock();
         if has.sessions || has.devices {
@@ -126,10 +124,10 @@ impl Homes {
         }
     }
 
-    /// The other nodes that want this update of a user who lives here.
+    /// The other nodes that need this update for a user homed here.
     fn nodes_for(&self, user: UserId, update: &UserUpdate) -> Vec<NodeId> {
         let wants = |reach: &Reach| match update {
-            // A session whose client is away is taken over with the markers that its node has.
+            // A disconnected session resumes with the markers that its node has.
             UserUpdate::Push { push, .. } => reach.devices || reach.sessions && is_read(push),
             UserUpdate::Mention { .. } => reach.sessions,
         };
@@ -144,7 +142,7 @@ impl Homes {
         let new_nodes: Vec<NodeId> = self.new_nodes.lock().keys().copied().collect();
         let mut of_node: BTreeMap<NodeId, Vec<UserId>> = BTreeMap::new();
         for user in users {
-            // Whoever takes this node for the home by mistake has told nobody else either.
+            // A sender that mistakes this node for the home has not notified any other node.
             let nodes: HashSet<NodeId> = if self.is_local(*user) && self.is_settled(*user) {
                 self.nodes_for(*user, update).into_iter().chain(new_nodes.iter().copied()).collect()
             } else {
@@ -160,7 +158,7 @@ impl Homes {
         self.next.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// The node begins: gives its shards, none of which it knows anything of if there are others.
+    /// Returns this node's shards at startup. In a cluster they all start unsettled.
     pub(crate) fn start(&self) -> NewShards {
         if self.peers.live().is_empty() {
             return NewShards::new();
@@ -170,7 +168,7 @@ impl Homes {
         ours
     }
 
-    /// Takes note of shards that are this node's, or not any more; gives those it has got, or has under a new epoch.
+    /// Updates shard ownership. Returns the shards that were acquired or have a new epoch.
     pub(crate) fn map_changed(&self, shards: &[ShardId]) -> NewShards {
         let (placement, me) = (&self.env.ports.placement, self.env.this_node());
         let (mut got, mut lost) = (NewShards::new(), HashSet::new());
@@ -191,7 +189,7 @@ impl Homes {
         got
     }
 
-    /// Every node has had the time to report what it has of these shards; gives those that are not new once more.
+    /// Marks these shards as settled and returns them, except those acquired again since.
     pub(crate) fn settle(&self, got: &NewShards) -> HashSet<ShardId> {
         let settled = take_old(&self.new_shards, got);
         self.reached.lock().retain(|user, nodes| {
@@ -204,7 +202,7 @@ impl Homes {
         settled
     }
 
-    /// There is a new link to a node; gives its number.
+    /// Records a new link to a node, and returns its generation number.
     pub(crate) fn node_found(&self, node: NodeId) -> u64 {
         let link = self.number();
         self.new_nodes.lock().insert(node, link);
@@ -216,7 +214,7 @@ impl Homes {
         take_old(&self.new_nodes, &[(node, link)]);
     }
 
-    /// The link to a node is gone, and so is what it has told.
+    /// Drops a node's reports after its link breaks.
     pub(crate) fn node_lost(&self, node: NodeId) {
         self.new_nodes.lock().remove(&node);
         self.outbox.forget(node);
@@ -226,13 +224,13 @@ impl Homes {
         });
     }
 
-    /// Tells `known` once `home` has taken what was reported of the user; dropped when it cannot be reached.
+    /// Signals `known` once `home` acknowledges the user's reports; drops it if `home` is unreachable.
     pub(crate) fn tell_when_taken(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
         self.outbox.tell_when_taken(home, user, known);
     }
 }
 
-/// Takes out what has not become new once more; gives it.
+/// Removes and returns the entries whose generation is unchanged.
 fn take_old<T: Copy + Eq + Hash>(fresh: &Fresh<T>, old: &[(T, u64)]) -> HashSet<T> {
     let mut fresh = fresh.lock();
     let old = old.iter().filter(|(thing, number)| fresh.get(thing) == Some(number));
@@ -241,7 +239,7 @@ fn take_old<T: Copy + Eq + Hash>(fresh: &Fresh<T>, old: &[(T, u64)]) -> HashSet<
     old
 }
 
-/// Whether a push tells how far its user has read.
+/// Whether a push carries a read marker.
 pub(super) fn is_read(push: &[u8]) -> bool {
     push.starts_with(br#"{"ev":"read""#)
 }

@@ -1,4 +1,4 @@
-//! Takes what the actors of other nodes send.
+//! Handles messages from the actors of other nodes.
 
 use std::{sync::Arc, time::Instant};
 
@@ -30,32 +30,25 @@ use crate::{
     user::Users,
 };
 
-/// What the inbox hands messages to.
 #[derive(Debug)]
 pub struct Dependencies {
     /// Packs replies.
     pub(crate) peers: Peers,
     /// Rooms that are ordered here.
     pub(crate) rooms: Rooms,
-    /// What happens in rooms.
     pub(crate) links: Arc<RoomLinks>,
-    /// How far rooms have got.
     pub(crate) heads: Arc<Heads>,
-    /// What is for users.
     pub(crate) notifier: Arc<Notifier>,
     /// Changed metadata and lost permissions.
     pub(crate) invalidator: Arc<Invalidator>,
-    /// Sessions whose client is back elsewhere, or was signed out.
+    /// For session takeover and sign-out.
     pub(crate) sessions: Arc<SessionRegistry>,
-    /// Reports of users.
     pub(crate) users: Users,
-    /// What rooms cost.
     pub(crate) hot: Arc<HotRooms>,
-    /// What the rest of the node has to hear or say.
     pub(crate) callbacks: Arc<Callbacks>,
 }
 
-/// The inbox of a node's actors. What it does not know, it leaves to the one behind it.
+/// The inbox of a node's actors. Unknown messages are passed to the next inbox.
 #[derive(Debug, Clone)]
 pub struct HubInbox {
     deps: Arc<Dependencies>,
@@ -94,7 +87,7 @@ impl HubInbox {
             return ready(self.packed(&Subscribed { head: None, elsewhere: 0 }));
         }
         let (reply, told) = oneshot::channel();
-        // Done at once, so that whoever stops watching next is heard after this.
+        // Done synchronously, so that a later unsubscribe cannot overtake it.
         self.deps.rooms.subscribe_node(room, from, people, reply);
         let inbox = self.clone();
         Box::pin(async move {

@@ -1,11 +1,10 @@
-//! Makes every node forget changed metadata and enforce lost permissions, before the change is answered.
+//! Invalidates changed metadata and enforces lost permissions on every node, before the change is acknowledged.
 //!
-//! A node that a change cannot be told to is gone, or cut off. One that is cut off finds its links broken within 4 s,
-//! and from then on trusts no cached entry for longer than [`DISTRUST_EVERY`]: it forgets all it knows and checks its
-//! followers again, until every link stands again, and twice more. So no right outlives its end by more than 6 s.
+//! A node that misses an invalidation is dead or partitioned. A partitioned node detects its broken links within 4 s.
+//! It then clears its cache and rechecks its followers every [`DISTRUST_EVERY`], until two rounds after all links are
+//! restored. A revoked permission therefore lasts at most 6 s.
 //!
-//! A process that was stopped for a moment finds its links whole, and may have been taken for dead meanwhile. It does the same
-//! as soon as it goes on.
+//! A briefly suspended process keeps its links but may have been marked down. It does the same as soon as it continues.
 
 mod older_nodes;
 mod revoking;
@@ -44,19 +43,18 @@ use crate::{
     user::{UserMessage, UserRegistry},
 };
 
-/// How long a node that is cut off from another believes what it has read: with the 4 s after which a silent link is
-/// broken, no right outlives its end by more than 6 s.
+/// The cache lifetime during a partition. With the 4 s link timeout, a revoked permission lasts at most 6 s.
 const DISTRUST_EVERY: Duration = Duration::from_secs(2);
-/// How often a node looks whether it was stopped.
+/// How often a node checks whether its process was suspended.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// The shortest stop that counts: a node is taken for dead after 1.5 s.
+/// The shortest suspension that counts; a node is marked down after 1.5 s.
 const STOPPED_MIN: Duration = Duration::from_secs(1);
 /// Rooms whose heads are read in one query.
 const HEADS_AT_ONCE: usize = 1_000;
 /// Followers checked at the same time while a link is broken, so that other reads get their turn.
 const CHECKS_AT_ONCE: usize = 8;
 
-/// What an [`Invalidator`] uses.
+/// Propagates invalidations and revocations to all nodes.
 #[derive(Debug)]
 pub struct Invalidator {
     pub(crate) env: Arc<Env>,
@@ -73,7 +71,7 @@ pub struct Invalidator {
     pub(crate) checks: Checks,
 }
 
-/// Turns at checking followers.
+/// Limits concurrent follower checks.
 #[derive(Debug)]
 pub(crate) struct Checks(Semaphore);
 
@@ -84,13 +82,13 @@ impl Default for Checks {
 }
 
 impl Invalidator {
-    /// Forgets metadata that has changed, here and on every other node; returns once nobody acts on the old values.
+    /// Invalidates changed metadata on every node; returns once the old values are no longer used.
     pub async fn metadata_changed(&self, metadata: Vec<MetadataChange>) {
         self.forget(&metadata);
         self.peers.request_all::<Ack>(&MetadataChanged { metadata }).await;
     }
 
-    /// Forgets metadata here.
+    /// Invalidates metadata on this node.
     pub(super) fn forget(&self, metadata: &[MetadataChange]) {
         let metadata_cache = &self.metadata_cache;
         self.member_lists.metadata_changed(metadata);
@@ -111,7 +109,7 @@ impl Invalidator {
                 MetadataChange::RoomMember { room, user } => metadata_cache.forget_room_member(*room, *user),
                 MetadataChange::RoomsOfMember { rooms, user } => {
                     metadata_cache.forget_rooms_of_member(rooms, *user);
-                    // See `MetadataChange::nickname`. Whoever is not here is watched by nobody here.
+                    // See `MetadataChange::nickname`. A user who is not in memory has no local watchers.
                     if let [log] = rooms[..] {
                         let _ =
                             self.users.send(*user, UserMessage::NicknameChanged { community: log.as_community() });
@@ -127,8 +125,8 @@ impl Invalidator {
         self.syncer.everything_changed();
     }
 
-    /// Checks the followers of a relay by metadata read now, and takes those out that have lost the permission; `then` tells
-    /// the relay of a newer seq in the log.
+    /// Rechecks a relay's followers against fresh metadata and revokes those without access. `then` is a newer head to
+    /// send to the relay afterwards.
     pub(crate) async fn check_followers(
         self: Arc<Self>,
         room: RoomId,
@@ -158,7 +156,7 @@ impl Invalidator {
         self.reachability.node_lost(node);
     }
 
-    /// There is a new link to a node: what it told of while there was none was missed.
+    /// Handles a new link to a node, whose invalidations may have been missed.
     pub(super) fn node_found(&self, node: NodeId) {
         if self.reachability.node_found(node) {
             self.forget_everything();
@@ -170,7 +168,7 @@ impl Invalidator {
         self.reachability.link_changed(&self.peers.live());
     }
 
-    /// While any member that is not down cannot be reached, and for a while after: drops every cached entry repeatedly.
+    /// Clears the cache periodically while any live member is unreachable, and for a while afterwards.
     pub(crate) async fn run(self: Arc<Self>) {
         let mut has_distrusted = false;
         loop {
@@ -186,7 +184,7 @@ impl Invalidator {
             has_distrusted = true;
             self.forget_everything();
             let relays = self.slots.relays();
-            // Read before anybody is checked: whoever was removed before the head was stored is revoked ahead of it.
+            // Read the heads first, so that a user removed before a head was committed is revoked before its delivery.
             let heads = self.heads_of_the_unreachable(&relays).await;
             for (room, relay) in relays {
                 let _ = relay.cast(RelayMessage::CheckFollowers { then: heads.get(&room).copied() });
@@ -194,8 +192,8 @@ impl Invalidator {
         }
     }
 
-    /// How far the rooms have got whose owners cannot be reached, of those that have a relay here: so those who follow
-    /// them here are told of what others store, if later. What cannot be read now is read the next time.
+    /// Reads the heads of locally relayed rooms whose owners are unreachable, so that followers still get their events.
+    /// Failed reads are retried in the next round.
     async fn heads_of_the_unreachable(&self, relays: &[(RoomId, ActorRef<RelayMessage>)]) -> HashMap<RoomId, Seq> {
         let nodes = self.reachability.unreachable();
         let unreachable = |room: &RoomId| nodes.contains(&self.env.ownership_of(*room).owner);
@@ -209,7 +207,7 @@ impl Invalidator {
     }
 }
 
-/// Waits until the next round is due, or this process goes on after it was stopped; says whether it was.
+/// Waits for the next round or the end of a suspension; returns whether the process was suspended.
 async fn next_round() -> bool {
     let begun = Instant::now();
     while begun.elapsed() < DISTRUST_EVERY {

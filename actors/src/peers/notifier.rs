@@ -1,15 +1,15 @@
-//! Sends to users, wherever they are: pushes for their devices, mentions for their counts.
+//! Sends pushes and mentions to users on any node.
 //!
-//! Here at once, and elsewhere by way of their homes ([`super::homes`]).
+//! Local users are served directly, and remote ones through their homes ([`super::homes`]).
 //!
 //! * [`audience`] which connected users a push about a community is for.
 //! * [`events`] who is notified of an event that is on disk.
-//! * [`markers`] how far users have read, told between nodes.
+//! * [`markers`] shares read markers between nodes.
 //! * [`threads`] mentions in threads that their users do not follow.
 //!
 //! # Failure
 //!
-//! A full stream or a link that breaks loses what was under way; nobody depends on it.
+//! Delivery is best effort: a full stream or broken link drops the updates in flight.
 
 mod audience;
 mod events;
@@ -43,12 +43,11 @@ use crate::{
     user::{UserMessage, UserRegistry},
 };
 
-/// The stream for it: one, so that what one node sends to a user keeps its order.
+/// A single stream, so that one node's updates to a user stay in order.
 const USERS: Stream = Class::Deliver.stream_for(0);
 /// Users of one message: 64 KiB of ids.
 const USERS_MAX: usize = 8_192;
 
-/// See the module.
 #[derive(Debug)]
 pub struct Notifier {
     pub(crate) env: Arc<Env>,
@@ -63,8 +62,7 @@ pub struct Notifier {
 }
 
 impl Notifier {
-    /// Sends `push` to every device of each of `users`, but to that of one session, wherever it is connected; nobody
-    /// misses it when it is lost.
+    /// Sends `push` to all devices of `users` on any node, except the session `except`. Best effort.
     pub fn push(&self, users: &[UserId], push: &Push, except: Option<SessionId>) {
         if users.is_empty() {
             return;
@@ -81,12 +79,12 @@ impl Notifier {
 
     fn push_here(&self, users: &[UserId], frame: &Arc<Frame>, except: Option<SessionId>) {
         for user in users {
-            // Whoever is not here has no device here.
+            // A user who is not in memory has no local devices.
             let _ = self.users.send(*user, UserMessage::Push { frame: frame.clone(), except });
         }
     }
 
-    /// Counts what the event `seq` has changed of the mentions of a message, for those who are here or elsewhere.
+    /// Applies the mention changes of event `seq` for local and remote users.
     fn mentions_changed(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
         self.markers.mentions_changed(mention_change);
         self.announce_in_thread(mention_change);
@@ -106,7 +104,7 @@ impl Notifier {
             .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
     }
 
-    /// Sends an update to users who are on other nodes, by way of their homes.
+    /// Sends an update to users who are on other nodes, via their homes.
     fn send_elsewhere(&self, users: &[UserId], update: impl FnOnce() -> UserUpdate) {
         if users.is_empty() || self.peers.live().is_empty() {
             return;
@@ -127,14 +125,14 @@ impl Notifier {
         if home == self.env.this_node() {
             self.send_as_home(&users, update, None);
         } else if !self.send(home, &ViaHome { users: users.clone(), update: update.clone() }) {
-            // Whoever cannot reach the home tells every other node.
+            // The home is unreachable, so broadcast instead.
             for node in self.peers.live().iter().filter(|node| **node != home) {
                 self.send_to_node(*node, users.clone(), update);
             }
         }
     }
 
-    /// Sends to the nodes that have users who live here, but not to `from`, which has told its own.
+    /// Forwards an update for users homed here to their nodes, except `from`, which has already applied it.
     fn send_as_home(&self, users: &[UserId], update: &UserUpdate, from: Option<NodeId>) {
         for (node, users) in self.homes.route(users, update) {
             if Some(node) != from {
@@ -152,14 +150,14 @@ impl Notifier {
         };
     }
 
-    /// Sends to a node; says whether it could.
+    /// Sends to a node; returns whether that succeeded.
     fn send(&self, node: NodeId, message: &impl PeerMessage) -> bool {
         let Some(envelope) = self.peers.pack(message) else { return true };
         let sent = self.peers.bus().send(node, USERS, envelope);
         sent.inspect_err(|error| tracing::debug!(node.id = %node, %error, "could not tell a node of users")).is_ok()
     }
 
-    /// Takes a push of another node's for the devices here. One that tells how far they have read moves markers, too.
+    /// Delivers another node's push to local devices. A `read` push also moves markers.
     pub(super) fn take_push(&self, users: &[UserId], push: &Bytes, except: Option<SessionId>) {
         if is_read(push)
             && let Ok(Push::Read { room, seq }) = serde_json::from_slice(push)
@@ -171,13 +169,13 @@ impl Notifier {
         self.push_here(users, &Arc::new(Frame::new(push)), except);
     }
 
-    /// Counts a mention that another node tells of.
+    /// Counts a mention reported by another node.
     pub(super) fn take_mention(&self, users: &[UserId], room: RoomId, seq: Seq) {
         users.iter().for_each(|user| self.markers.mentioned(*user, room, seq));
         self.slots.with_relay(room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
     }
 
-    /// Counts what another node tells of the mentions of a message.
+    /// Applies a mention change reported by another node.
     pub(super) fn take_mention_change(self: &Arc<Self>, mention_change: &MentionChange) {
         self.markers.mentions_changed(mention_change);
         self.announce_in_thread(mention_change);
@@ -192,7 +190,7 @@ impl Notifier {
             .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
     }
 
-    /// Takes what another node has for users who live here.
+    /// Handles another node's update for users homed here.
     pub(super) fn take_as_home(&self, from: NodeId, ViaHome { users, update }: &ViaHome) {
         match update {
             UserUpdate::Push { push, except } => self.take_push(users, push, *except),

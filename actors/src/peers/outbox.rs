@@ -11,7 +11,7 @@ use super::wire::Report;
 /// Reports in one message: at most 450 KB, as a user's line has at most 128 characters and an emoji 66.
 const BATCH_MAX: usize = 512;
 
-/// Of one user to one node at most one report of each kind waits.
+/// At most one report is queued per node, user and kind.
 type Key = (UserId, bool);
 
 impl Report {
@@ -23,16 +23,16 @@ impl Report {
 #[derive(Debug, Default)]
 struct Waiting {
     reports: BTreeMap<Key, Report>,
-    /// Told once the home has what was reported of the user.
+    /// Signalled once the home acknowledges the user's reports.
     waiters: Vec<(UserId, oneshot::Sender<()>)>,
 }
 
-/// Reports that are on their way, by receiver. A node stands here as long as a task sends to it.
+/// Queued reports by receiver. A node has an entry while a task is sending to it.
 #[derive(Debug, Default)]
 pub(crate) struct Outbox(Mutex<HashMap<NodeId, Waiting>>);
 
 impl Outbox {
-    /// Puts a report in; says whether nobody sends to that node yet.
+    /// Queues a report; returns whether a sending task must be started for that node.
     #[must_use]
     pub(super) fn put(&self, to: NodeId, user: UserId, report: Report) -> bool {
         let mut all = self.0.lock();
@@ -41,26 +41,26 @@ impl Outbox {
         !sending
     }
 
-    /// Tells `known` once `home` has taken what was reported of the user, at once if nothing is under way; dropped
-    /// when it cannot be reached.
+    /// Signals `known` once `home` acknowledges the user's reports, or immediately if none are pending. Drops it if
+    /// `home` is unreachable.
     pub(crate) fn tell_when_taken(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
         match self.0.lock().get_mut(&home) {
             Some(waiting) => waiting.waiters.push((user, known)),
-            // Whoever stopped waiting goes on without.
+            // The receiver may be gone.
             None => {
                 let _: Result<(), ()> = known.send(());
             }
         }
     }
 
-    /// Forgets what a node was to be told: its link is broken.
+    /// Drops the reports for a node whose link is broken.
     pub(super) fn forget(&self, node: NodeId) {
         if let Some(waiting) = self.0.lock().get_mut(&node) {
             *waiting = Waiting::default();
         }
     }
 
-    /// The next batch; `None`, and the node is taken out, when there is none.
+    /// The next batch. If there is none, removes the node's entry and returns `None`.
     pub(super) fn next(&self, to: NodeId) -> Option<Vec<(UserId, Report)>> {
         let mut all = self.0.lock();
         let waiting = all.get_mut(&to)?;
@@ -76,7 +76,7 @@ impl Outbox {
         Some(taken.collect())
     }
 
-    /// Puts back what was not taken, unless something newer waits.
+    /// Requeues unacknowledged reports, unless newer ones are queued.
     pub(super) fn put_back(&self, to: NodeId, reports: impl IntoIterator<Item = (UserId, Report)>) {
         if let Some(waiting) = self.0.lock().get_mut(&to) {
             for (user, report) in reports {
@@ -85,7 +85,7 @@ impl Outbox {
         }
     }
 
-    /// Tells those whose users have nothing to report any more.
+    /// Signals the waiters whose users have no pending reports.
     pub(super) fn taken(&self, to: NodeId) {
         if let Some(waiting) = self.0.lock().get_mut(&to) {
             let (later, now) = std::mem::take(&mut waiting.waiters)

@@ -8,43 +8,42 @@ use std::{
 use hubbub_protocol::ids::NodeId;
 use parking_lot::Mutex;
 
-/// Rounds for which metadata is distrusted after a link has changed: what happened while it was broken was told to nobody
-/// here, and the far end may find the new link some moments later than this one, so one is too little.
+/// Rounds for which the cache is distrusted after a link changes, since invalidations may have been missed. One is not
+/// enough, because the peer may notice the new link later than this node.
 const DISTRUST_ROUNDS: u32 = 2;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct Reachability {
-    /// Nodes whose link is broken, of those that are members and not down.
+    /// Live members whose link is broken.
     unreachable: Mutex<HashSet<NodeId>>,
-    /// Rounds for which metadata is still distrusted though every link stands again.
+    /// Remaining rounds of distrust after all links are restored.
     rounds_left: AtomicU32,
 }
 
 impl Reachability {
-    /// Takes note of a broken link.
+    /// Records a broken link.
     pub(super) fn node_lost(&self, node: NodeId) {
         self.unreachable.lock().insert(node);
     }
 
-    /// Takes note of a new link; says whether there was a broken one before.
+    /// Records a new link; returns whether there was a broken one before.
     pub(super) fn node_found(&self, node: NodeId) -> bool {
         self.unreachable.lock().remove(&node)
     }
 
-    /// A link has changed: what was told meanwhile may have been missed.
+    /// Starts distrusting the cache, since invalidations may have been missed.
     pub(super) fn link_changed(&self, live_peers: &[NodeId]) {
         self.rounds_left.store(DISTRUST_ROUNDS, Ordering::Release);
-        // A member that is down, or none any more, cuts nobody off.
+        // A member that is down or removed does not count as a partition.
         self.unreachable.lock().retain(|node| live_peers.contains(node));
     }
 
-    /// This process was stopped: the others may have taken it for dead, and told it nothing.
+    /// Records that this process was suspended; peers may have marked it down and skipped its invalidations.
     pub(super) fn was_stopped(&self) {
         self.rounds_left.store(DISTRUST_ROUNDS, Ordering::Release);
     }
 
-    /// Whether a node that should be there cannot be reached.
+    /// Whether a live member is unreachable.
     pub(crate) fn is_unreachable(&self, node: NodeId) -> bool {
         self.unreachable.lock().contains(&node)
     }
@@ -60,7 +59,7 @@ impl Reachability {
         if left == 0 && self.unreachable.lock().is_empty() {
             return false;
         }
-        // A link that changes meanwhile begins anew.
+        // A concurrent link change restarts the count.
         let less = left.saturating_sub(1);
         let _ = self.rounds_left.compare_exchange(left, less, Ordering::AcqRel, Ordering::Acquire);
         true

@@ -1,13 +1,13 @@
-//! Reports of users' presence between their homes and the nodes that have them: sent until they are taken.
+//! Sends presence reports between homes and other nodes, retrying until they are acknowledged.
 //!
-//! For each node and user only the newest report waits. One batch at a time is under way to a node; what comes
-//! meanwhile makes up the next, so a herd of devices costs few messages. A report that a node refuses, because its
-//! map does not say yet that it is the user's home, is sent again.
+//! Only the newest report per node and user is queued. One batch per node is in flight while the next accumulates, so a
+//! burst of connections costs few messages. A report is resent if the receiver's map does not yet make it the user's
+//! home.
 //!
 //! # Invariants
 //!
-//! * A report is taken out only when its receiver has it, when a newer one replaces it, when it has no receiver any
-//!   more, or when the link breaks: a new link has everything reported anew.
+//! * A report is removed only when it is acknowledged, superseded or left without a receiver, or when the link breaks.
+//!   Everything is reported again over a new link.
 //! * Bound: one report for each node, user and kind, of the users with an actor here.
 
 use std::{sync::Arc, time::Duration};
@@ -21,28 +21,27 @@ use super::{
 };
 use crate::user::{UserMessage, Users};
 
-/// How long a node may take to take a batch.
+/// How long a node may take to acknowledge a batch.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(2);
 /// First pause before sending again, doubled up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_millis(20);
-/// Longest pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
-/// Failures in a row after which a node is given up: half a minute. A new link has everything reported anew.
+/// Consecutive failures before giving up on a node: half a minute. Everything is reported again over a new link.
 const FAILURES_MAX: u32 = 30;
 
 impl Homes {
-    /// Has a report sent until it is taken.
+    /// Queues a report, which is resent until it is acknowledged.
     pub(crate) fn report(self: &Arc<Self>, to: NodeId, user: UserId, report: Report) {
         if self.outbox.put(to, user, report) {
             tokio::spawn(self.clone().send_reports(to));
         }
     }
 
-    /// Sends what waits for a node, until nothing does.
+    /// Drains the reports queued for a node.
     async fn send_reports(self: Arc<Self>, to: NodeId) {
         let (mut pause, mut failures) = (PAUSE_MIN, 0);
         while let Some(mut batch) = self.outbox.next(to) {
-            // A home that has moved is not told what its successor is.
+            // Drop reports for users whose home node has changed.
             batch.retain(|(user, report)| matches!(report, Report::OfHome(_)) || self.home_of(*user) == to);
             let refused = match self.send_batch(to, &batch).await {
                 Some(not_home) => {
@@ -71,7 +70,7 @@ impl Homes {
         }
     }
 
-    /// Sends a batch; gives the users whose home the receiver is not, `None` when it did not answer.
+    /// Sends a batch. Returns the users who are not homed on the receiver, or `None` without a response.
     async fn send_batch(&self, to: NodeId, batch: &[(UserId, Report)]) -> Option<Vec<UserId>> {
         if batch.is_empty() {
             return Some(Vec::new());
@@ -83,7 +82,7 @@ impl Homes {
 }
 
 impl Users {
-    /// Takes reports of another node's; gives the users whose home this one is not.
+    /// Applies another node's reports; returns the users who are not homed here.
     pub(super) fn take_reports(&self, homes: &Homes, from: NodeId, reports: UserReports) -> UserReportsReply {
         let mut not_home = Vec::new();
         for (user, report) in reports.reports {

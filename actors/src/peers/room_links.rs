@@ -1,8 +1,7 @@
-//! What a room's owner and the nodes that subscribe to the room send each other.
+//! Traffic between a room's owner and its subscriber nodes.
 //!
-//! The owner sends each subscriber node what it commits; where very many subscribe, some of them send it on to others, along
-//! the branches of [`super::tree`]. A node whose stream is full is sent nothing but the newest seq, again until that gets
-//! through: its relay reads the rest from the log.
+//! The owner sends its commits to each subscriber node, through a [`super::tree`] if there are many. A node whose
+//! stream is full is sent only the head, with retries, and its relay reads the events from the log.
 
 use std::sync::Arc;
 
@@ -25,7 +24,6 @@ use crate::{
     slots::Slots,
 };
 
-/// See the module.
 #[derive(Debug)]
 pub struct RoomLinks {
     env: Arc<Env>,
@@ -34,30 +32,30 @@ pub struct RoomLinks {
     forwarded: ForwardedRooms,
 }
 
-/// What became of sending something to another node.
+/// The outcome of a send to another node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SendOutcome {
     /// It is on its way.
     Sent,
     /// The stream is full.
     Busy,
-    /// The node has no link, and subscribes anew once it has.
+    /// The node has no link, and subscribes again once it has.
     NoLink,
 }
 
-/// As the owner of a room.
+/// The owner's side.
 impl RoomLinks {
     pub(crate) fn new(env: Arc<Env>, peers: Peers, slots: Arc<Slots>) -> Self {
         Self { env, peers, slots, forwarded: ForwardedRooms::default() }
     }
 
-    /// Events as they are sent; `None` when they are too many for one message.
+    /// Encodes events; `None` if they do not fit into one message.
     pub(crate) fn pack(&self, room: RoomId, deliveries: &[Delivery]) -> Option<Envelope> {
         let events = deliveries.iter().map(to_send).collect();
         Envelope::pack(self.peers.map_version(), &Deliver { room, events }).ok()
     }
 
-    /// Sends packed events to a node, and to those behind it.
+    /// Sends encoded events down one branch of the tree.
     pub(crate) fn send_along(&self, room: RoomId, branch: &Branch, packed: &Envelope) -> SendOutcome {
         if branch.onward.is_empty() {
             return self.send_packed(room, branch.to, packed.clone());
@@ -89,26 +87,26 @@ impl RoomLinks {
         }
     }
 
-    /// Takes note of how many people follow a room on `from`.
+    /// Records how many people follow a room on `from`.
     pub(super) fn take_people(&self, from: NodeId, People { room, people }: &People) {
         if self.slots.count_people(*room, from, *people) {
             self.slots.with_room(*room, |actor| actor.cast(RoomMessage::SendPeople { timer: false }).is_ok());
         }
     }
 
-    /// Takes note of nodes that may have missed events.
+    /// Records nodes that may have missed events.
     pub(super) fn take_missed(&self, Missed { room, nodes }: Missed) {
         self.slots.with_room(room, |actor| actor.cast(RoomMessage::SendHead(nodes)).is_ok());
     }
 
-    /// The link to `node` is broken: it subscribes to nothing any more, and what it was to send on may be lost.
+    /// Drops the subscriptions of `node` after its link breaks. Events that it should have forwarded may be lost.
     pub(super) fn node_lost(&self, node: NodeId) {
         for (room, actor) in self.slots.forget_node(node) {
             tracing::debug!(room.id = %room, node.id = %node, "a node that followed is gone");
             let _ = actor.cast(RoomMessage::UnsubscribeNode { node });
             let others = self.slots.subscriber_nodes(room);
             if others.len() + 1 >= tree::FLAT_MAX {
-                // It may have had to send on to any of them.
+                // The lost node may have been forwarding to any of them.
                 let _ = actor.cast(RoomMessage::SendHead(others));
             }
         }
@@ -118,9 +116,9 @@ impl RoomLinks {
     }
 }
 
-/// As a node that subscribes to a room.
+/// The subscriber's side.
 impl RoomLinks {
-    /// Tells the owner how many people follow here; says whether that is on its way.
+    /// Reports the local online count to the owner; returns whether it was sent.
     pub(crate) fn report_people(&self, room: RoomId, people: u64) -> bool {
         let owner = self.env.ownership_of(room).owner;
         self.send(room, owner, &People { room, people }) == SendOutcome::Sent
@@ -135,7 +133,7 @@ impl RoomLinks {
         }
     }
 
-    /// Hands events of the owner's to the relay here.
+    /// Passes the owner's events to the local relay.
     pub(super) fn take_events(&self, Deliver { room, events }: Deliver) {
         let deliveries: Vec<Delivery> = events.into_iter().map(received).collect();
         let now = self.env.meters.stamp();
@@ -143,7 +141,7 @@ impl RoomLinks {
         self.slots.with_relay(room, |relay| relay.cast(RelayMessage::Deliver(deliveries)).is_ok());
     }
 
-    /// The same, and sends them on to other nodes.
+    /// Passes events to the local relay and forwards them down the tree.
     pub(super) fn take_and_forward(&self, Spread { room, onward, deliver }: Spread) -> Result<(), Rejection> {
         let packed = Envelope { kind: Deliver::KIND, map_version: self.peers.map_version(), body: deliver };
         let events = packed.open()?;
@@ -159,7 +157,7 @@ impl RoomLinks {
         Ok(())
     }
 
-    /// Tells the relay here how far the room has got.
+    /// Passes the room's head to the local relay.
     pub(super) fn take_head(&self, Head { room, head }: &Head) {
         self.slots.with_relay(*room, |relay| relay.cast(RelayMessage::Subscribed { head: *head }).is_ok());
     }
@@ -170,29 +168,29 @@ impl RoomLinks {
         self.slots.with_relay(*room, |relay| relay.cast(message).is_ok());
     }
 
-    /// Tells a room's owner who may have missed something. One that cannot be told has lost its link to this node, and
-    /// sends everybody the newest seq.
+    /// Reports nodes that may have missed events to the owner. If the link is down, the owner sends the head to all
+    /// subscribers anyway.
     fn report_missed(&self, room: RoomId, nodes: Vec<NodeId>) {
         let owner = self.env.ownership_of(room).owner;
         if nodes.is_empty() || owner == self.env.this_node() {
             return;
         }
         if let Some(packed) = self.peers.pack(&Missed { room, nodes }) {
-            // On the stream of no room: one that is full of events leaves this one free.
+            // Use the control stream, since the room's stream may be full.
             let _ = self.peers.bus().send(owner, CONTROL, packed);
         }
     }
 }
 
-/// As either.
+/// Both sides.
 impl RoomLinks {
-    /// Tells those who follow a room here, and on nodes that `from` does not tell, that somebody types.
+    /// Delivers a typing notice to local followers, and forwards it to nodes that `from` does not cover.
     pub(super) fn take_typing(&self, from: NodeId, Typing { room, user }: &Typing) {
         self.slots.with_relay(*room, |relay| relay.cast(RelayMessage::Typing { user: *user }).is_ok());
         self.typing(*room, *user, Some(from));
     }
 
-    /// Tells those who follow a room on other nodes that somebody types. `from` has told its own already.
+    /// Sends a typing notice to other nodes, except `from`.
     pub(crate) fn typing(&self, room: RoomId, user: UserId, from: Option<NodeId>) {
         if self.peers.live().is_empty() {
             return;
@@ -207,7 +205,7 @@ impl RoomLinks {
         };
         let Some(packed) = self.peers.pack(&Typing { room, user }) else { return };
         for node in to.into_iter().filter(|node| Some(*node) != from) {
-            // Nobody misses it.
+            // Best effort.
             let _ = self.peers.bus().send_datagram(node, packed.clone());
         }
     }

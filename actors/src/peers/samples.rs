@@ -195,7 +195,7 @@ mod tests {
         assert_eq!(lines.collect::<Vec<_>>(), golden.lines().collect::<Vec<_>>());
     }
 
-    /// A number that was ever sent stands for the same for ever.
+    /// Kind numbers are never reused.
     #[test]
     fn message_kinds_are_unique() {
         let numbers: Vec<u16> = KINDS.iter().map(|(number, _)| *number).collect();

@@ -1,52 +1,49 @@
-//! Who sends a room's events on to whom, when very many nodes follow it: a pure function. What nodes do by it is in
-//! [`super::room_links`].
+//! Computes the forwarding tree for a room with many subscriber nodes. [`super::room_links`] sends along it.
 //!
-//! Up to [`FLAT_MAX`] nodes the room's home sends to each itself. Beyond, it sends to [`FAN_OUT`] of them, and each sends
-//! on to those it is named, again to at most so many. The way is part of the message ([`Spread`](super::wire::Spread)), so nobody but the
-//! home keeps a plan, and the home makes it anew for each message, of the nodes that follow now: a node that is gone is
-//! planned around from the moment the home misses it.
+//! With up to [`FLAT_MAX`] nodes, the room's owner sends to each directly. With more, it sends to [`FAN_OUT`] of them,
+//! and each forwards to at most as many. The route is part of the message ([`Spread`](super::wire::Spread)) and is
+//! recomputed each time, so a failed node is bypassed as soon as the owner notices.
 //!
 //! # Invariants
 //!
-//! * Every node that follows is on exactly one way, and no node sends to more than [`FAN_OUT`].
-//! * What is sent on is taken away from who it is sent to, so no message goes round in circles.
+//! * Every subscriber is on exactly one branch, and no node sends to more than [`FAN_OUT`].
+//! * A receiver is removed from the route that it is sent, so messages cannot loop.
 //!
 //! # Failure
 //!
-//! Nothing here is needed for the truth: a relay that finds a hole in the seqs reads the log. What could hide a hole is
-//! that nothing more is said. So a node that cannot send on, or whose link to one that it has sent on to breaks, tells the
-//! home ([`Missed`](super::wire::Missed)); and when the link between the home and a node breaks, everyone may have missed something. The
-//! home then tells the newest seq, straight to each.
+//! A relay that sees a gap in the seqs reads the log, but a loss goes unnoticed if no later event arrives. So a node
+//! reports to the owner ([`Missed`](super::wire::Missed)) when it cannot forward or a downstream link breaks, and the
+//! owner sends the head directly to the affected nodes. When one of the owner's own links breaks, it sends the head to
+//! all subscribers.
 
 use std::collections::{HashMap, HashSet};
 
 use hubbub_protocol::ids::{NodeId, RoomId};
 use parking_lot::Mutex;
 
-/// Nodes that a room's home sends to itself: one send each, of bytes that all share.
+/// Limit on the nodes that a room's owner sends to directly, from one shared buffer.
 pub const FLAT_MAX: usize = 64;
-/// Nodes that one node sends an event to beyond that: three steps reach 16 + 16² + 16³ nodes, far more than a cell has.
+/// The tree's branching factor. Three hops reach 16 + 16² + 16³ nodes, far more than a cell has.
 pub const FAN_OUT: usize = 16;
-/// Rooms that are remembered as sent on to one node: 16 bytes each. Beyond, the home sends what it is.
+/// Forwarded rooms remembered per downstream node, at 16 bytes each.
 const SENT_ON_MAX: usize = 16_384;
 
-/// A node to send to, and those it is to send on to.
+/// A receiver and the nodes that it forwards to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Branch {
-    /// The node.
     pub to: NodeId,
-    /// Those behind it.
+    /// The downstream nodes.
     pub onward: Vec<NodeId>,
 }
 
 impl Branch {
-    /// All nodes on it.
+    /// All nodes on the branch.
     pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> {
         std::iter::once(self.to).chain(self.onward.iter().copied())
     }
 }
 
-/// At most [`FAN_OUT`] branches that reach each of `nodes`, as even as can be, in their order.
+/// Splits `nodes`, in order, into at most [`FAN_OUT`] balanced branches.
 #[must_use]
 pub fn branches(nodes: &[NodeId]) -> Vec<Branch> {
     let (size, larger) = (nodes.len() / FAN_OUT, nodes.len() % FAN_OUT);
@@ -58,7 +55,7 @@ pub fn branches(nodes: &[NodeId]) -> Vec<Branch> {
         .collect()
 }
 
-/// Which rooms this node has sent on to which, since their link is new, and whose those are.
+/// The rooms forwarded to each node over its current link.
 #[derive(Debug, Default)]
 pub(crate) struct ForwardedRooms(Mutex<HashMap<NodeId, HashSet<RoomId>>>);
 
@@ -82,7 +79,7 @@ mod tests {
 
     use super::*;
 
-    /// Walks the tree; gives how often each node is reached, and the steps of the longest way.
+    /// Walks the tree, collecting the nodes reached; returns its depth.
     fn walk(nodes: &[NodeId], reached: &mut Vec<NodeId>) -> usize {
         let branches = branches(nodes);
         assert!(branches.len() <= FAN_OUT);

@@ -1,5 +1,5 @@
-//! What the actors of one node send to those of another, and the numbers of it. A number is for ever; enums and
-//! structs grow only with a new number, and a test in `samples.rs` fails when somebody forgets.
+//! The messages between nodes' actors, with their kind numbers. Numbers are permanent, and extending a type needs a new
+//! one; a test in `samples.rs` enforces this.
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -44,15 +44,14 @@ macro_rules! messages {
             }
         }
 
-        /// Every number and what it stands for.
+        /// Every kind number with its message name.
         pub const KINDS: &[(u16, &str)] = &[$(($number, stringify!($name))),*];
     };
 }
 
 messages! {
-    /// To a room's owner: requests in the order in which they are to be carried out. Answered by [`RoomReplies`].
+    /// To a room's owner: requests in the order in which they are to be executed. Answered by [`RoomReplies`].
     100 RoomRequests {
-        /// The room.
         room: RoomId,
         /// At most [`super::queues::BATCH_REQUESTS_MAX`].
         requests: Vec<RoomRequest>,
@@ -62,220 +61,184 @@ messages! {
         /// In the order of the requests.
         replies: Option<Vec<RoomReply>>,
     }
-    /// To a room's owner: a relay of the sender's wants the room's events from now on. Answered by [`Subscribed`].
+    /// To a room's owner: subscribe the sender's relay. Answered by [`Subscribed`].
     102 Subscribe {
-        /// The room.
         room: RoomId,
         /// How many people follow it there.
         people: u64,
     }
     /// The newest seq on disk; what comes after is sent. `None` when the receiver does not order the room (now).
     103 Subscribed {
-        /// The seq.
         head: Option<Seq>,
-        /// How many people follow the room on other nodes than the asker's.
+        /// The online count on all nodes but the subscriber.
         elsewhere: u64,
     }
     /// To a room's owner: the sender's relay has ended.
     104 Unsubscribe {
-        /// The room.
         room: RoomId,
     }
     /// From a room's owner: events that are on disk, in order.
     105 Deliver {
-        /// The room.
         room: RoomId,
-        /// The events.
         events: Vec<Delivered>,
     }
     /// From a room's owner: the newest seq on disk, for a receiver that may have missed some.
     106 Head {
-        /// The room.
         room: RoomId,
-        /// The seq.
         head: Seq,
     }
     /// To every node: this metadata has changed. Answered by [`Ack`] once it is invalidated.
     107 MetadataChanged {
-        /// The metadata.
         metadata: Vec<MetadataChange>,
     }
-    /// To every node: hand nothing more of these rooms to these users. Answered by [`Ack`] once that is so.
+    /// To every node: stop delivering these rooms to these users. Answered by [`Ack`] once in effect.
     108 Revoke {
-        /// The users.
         users: Vec<UserId>,
-        /// The rooms.
         rooms: Vec<RoomId>,
-        /// The community they were removed from, to be told of it.
+        /// The community that they were removed from, if they are to be notified.
         community: Option<CommunityId>,
     }
-    /// It is so.
+    /// Acknowledges a request.
     109 Ack {}
     /// To every node: who has a session there, and is a member of the community, if one is named. Answered by
     /// [`ConnectedUsers`].
     110 GetConnectedUsers {
-        /// The community.
         community: Option<CommunityId>,
     }
     /// Raw user ids.
     111 ConnectedUsers {
-        /// By number.
         users: Vec<u64>,
     }
     /// To a node that has devices of these users: a push for them. Usually from the users' home. As a request it is
     /// answered by [`Ack`].
     112 PushToUsers {
-        /// The users.
         users: Vec<UserId>,
         /// The push, as JSON.
         push: Bytes,
         /// A session that is left out.
         except: Option<SessionId>,
     }
-    /// What [`TakeOver`] was before it had a time. Answered by [`OldTakeOverReply`].
+    /// The earlier form of [`TakeOver`], without a timestamp. Answered by [`OldTakeOverReply`].
     113 OldTakeOver {
-        /// The session.
         session: SessionId,
-        /// Whose it is.
         user: UserId,
     }
-    /// What the session followed, if the answering node had it; it has it no longer.
+    /// The session's snapshot, if the responding node had the session and has given it up.
     114 OldTakeOverReply {
         /// The stored form of a session's snapshot.
         snapshot: Option<Bytes>,
     }
-    /// A datagram to a room's owner, and from there to the subscribers: somebody types.
+    /// A datagram to a room's owner, and from there to the subscribers: a user is typing.
     115 Typing {
-        /// The room.
         room: RoomId,
-        /// Who.
         user: UserId,
     }
     /// To every node: end the sessions of this device.
     116 SignOut {
-        /// The device.
         device: DeviceId,
     }
     /// To a node that has sessions of these users: this message mentions them. Usually from the users' home.
     117 Mentioned {
         /// Who is mentioned.
         users: Vec<UserId>,
-        /// The room.
         room: RoomId,
         /// The message.
         seq: Seq,
     }
-    /// To the home of users, what the sender has of them; from the home, their presence. Answered by [`UserReportsReply`].
+    /// To a home: the sender's state for its users. From a home: their presence. Answered by [`UserReportsReply`].
     118 UserReports {
-        /// Whole states; the newest one alone counts.
+        /// Full states; the newest wins.
         reports: Vec<(UserId, Report)>,
     }
-    /// The reports are taken.
+    /// Acknowledges the reports.
     119 UserReportsReply {
-        /// Users whose home the answering node is not: what was reported to it of them is not taken.
+        /// Users whose reports were rejected because they are not homed on the responding node.
         not_home: Vec<UserId>,
     }
-    /// To the home of users: send this on to the nodes that have them, except the sender. As a request it is answered by
-    /// [`Ack`] once they have it.
+    /// To the home of users: forward this to the nodes that have them, except the sender. As a request it is answered
+    /// by [`Ack`] once they have it.
     120 ViaHome {
-        /// The users.
         users: Vec<UserId>,
-        /// What is for them.
         update: UserUpdate,
     }
-    /// To a room's owner: so many people follow it on the sender now.
+    /// To a room's owner: the room's online count on the sender.
     121 People {
-        /// The room.
         room: RoomId,
-        /// How many.
         people: u64,
     }
-    /// From a room's owner: so many people follow it on other nodes than the receiver.
+    /// From a room's owner: the room's online count on all nodes but the receiver.
     122 PeopleElsewhere {
-        /// The room.
         room: RoomId,
-        /// How many.
         people: u64,
     }
     /// To every node: which rooms cost it most? Answered by [`HotRoomsReport`].
     123 GetHotRooms {
-        /// By what.
         by: Measure,
     }
-    /// Those rooms.
+    /// A node's most expensive rooms.
     124 HotRoomsReport {
-        /// What they cost.
         report: HotReport,
     }
-    /// To every node, for an operator: how is it? Answered by [`NodeStatus`].
+    /// To every node: request its status for an operator. Answered by [`NodeStatus`].
     125 GetNodeStatus {}
-    /// What it says of itself.
+    /// A node's status.
     126 NodeStatus {
         /// As JSON, which each release may add to.
         json: Bytes,
     }
-    /// From a room's owner, or who sends for it: events for the receiver, and for others that it sends them on to.
+    /// From a room's owner or a forwarder: events to deliver and to forward.
     127 Spread {
-        /// The room.
         room: RoomId,
-        /// The others.
+        /// The nodes to forward to.
         onward: Vec<NodeId>,
         /// The body of a [`Deliver`].
         deliver: Bytes,
     }
-    /// To a room's owner: these nodes may have missed events that the sender should have sent on.
+    /// To a room's owner: these nodes may have missed events that the sender should have forwarded.
     128 Missed {
-        /// The room.
         room: RoomId,
-        /// The nodes.
         nodes: Vec<NodeId>,
     }
-    /// To every node: the session's client is back, on the sender. Answered by [`TakeOverReply`].
+    /// To every node: the session's client has reconnected to the sender. Answered by [`TakeOverReply`].
     129 TakeOver {
-        /// The session.
         session: SessionId,
-        /// Whose it is.
         user: UserId,
-        /// When the sender was asked, by its clock.
+        /// When the sender received the resume, by its clock.
         asked_at: Timestamp,
     }
-    /// What the session followed, if the answering node had it; it has it no longer.
+    /// The session's snapshot, if the responding node had the session and has given it up.
     130 TakeOverReply {
         /// The stored form of a session's snapshot.
         snapshot: Option<Bytes>,
-        /// The answering node keeps the session, for a client that was back there later.
+        /// The responding node keeps the session, because the client reconnected there more recently.
         refused: bool,
     }
     /// To every node: the mentions of a message have changed, or it mentions everyone.
     131 MentionsChanged {
-        /// How.
         mention_change: MentionChange,
     }
-    /// To the home of a user: what has the user read a moment ago? Answered by [`MovedMarkers`].
+    /// To a user's home: request the recently moved markers. Answered by [`MovedMarkers`].
     132 GetMovedMarkers {
-        /// Who.
         user: UserId,
     }
     /// Read markers that have moved; the store may not have them yet. Earlier releases send it for [`BeganToRead`].
     133 MovedMarkers {
-        /// Whose.
         user: UserId,
         /// By room.
         markers: Vec<(RoomId, Seq)>,
     }
-    /// A room was opened to its community: who has never read there begins at its end.
+    /// A room was opened to its community; members without a marker start at its head.
     134 RoomOpened {
-        /// The room.
         room: RoomId,
         /// The newest event.
         seq: Seq,
     }
-    /// To an owner of shards: send its commits, now and from now on. Answered by [`Commits`].
+    /// To a shard owner: subscribe to its commits. Answered by [`Commits`].
     135 GetCommits {
         /// The journal that the sender has heard so far, and the number of the next commit that it needs.
         position: Option<(u64, u64)>,
     }
-    /// How far the sender's rooms have got.
+    /// Commits of the sender's rooms.
     136 Commits {
         /// Numbers count within one journal, which lasts as long as the sender's process.
         journal: u64,
@@ -284,27 +247,25 @@ messages! {
         /// In order.
         commits: Vec<Commit>,
     }
-    /// To every node: permissions may have been lost; end the subscriptions that have none. Answered by [`Ack`] once that is so.
+    /// To every node: end the subscriptions that have lost permission. Answered by [`Ack`] once in effect.
     137 Recheck {
-        /// Where.
         scope: Scope,
-        /// Whose, unless it may be anybody's.
+        /// The affected user; `None` for all users.
         user: Option<UserId>,
         /// Whether the user was removed from the community, and is to be told of it.
         has_left: bool,
     }
     /// To every node: which of these members have a session there? Answered by [`ConnectedUsers`].
     138 GetAudience {
-        /// The community.
         community: CommunityId,
         /// Which of its members.
         who: Who,
         /// Whether only sessions without the intent `sync` count.
         without_sync: bool,
     }
-    /// To every node: these users have joined, and begin to read at these markers, which are stored. Answered by [`Ack`].
+    /// To every node: these users have joined, and begin to read at these markers, which are stored. Answered by
+    /// [`Ack`].
     139 BeganToRead {
-        /// Who.
         users: Vec<UserId>,
         /// By room; the same for each of them.
         markers: Vec<(RoomId, Seq)>,
@@ -346,7 +307,7 @@ pub enum Who {
 pub enum MetadataChange {
     /// A room's metadata, and the list of its community's rooms.
     Room { room: RoomId, community: Option<CommunityId> },
-    /// What a room allows.
+    /// A room's posting rules.
     Rules { room: RoomId, archived: bool, slow_mode_s: u32 },
     /// A community's.
     Community(CommunityId),
@@ -361,10 +322,10 @@ pub enum MetadataChange {
     RoomsOfMember { rooms: Vec<RoomId>, user: UserId },
 }
 
-/// What is for users, wherever they are.
+/// An update for users on any node.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum UserUpdate {
-    /// A push for every device but one session's.
+    /// A push for all devices except one session's.
     Push { push: Bytes, except: Option<SessionId> },
     /// Somebody mentions them.
     Mention { room: RoomId, seq: Seq },
@@ -373,7 +334,7 @@ pub enum UserUpdate {
 /// What one node reports of a user to another. New variants go to the end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
-    /// To the home: what the sender has of the user, under the epoch of the home's shard that it knows.
+    /// To the home: the sender's state for the user, with the epoch that it knows for the home's shard.
     OfNode(NodePresence, Epoch),
     /// From the home: the user's presence.
     OfHome(UserPresence),
@@ -382,11 +343,10 @@ pub enum Report {
 /// An event on its way to a relay of another node.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Delivered {
-    /// Its place.
     pub seq: Seq,
-    /// Who wants it.
+    /// Determines which intents receive the event.
     pub class: EventClass,
-    /// Who is no member of the room any more.
+    /// The member whom the event removes from the room.
     pub former_member: Option<UserId>,
     /// The author, when everyone is mentioned.
     pub calls_everyone: Option<UserId>,

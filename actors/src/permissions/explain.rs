@@ -1,4 +1,4 @@
-//! Says for each right whether a user has it, and which rule decided.
+//! Explains, for each permission, whether a user has it and which rule decided.
 
 use hubbub_protocol::{
     ids::RoleId,
@@ -14,7 +14,7 @@ use super::{MemberContext, for_kind, in_conversation, with_lock};
 /// A role's id and name.
 type NamedRole<'a> = Option<(RoleId, &'a str)>;
 
-/// The decision about every right so far.
+/// The current decision for each permission.
 struct Decisions {
     permissions: Permissions,
     decisions: Vec<RightDecision>,

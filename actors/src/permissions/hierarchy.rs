@@ -28,7 +28,7 @@ impl MemberContext {
         }
     }
 
-    /// Checks that the user has a right in the community; `what` completes "this needs the right to …".
+    /// Checks that the user has a permission in the community; `what` completes "this needs the right to …".
     ///
     /// # Errors
     /// `not_found` for an outsider of a private community, else `forbidden`.
@@ -47,8 +47,8 @@ impl MemberContext {
         }
     }
 
-    /// Checks that the user may use `right` against `other`: kick, ban or time out. Among members without roles,
-    /// only those who lack that right themselves can be its target.
+    /// Checks that the user may use `right` against `other`: kick, ban or time out. Among members without roles, only
+    /// those who lack that permission themselves can be its target.
     ///
     /// # Errors
     /// `forbidden`.

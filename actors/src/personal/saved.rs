@@ -1,4 +1,4 @@
-//! Saved messages and their reminders. Only a message's place is saved, so its edits and its deletion show.
+//! Saved messages and their reminders. Only a reference is saved, so edits and deletions show.
 
 use std::cmp::Reverse;
 

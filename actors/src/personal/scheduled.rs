@@ -105,7 +105,7 @@ impl Personal {
         Ok(())
     }
 
-    /// Sends what is due: in order within a room, and side by side for different rooms. Returns how many it has tried.
+    /// Sends what is due: in order within a room, and concurrently for different rooms. Returns how many it has tried.
     ///
     /// # Errors
     /// `unavailable`; what was not done is due again when its lease ends.
@@ -124,7 +124,7 @@ impl Personal {
             let sent = if self.metadata_cache.user(*user).await?.is_some_and(|account| !account.disabled) {
                 let post = NewPost { retry: true, ..NewPost::of(message.key, message.text.clone()) };
                 let sent = self.rooms.post(Caller::without_device(*user), message.room, post).await;
-                // A repeat from before its time is not this attempt's predecessor, but an earlier version.
+                // A duplicate dated before the scheduled time is an earlier version, not an earlier attempt.
                 let is_earlier = |sent: &Sent| sent.repeat && sent.ts < message.send_at.plus_ms(-CLOCKS_DIFFER_MS);
                 sent.and_then(|sent| if is_earlier(&sent) { Err(already_sent()) } else { Ok(sent) })
             } else {

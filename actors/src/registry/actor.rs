@@ -12,34 +12,29 @@ use super::{
 
 /// A state that is kept while it has no actor.
 pub trait ActorState: Debug + Send + Sized + 'static {
-    /// What its actor is sent.
     type Message: ActorMessage;
 
-    /// By what it is found.
     fn key(&self) -> <Self::Message as ActorMessage>::Key;
-    /// Where it is kept while it rests.
+    /// The registry that holds the state while it rests.
     fn registry(&self) -> &Arc<Registry<Self::Message>>;
-    /// What its actor is linked to.
     fn supervisor(&self) -> ActorCell;
-    /// Takes its actor, to send it messages of its own; none once it rests.
+    /// Sets the actor for self-addressed messages; `None` while resting.
     fn set_actor(&mut self, actor: Option<ActorRef<Queued<Self::Message>>>);
 
-    /// Handles a message.
     fn handle(&mut self, message: Self::Message) -> impl Future<Output = ()> + Send;
-    /// Handles a message without an actor, if that changes nothing of the state; gives what is to be sent then.
+    /// Handles a read-only message without an actor; returns the pushes to send.
     fn handle_resting(&self, _message: &Self::Message) -> Option<Pushes> {
         None
     }
-    /// Tells the status.
     fn status(&self) -> <Self::Message as ActorMessage>::Status;
 
-    /// Whether nothing is under way that needs an actor.
+    /// Whether nothing is in progress that needs an actor.
     fn may_rest(&self) -> bool;
-    /// Whether somebody needs it; otherwise it leaves memory as soon as nothing is queued.
+    /// Whether the state is in use. If not, it is dropped once its queue is empty.
     fn is_needed(&self) -> bool {
         true
     }
-    /// Called when it ends with its actor.
+    /// Called when the actor stops and the state is dropped.
     fn stopped(&mut self) {}
 }
 
@@ -59,13 +54,12 @@ impl<S: ActorState> Resting<S::Message> for S {
     }
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct StateActor<S>(PhantomData<fn() -> S>);
 
 impl<S: ActorState> Actor for StateActor<S> {
     type Msg = Queued<S::Message>;
-    /// Nothing once the state rests.
+    /// `None` once the state rests.
     type State = Option<Box<S>>;
     type Arguments = Box<S>;
 
@@ -84,7 +78,7 @@ impl<S: ActorState> Actor for StateActor<S> {
         queued: Self::Msg,
         held: &mut Self::State,
     ) -> Result<(), ActorProcessingErr> {
-        // Once the state rests, only timers that were set long ago may come, and who observes it.
+        // Once the state rests, only old timers and status queries can arrive.
         let Some(state) = held else { return Ok(()) };
         match queued {
             Queued::Message(message, _place) => state.handle(message).await,
@@ -94,7 +88,7 @@ impl<S: ActorState> Actor for StateActor<S> {
             && !state.is_needed()
             && state.registry().retire(state.key())
         {
-            // Only what is not counted may still be queued.
+            // Only uncounted messages can still be queued.
             let _ = me.drain();
         }
         Ok(())
@@ -106,11 +100,11 @@ impl<S: ActorState> Actor for StateActor<S> {
     }
 }
 
-/// Gives the state to the registry and ends the actor, unless more is queued or something is under way.
+/// Gives the state to the registry and ends the actor, unless more is queued or something is in progress.
 fn rest<S: ActorState>(me: &ActorRef<Queued<S::Message>>, held: &mut Option<Box<S>>) {
-    // One that nobody needs does not rest, as nothing might ever wake it, but leaves memory.
+    // An unused state is dropped instead, since nothing might ever wake it.
     let Some(mut state) = held.take_if(|state| state.may_rest() && state.is_needed()) else { return };
-    // What still refers to the actor keeps its mailbox in memory.
+    // A remaining reference to the actor would keep its mailbox allocated.
     state.set_actor(None);
     let registry = state.registry().clone();
     match registry.rest(state.key(), state) {

@@ -1,4 +1,4 @@
-//! The mailbox of an actor, with a count of what is queued: ractor's mailboxes have no bound of their own.
+//! A mailbox that counts its queued messages, since ractor's mailboxes are unbounded.
 
 use std::sync::{
     Arc,
@@ -17,7 +17,6 @@ pub struct Mailbox<M> {
 }
 
 impl<M> Mailbox<M> {
-    /// A fresh actor, for which nothing is queued.
     #[must_use]
     pub fn new(actor: ActorRef<M>) -> Self {
         Self { actor, queued: Arc::default() }
@@ -41,7 +40,7 @@ impl<M> Mailbox<M> {
         self.queued.load(Ordering::Acquire)
     }
 
-    /// Takes a place in the queue, if it is not full.
+    /// Acquires a slot in the queue.
     ///
     /// # Errors
     /// [`Full`].
@@ -54,30 +53,30 @@ impl<M: Send + 'static> Mailbox<Queued<M>>
 where
     Queued<M>: Message,
 {
-    /// Sends a message, which counts as queued until it is handled; says whether the actor was there.
+    /// Sends a message, which counts as queued until it is handled; returns whether the actor was there.
     pub(super) fn send(&self, message: M) -> bool {
         let queued = Queued::Message(message, Some(QueuePlace::take(&self.queued)));
         self.actor.cast(queued).is_ok()
     }
 
-    /// Has the actor rest, if it may.
+    /// Asks the actor to rest.
     pub(super) fn rest(&self) {
-        // One that has ended rests already.
+        // The actor may already have stopped.
         let _ = self.actor.cast(Queued::Rest(QueuePlace::take(&self.queued)));
     }
 }
 
-/// What stands in the mailbox of an actor that can rest.
+/// A mailbox entry of an actor that can rest.
 #[derive(Debug)]
 pub enum Queued<M> {
-    /// A message. What keeps no actor in memory has no place in the count: its own timers, and who observes it.
+    /// A message. Timers and status queries are uncounted, so that they do not keep the actor alive.
     Message(M, Option<QueuePlace>),
     /// Nothing was sent for a while.
     Rest(QueuePlace),
 }
 
 impl<M> Queued<M> {
-    /// A message that keeps no actor in memory.
+    /// A message that does not keep the actor alive.
     pub(crate) const fn uncounted(message: M) -> Self {
         Self::Message(message, None)
     }

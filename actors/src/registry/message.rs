@@ -1,4 +1,4 @@
-//! What a registry has to know of the actors that it keeps.
+//! The traits that a registry needs from its actors.
 
 use std::{fmt::Debug, sync::Arc};
 
@@ -9,26 +9,23 @@ use smallvec::SmallVec;
 use super::{mailbox::Queued, stripes::Key};
 use crate::connection::Connection;
 
-/// The messages of one kind of actors, with what the registry has to know of these.
+/// An actor's message type, with the associated types that the registry needs.
 pub trait ActorMessage: Debug + Send + Sized + 'static {
-    /// By what an actor is found.
     type Key: Key;
-    /// What is known of an actor without asking it.
+    /// Data that is readable without messaging the actor.
     type Info: Debug + Send;
-    /// Finds actors by more than their key.
+    /// The secondary index.
     type Index: Index<Self::Key, Self::Info>;
-    /// What an actor answers when it is observed.
+    /// The response to a status query.
     type Status: Debug + Send + 'static;
 
     /// The message that asks for the status.
     fn observe(reply: RpcReplyPort<Self::Status>) -> Self;
 }
 
-/// Told of every actor that comes or goes, under the lock that the actor stands behind.
+/// A secondary index, updated under the entry's lock on every insertion and removal.
 pub trait Index<K, I>: Debug + Default + Send + Sync {
-    /// It is in memory now.
     fn insert(&self, key: K, info: &I);
-    /// It is not any more.
     fn remove(&self, key: K, info: &I);
 }
 
@@ -41,14 +38,13 @@ impl<K, I> Index<K, I> for () {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NotHere;
 
-/// What a state without an actor has for connections: sent outside the lock.
+/// Frames from a resting state, to be sent outside the lock.
 pub type Pushes = SmallVec<[(Arc<dyn Connection>, Arc<Frame>); 2]>;
 
-/// What the registry knows of a state, whatever its type.
+/// A type-erased resting state.
 pub trait Resting<M: ActorMessage>: Debug + Send {
-    /// Tells the status.
     fn status(&self) -> M::Status;
-    /// Handles a message without an actor, if that changes nothing of the state; gives what is to be sent then.
+    /// Handles a read-only message without an actor; returns the pushes to send.
     fn handle_resting(&self, message: &M) -> Option<Pushes>;
     /// Starts an actor with the state.
     fn wake(self: Box<Self>) -> ActorRef<Queued<M>>;

@@ -1,16 +1,15 @@
-//! A map behind many locks, so that those who send at the same time rarely meet.
+//! A lock-striped map, to reduce contention between senders.
 
 use std::{collections::HashMap, fmt::Debug, hash::Hash};
 
 use hubbub_protocol::ids::{RoomId, SessionId, UserId};
 use parking_lot::{Mutex, MutexGuard};
 
-/// Locks there are: a sender rarely meets another in one of 64.
+/// Enough locks to make contention rare.
 const STRIPES: usize = 64;
 
-/// What entries are found by.
 pub trait Key: Copy + Eq + Hash + Debug + Send + Sync + 'static {
-    /// Differs in its low bits between neighbours, as the counter of an id does: so they fall into different stripes.
+    /// Selects the stripe. Consecutive keys should differ in the low bits, as ids do.
     fn number(self) -> u64;
 }
 
@@ -34,7 +33,6 @@ impl Key for SessionId {
 
 type Stripe<K, V> = HashMap<K, V>;
 
-/// See the module.
 #[derive(Debug)]
 pub struct Stripes<K, V>(Vec<Mutex<Stripe<K, V>>>);
 
@@ -45,7 +43,7 @@ impl<K, V> Default for Stripes<K, V> {
 }
 
 impl<K: Key, V> Stripes<K, V> {
-    /// Locks the stripe in which `key` stands.
+    /// Locks the stripe for `key`.
     pub fn lock(&self, key: K) -> MutexGuard<'_, Stripe<K, V>> {
         self.0[usize::try_from(key.number() % STRIPES as u64).unwrap_or(0)].lock()
     }

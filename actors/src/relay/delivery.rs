@@ -19,7 +19,7 @@ pub struct Delivery {
     pub(crate) frame: Arc<Frame>,
     /// The author, when everyone is mentioned.
     pub(crate) calls_everyone: Option<UserId>,
-    /// Who is no member of the room any more.
+    /// The member whom the event removes from the room.
     pub(crate) former_member: Option<UserId>,
 }
 
@@ -38,7 +38,7 @@ impl Delivery {
         Self { seq, class, head, frame, calls_everyone: everyone.then_some(event.by), former_member }
     }
 
-    /// One that was handed on before this relay began, for its ring.
+    /// An event from before this relay started, for its ring.
     pub(super) fn past(event: &Event, push: &[u8]) -> Self {
         let (class, head) = (event.body.kind().class(), Some(Head::of(event)));
         let frame = Arc::new(Frame::new(push));
@@ -60,7 +60,7 @@ impl Delivery {
         Event::decode(self.frame.payload()).ok()?.target()
     }
 
-    /// Whether retention has removed events after `cursor` with it.
+    /// Whether this is a retention cut that removes events after `cursor`.
     pub(super) fn cuts_after(&self, cursor: Seq) -> bool {
         let event = self.is(EventKind::MessagesPurged).then(|| Event::decode(&self.frame.payload_bytes()).ok());
         event.flatten().and_then(|event| event.body.cut()).is_some_and(|to| to > cursor)
@@ -72,7 +72,7 @@ impl Delivery {
     }
 }
 
-/// Takes the words out of `past` that events among `deletions` deleted: whoever comes later is not sent them.
+/// Redacts the messages in `past` that `deletions` delete, so that later followers do not receive their text.
 pub(super) fn redact_deleted<'a>(past: &mut VecDeque<Delivery>, deletions: impl Iterator<Item = &'a Delivery>) {
     let read = |delivery: &Delivery| Event::decode(delivery.frame.payload()).ok();
     let deletions: Vec<Event> = deletions.filter(|delivery| delivery.deletes()).filter_map(read).collect();
@@ -86,8 +86,8 @@ pub(super) fn redact_deleted<'a>(past: &mut VecDeque<Delivery>, deletions: impl 
     }
 }
 
-/// Drops the start of `past`, up to the last `thread.created` whose message a later event among `edits` has changed. Its
-/// title may have changed too, and only the store has the new one.
+/// Drops the start of `past`, up to the last `thread.created` whose message a later event among `edits` has changed.
+/// Its title may have changed too, and only the store has the new one.
 pub(super) fn drop_outdated_titles<'a>(past: &mut VecDeque<Delivery>, edits: impl Iterator<Item = &'a Delivery>) {
     if !past.iter().any(|delivery| delivery.is(EventKind::ThreadCreated)) {
         return;

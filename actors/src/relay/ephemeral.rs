@@ -24,7 +24,7 @@ impl RelayState {
         }
     }
 
-    /// The more people look at a room, the less often they are told who types.
+    /// The interval between typing pushes, which grows with the number of followers.
     fn typing_pause(&self) -> Duration {
         let steps = u32::try_from(self.live.len() / TYPING_FOLLOWERS_STEP).unwrap_or(u32::MAX);
         TYPING_PUSH_EVERY.saturating_mul(steps.saturating_add(1)).min(TYPING_PUSH_EVERY_MAX)
@@ -38,17 +38,17 @@ impl RelayState {
         }
     }
 
-    /// Whoever has sent a message types no more. Those who were told that somebody does are told who still does.
+    /// Ends a sender's typing state, and updates the followers who were shown it.
     pub(super) fn sent_by(&mut self, user: UserId) {
         if self.typing.remove(&user).is_some() {
             self.push_typing(Some(user));
         }
     }
 
-    /// Tells who types; `ended` is who does no more. In a conversation each is told of those alone with whom they share a
-    /// community: whoever was removed from it learns nothing of who is there.
+    /// Pushes who is typing; `ended` has just stopped. In a conversation, followers see only users with whom they share
+    /// a community, so that presence does not leak to removed members.
     fn push_typing(&mut self, ended: Option<UserId>) {
-        // Those who sync get no push after a message, so what waits for the timer is still news to them.
+        // Syncing clients get no push after a message, so they still need the pending change.
         self.typing_changed &= ended.is_some();
         let now = self.deps.env.now();
         self.typing.retain(|_, at| at.age_at(now) < TYPING_FOR_MS);
@@ -78,7 +78,7 @@ impl RelayState {
             }
         }
         if unknown {
-            // It is in memory when the next push is due.
+            // The metadata will be cached by the next push.
             self.typing_changed = true;
             let (metadata_cache, people) =
                 (self.deps.metadata_cache.clone(), self.people.keys().copied().chain(users));

@@ -1,4 +1,4 @@
-//! From the room's owner to the followers: events in order, without a hole.
+//! Fans events out to followers, in order and without gaps.
 
 use hubbub_protocol::{
     event::{EventKind, Head, MessageContent},
@@ -24,7 +24,7 @@ impl RelayState {
         }
     }
 
-    /// Delivers all that follows on what was delivered before.
+    /// Delivers all events that are consecutive with the head.
     pub(super) async fn deliver_next(&mut self) {
         loop {
             let run = self.next_run();
@@ -35,7 +35,7 @@ impl RelayState {
         }
     }
 
-    /// Takes out what follows on that, up to an event that removes followers.
+    /// Takes the next consecutive events, up to one that removes followers.
     pub(super) fn next_run(&mut self) -> Vec<Delivery> {
         let mut run: Vec<Delivery> = Vec::new();
         while let (Some(head), Some(next)) =
@@ -95,16 +95,16 @@ impl RelayState {
         }
     }
 
-    /// Does what is due once every follower has an event.
+    /// Applies an event's effects after its fan-out.
     pub(super) fn after_delivery(&mut self, delivery: Delivery) {
         if let Some(by) = delivery.calls_everyone {
-            // An owner of an earlier release tells of it in no other way.
+            // An owner of an earlier release reports the mention only this way.
             self.deps.markers.everyone_mentioned(self.room, delivery.seq, by);
         }
         if let Some(user) = delivery.former_member
             && !self.deps.metadata_cache.is_known_to_see_unlisted(user, self.room)
         {
-            // Devices that follow the room for its count alone learn of its end, too.
+            // Followers in mode `unread` must receive the removal too.
             let counting = self.unread.values().map(|unread| &unread.follower);
             for follower in counting.filter(|follower| follower.user == user && wants(follower, &delivery)) {
                 follower.connection.event(self.room, delivery.seq, &delivery.frame);
@@ -154,7 +154,7 @@ impl RelayState {
                 if let Some(first) =
                     events.first().filter(|first| self.head.is_some_and(|head| first.seq > head.next()))
                 {
-                    // Retention has removed the hole. Clients take the jump for a gap.
+                    // Retention has removed the missing events. Clients treat the jump as a gap.
                     self.head = Some(Seq(first.seq.0 - 1));
                     self.ring.clear();
                 }

@@ -1,4 +1,4 @@
-//! Who follows a room: coming, catching up with the past, and going.
+//! Admits followers, replays missed events to them, and removes them.
 
 use std::{
     collections::{BTreeSet, VecDeque},
@@ -27,7 +27,7 @@ use crate::metadata_cache::Access;
 impl RelayState {
     pub(super) fn follow(&mut self, pending: PendingFollower) {
         self.forget(pending.follower.session);
-        // Asked here, not before: a right that is taken away from now on is followed by a `Revoke`.
+        // Check here rather than earlier: any later loss of permission is followed by a `Revoke`.
         let Some(permissions) =
             self.deps.metadata_cache.current_permissions(&pending.follower.access, pending.follower.user)
         else {
@@ -78,8 +78,8 @@ impl RelayState {
         }
     }
 
-    /// Asks the store for the newest seq, for a follower who knows of more than has been heard here: another node may
-    /// have told it, or the log went back with its database.
+    /// Reads the head from the store for a follower whose cursor is ahead of the relay. Either another node delivered
+    /// further, or the database was rolled back.
     fn read_head(&mut self, pending: PendingFollower) {
         let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
         let session = pending.follower.session;
@@ -94,7 +94,7 @@ impl RelayState {
         let after = self.early.get(&session).and_then(|pending| pending.after);
         let (Some(after), Some(head)) = (after, self.head) else { return };
         match read {
-            // It is admitted once the relay has got so far.
+            // The follower is admitted once the relay has caught up.
             Ok(stored) if stored >= after => self.subscribed(stored).await,
             Ok(_) => {
                 if let Some(pending) = self.early.remove(&session) {
@@ -103,7 +103,7 @@ impl RelayState {
             }
             Err(error) => {
                 tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read how far a room has got");
-                // It is answered `unavailable`, and its client asks again.
+                // Dropping the follower responds with `unavailable`, and the client retries.
                 self.early.remove(&session);
                 self.end_if_unused();
             }
@@ -111,7 +111,7 @@ impl RelayState {
         self.admit_early();
     }
 
-    /// Admits those who waited for the relay to get as far as they know of.
+    /// Admits the followers whose cursors the relay has now reached.
     pub(super) fn admit_early(&mut self) {
         let Some(head) = self.head else { return };
         let reached = |pending: &PendingFollower| pending.after.is_none_or(|after| after <= head);
@@ -124,7 +124,8 @@ impl RelayState {
         }
     }
 
-    /// Reads what a follower missed; live events meanwhile wait in the ring. One read serves all who missed no more.
+    /// Reads a follower's missed events while live ones collect in the ring. One read serves all followers with the
+    /// same or a later cursor.
     pub(super) fn read_past(&mut self, pending: PendingFollower, after: Seq) {
         self.replaying.insert(pending.follower.session, pending);
         if self.reading.range(..=after).next().is_some() {
@@ -164,7 +165,7 @@ impl RelayState {
         self.keep_past(head, past.unwrap_or_default());
     }
 
-    /// Puts what was read in front of what the ring holds, for those who come next, if no event lacks between the two.
+    /// Prepends the events read to the ring for later followers, unless that would leave a gap.
     fn keep_past(&mut self, head: Seq, mut past: Vec<Delivery>) {
         let begin = self.ring.front().map_or(head.next(), |oldest| oldest.seq);
         past.retain(|event| event.seq < begin);
@@ -180,8 +181,8 @@ impl RelayState {
         }
     }
 
-    /// Answers, sends what was missed, and admits the follower. `past` holds the events after `after` that are older than
-    /// the ring; `None` means that what was missed is left out.
+    /// Answers, sends what was missed, and admits the follower. `past` holds the events after `after` that are older
+    /// than the ring; `None` means that what was missed is left out.
     pub(super) fn admit(&mut self, pending: PendingFollower, head: Seq, past: Option<Vec<Delivery>>) {
         let PendingFollower { follower, after, answer, .. } = pending;
         let replay = match (after, past) {
@@ -211,7 +212,7 @@ impl RelayState {
         }
     }
 
-    /// The events after `after` up to `head`, from what was read and the ring; `None` when one lacks.
+    /// The events after `after` up to `head`, from `past` and the ring; `None` if any is missing.
     pub(super) fn replay_of(&self, after: Seq, head: Seq, mut past: Vec<Delivery>) -> Option<Vec<Delivery>> {
         let mut next = past.last().map_or(after, |last| last.seq).next();
         for delivery in &self.ring {
@@ -276,7 +277,7 @@ impl RelayState {
                     self.begin_at(head).await;
                 }
             }
-            // The owner was started anew: what it stored before it died may not have reached us.
+            // The owner restarted, and its last commits may not have been delivered.
             Some(known) if head > known => self.heal(),
             Some(_) => {}
         }
@@ -288,7 +289,7 @@ impl RelayState {
         for pending in std::mem::take(&mut self.waiting) {
             self.follow(pending);
         }
-        // What an owner on another node sent may have come before its answer.
+        // A remote owner's events may have arrived before its response.
         self.deliver_next().await;
         if !self.out_of_order.is_empty() {
             self.heal();

@@ -1,7 +1,8 @@
 //! Finds relays that no longer get their room's events, and subscribes them again.
 //!
 //! A subscription at an owner can be lost while the link stays up, such as when two nodes apply changes of the map at
-//! different times. Every node hears of all commits independently of its relays, so a relay that stays behind is noticed.
+//! different times. Every node hears of all commits independently of its relays, so a relay that stays behind is
+//! noticed.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -14,7 +15,6 @@ use super::{RelayMessage, RelayState, Relays};
 const LAG_MAX: Duration = Duration::from_secs(2);
 
 impl Relays {
-    /// Runs for ever.
     pub(crate) async fn watch_lag(self) {
         let mut heads = HashMap::new();
         loop {
@@ -29,7 +29,7 @@ impl Relays {
             }
             tokio::time::sleep(LAG_MAX).await;
             for (relay, head) in due {
-                // One that has ended has no followers.
+                // A stopped relay has no followers.
                 let _ = relay.cast(RelayMessage::CheckLag { head });
             }
         }

@@ -1,4 +1,4 @@
-//! What a relay is sent, and what it answers.
+//! A relay's messages and responses.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -26,30 +26,25 @@ use crate::{
 /// A session that follows a room.
 #[derive(Debug, Clone)]
 pub struct Follower {
-    /// The session.
     pub session: SessionId,
-    /// Whose it is.
     pub user: UserId,
     /// The permissions by which it follows.
     pub access: Access,
-    /// Where events go.
     pub connection: Arc<dyn Connection>,
-    /// How it follows.
     pub mode: Mode,
-    /// What it wants to be sent.
     pub intents: Intents,
-    /// Whether anybody looks at its client.
+    /// Whether the client is visible.
     pub visibility: Visibility,
 }
 
-/// What the relay knows of a subscription that has just begun.
+/// The initial state of a subscription.
 #[derive(Debug, Clone, Copy)]
 pub struct Subscription {
     /// The room's newest seq.
     pub head: Seq,
-    /// People who follow the room, on all nodes; who does on two of them counts twice.
+    /// The online count over all nodes. A user on two nodes counts twice.
     pub online: u64,
-    /// Events that follow, when `after` was given.
+    /// The number of events to be replayed, if `after` was given.
     pub replay: u64,
     /// Whether events are left out.
     pub gap: bool,
@@ -65,55 +60,85 @@ impl Subscription {
 
 /// The mailbox of a relay.
 pub enum RelayMessage {
-    /// Somebody wants to follow; the answer is given ahead of the first event.
+    /// Subscribes a session. The response precedes the first event.
     Follow(Permit, Box<Follower>, Option<Seq>, Answer<Subscription>),
-    /// The permissions of one who wants to follow were read.
-    AccessRead { session: SessionId, read: Box<Result<Access, Refusal>> },
-    /// Somebody stops following.
-    Unfollow { session: SessionId },
+    /// A pending follower's permissions were read.
+    AccessRead {
+        session: SessionId,
+        read: Box<Result<Access, Refusal>>,
+    },
+    Unfollow {
+        session: SessionId,
+    },
     /// The room's owner has `head` on disk, and sends all that comes after.
-    Subscribed { head: Seq },
+    Subscribed {
+        head: Seq,
+    },
     /// Events that are on disk, in order.
     Deliver(Vec<Delivery>),
     /// Spans that last until the events before this message have been fanned out.
     EndSpans(Vec<Span>),
-    /// The newest events were read by way of the cache, or the cache did not help.
+    /// The newest events were read via the cache, or the cache did not help.
     RingFilled(Option<Vec<(Seq, Bytes)>>),
-    /// Events read from the log to fill a hole.
+    /// Events read from the log to fill a gap.
     Healed(Result<Vec<StoredEvent>, StoreError>),
-    /// Events after `after`, read from the log for those who subscribe and know what came before.
-    Replayed { after: Seq, read: Result<Vec<StoredEvent>, StoreError> },
-    /// The newest seq on disk was read for one who knows more than the relay has heard of.
-    HeadRead { session: SessionId, read: Result<Seq, StoreError> },
-    /// Tells who follows or is about to, or whether `only` does, with the room's metadata; `None` if nobody does.
-    ListFollowers { only: Option<UserId>, reply: oneshot::Sender<Option<(Arc<Room>, BTreeSet<UserId>)>> },
-    /// Hand nothing more to this user; answered when that is so.
-    Revoke { user: UserId, done: oneshot::Sender<()> },
-    /// So many people follow on other nodes; with what the room's owner knows of this one, if that was told.
-    PeopleElsewhere { people: u64, reported: Option<u64> },
-    /// The room's owner on another node is being asked: what it tells meanwhile is newer than its answer.
+    /// The events after `after`, read from the log for replay.
+    Replayed {
+        after: Seq,
+        read: Result<Vec<StoredEvent>, StoreError>,
+    },
+    /// The head was read for a follower whose cursor is ahead of the relay.
+    HeadRead {
+        session: SessionId,
+        read: Result<Seq, StoreError>,
+    },
+    /// Lists current and pending followers, optionally limited to `only`, with the room's metadata; `None` if there are
+    /// none.
+    ListFollowers {
+        only: Option<UserId>,
+        reply: oneshot::Sender<Option<(Arc<Room>, BTreeSet<UserId>)>>,
+    },
+    /// Stops delivering to this user, then signals `done`.
+    Revoke {
+        user: UserId,
+        done: oneshot::Sender<()>,
+    },
+    /// The online count on other nodes and, if given, the count that the owner has for this node.
+    PeopleElsewhere {
+        people: u64,
+        reported: Option<u64>,
+    },
+    /// A subscription request is in flight. Counts pushed meanwhile are newer than its response.
     Subscribing,
     /// Tell the room's owner how many people follow here.
     ReportPeople,
     /// Somebody is typing.
-    Typing { user: UserId },
+    Typing {
+        user: UserId,
+    },
     /// Send the `typing` push that waits.
     FlushTyping,
     /// Send the `unread` pushes that wait.
     FlushUnread,
-    /// Mentions that events up to `seq` made or took back were counted after those events had come.
-    MentionsChanged { seq: Seq },
+    /// Mention changes by events up to `seq` were counted after those events arrived.
+    MentionsChanged {
+        seq: Seq,
+    },
     /// The room's newest messages were read, or could not be.
     NewestRead(Option<NewestMessage>),
-    /// Tell what the room cost.
+    /// Reports the room's cost.
     ReportCost,
-    /// Whether to end.
+    /// Stops the relay if it has no followers.
     EmptyCheck,
     /// The room had reached `head` a while ago, so the relay should have too.
-    CheckLag { head: Seq },
-    /// Judge every follower anew, by metadata read now, and `then` go on to this seq.
-    CheckFollowers { then: Option<Seq> },
-    /// Tells how the relay stands.
+    CheckLag {
+        head: Seq,
+    },
+    /// Rechecks every follower against fresh metadata, then advances to the seq `then`.
+    CheckFollowers {
+        then: Option<Seq>,
+    },
+    /// Requests the actor's status.
     Observe(RpcReplyPort<RelayStatus>),
 }
 
@@ -123,10 +148,9 @@ impl std::fmt::Debug for RelayMessage {
     }
 }
 
-/// How a relay stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RelayStatus {
-    /// The newest seq handed on.
+    /// The newest seq delivered.
     pub head: Seq,
     /// Sessions that are sent events.
     pub live: usize,

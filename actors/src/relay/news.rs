@@ -1,4 +1,4 @@
-//! What a relay keeps for followers in mode `unread`: what each was told, and which messages are news.
+//! A relay's state for followers in mode `unread`: what each was sent, and which messages count as unread.
 
 use std::sync::Arc;
 
@@ -12,14 +12,14 @@ use hubbub_storage::NewestMessage;
 
 use super::message::Follower;
 
-/// A follower that is sent how much is unread instead of events.
+/// A follower that receives unread counts instead of events.
 pub(super) struct UnreadFollower {
     pub(super) follower: Box<Follower>,
-    /// The newest seq that it was told.
+    /// The last head pushed.
     pub(super) head_told: Seq,
-    /// Up to where it was told that nothing is unread.
+    /// The last read position pushed.
     pub(super) read_told: Seq,
-    /// The number of mentions that it was told.
+    /// The last mention count pushed.
     pub(super) mentions: u64,
 }
 
@@ -41,7 +41,7 @@ pub(super) struct News {
     pub(super) newest: NewestMessage,
     /// Whether `newest` is that of the whole log, and not only of what was delivered.
     pub(super) is_complete: bool,
-    /// The highest seq that a client may take for news although it is none.
+    /// The highest seq that a client may wrongly consider unread.
     pub(super) discounted: Seq,
     /// While the store is being read: `newest` as it was before.
     pub(super) reading: Option<NewestMessage>,

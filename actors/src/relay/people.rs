@@ -1,8 +1,8 @@
-//! How many people follow, here and on other nodes.
+//! Counts a room's online users across nodes.
 //!
-//! Each relay counts its own people and tells the room's owner; the owner tells each relay the sum of the others.
-//! So a count costs each node one message in [`REPORT_EVERY`], however many come and go. Who follows on two nodes
-//! counts twice: nobody sends lists of people. Invisible people are not counted.
+//! Each relay reports its own count to the room's owner, which sends each relay the sum of the others. This costs each
+//! node one message per [`REPORT_EVERY`], regardless of churn. Only counts are sent, so a user on two nodes counts
+//! twice. Invisible users are not counted.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use hubbub_protocol::ids::UserId;
 use super::{RelayMessage, RelayState};
 use crate::{env::Counters, room::RoomMessage};
 
-/// Shortest time between two reports of a relay.
+/// Minimum interval between reports of a relay.
 const REPORT_EVERY: Duration = Duration::from_secs(2);
 
 impl RelayState {
@@ -19,7 +19,7 @@ impl RelayState {
         (self.people.len() - self.invisible.0.len()) as u64
     }
 
-    /// Takes note of those who have become visible or invisible.
+    /// Records those who have become visible or invisible.
     pub(super) fn update_invisible(&mut self) {
         let invisible = &self.deps.env.invisible;
         let version = invisible.version();
@@ -54,7 +54,7 @@ impl RelayState {
         self.people_here() + elsewhere
     }
 
-    /// Takes note of those who have come and gone, and has the owner told of it.
+    /// Updates the local counts and schedules a report to the owner.
     pub(super) fn count_people(&mut self) {
         let followed = (self.live.len() + self.unread.len()) as u64;
         if followed != self.followed {
@@ -73,7 +73,7 @@ impl RelayState {
         }
     }
 
-    /// Tells the owner how many people follow here, unless it knows.
+    /// Reports the local online count to the owner if it has changed.
     pub(super) fn report_people(&mut self) {
         self.people_timer = false;
         if self.deps.env.ownership_of(self.room).owner == self.deps.env.this_node() {
@@ -93,9 +93,9 @@ impl RelayState {
         self.me.send_after(REPORT_EVERY, || RelayMessage::ReportPeople);
     }
 
-    /// So many people follow on other nodes.
+    /// Records the online count on other nodes.
     pub(super) fn elsewhere(&mut self, people: u64, reported: Option<u64>) {
-        // An answer may come after what was told later; the owner tells those who asked once more.
+        // The response may arrive after a newer push. The owner sends new subscribers the count again.
         if reported.is_none() || !self.counted_meanwhile {
             self.elsewhere = people;
         }

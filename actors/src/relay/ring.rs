@@ -1,7 +1,8 @@
-//! A relay that begins fills its ring from the room's hot tail, when somebody who waits for it has missed something.
+//! A new relay fills its ring from the room's hot tail if a waiting follower needs a replay.
 //!
-//! After a node has died, thousands resume elsewhere at once, and each of their rooms has a relay that has seen nothing.
-//! With a tail, the relay reads a few rows once; without one, it reads what each of them missed from the store.
+//! After a node has died, thousands resume elsewhere at once, and each of their rooms has a relay that has seen
+//! nothing. With a tail, the relay reads a few rows once; without one, it reads what each of them missed from the
+//! store.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -15,8 +16,8 @@ use crate::tails;
 const FILLED_WITHIN: Duration = Duration::from_millis(500);
 
 impl RelayState {
-    /// Begins to fill the ring, if there is a cache and somebody misses what came before `head`; whether the ring is
-    /// being filled, and the relay begins afterwards.
+    /// Starts filling the ring if there is a cache and a follower's cursor is before `head`. Returns whether the relay
+    /// must wait for that.
     pub(super) fn fill_ring(&mut self, head: Seq) -> bool {
         if let Some((_, newest)) = &mut self.filling_ring {
             *newest = head;
@@ -39,7 +40,7 @@ impl RelayState {
         true
     }
 
-    /// Begins, with what was read in the ring.
+    /// Puts the events read into the ring and starts the relay.
     pub(super) async fn ring_filled(&mut self, read: Option<Vec<(Seq, Bytes)>>) {
         let Some((head, newest)) = self.filling_ring.take() else { return };
         self.ring = read.and_then(|events| ring_of(&events, head)).unwrap_or_default();
@@ -50,8 +51,7 @@ impl RelayState {
     }
 }
 
-/// The ring of a relay that has got to `head`, out of a room's newest events; `None` when they do not reach there, or
-/// one of them cannot be read.
+/// Builds a ring that ends at `head`; `None` if the events do not reach it or cannot be decoded.
 fn ring_of(events: &[(Seq, Bytes)], head: Seq) -> Option<VecDeque<Delivery>> {
     let seen = events.iter().filter(|(seq, _)| *seq <= head);
     let past = |(_, push): &(Seq, Bytes)| Some(Delivery::past(&Event::decode(push).ok()?, push));

@@ -1,4 +1,4 @@
-//! Who may follow is judged by the relay itself.
+//! The relay checks each follower's permissions itself.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use super::*;
 use crate::support::World;
 
-/// The request was judged before the kick and arrives after it, when nobody revokes any more.
+/// The request was authorized before the kick, and arrives after the revocation has finished.
 #[tokio::test]
 async fn follower_authorized_before_kick_is_rejected_after_it() {
     let world = World::new().await;

@@ -1,7 +1,7 @@
-//! Tells followers in mode `unread` that there is something to read, or that there no longer is.
+//! Pushes changes of the unread state to followers in mode `unread`.
 //!
-//! A relay knows the messages that it has delivered. Whether a deletion or an import leaves anything unread also depends on
-//! older ones, so only then it reads the newest messages from the store.
+//! A relay knows the messages that it has delivered. Whether a deletion or an import leaves anything unread also
+//! depends on older ones, so only then it reads the newest messages from the store.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -25,7 +25,7 @@ impl RelayState {
         }
     }
 
-    /// Mentions were counted late: followers who were told of their events without them are told again.
+    /// Updates followers whose last push lacked mentions that were counted late.
     pub(super) fn mentions_changed(&mut self, seq: Seq) {
         if self.head.is_some_and(|head| seq <= head) && !self.unread.is_empty() {
             self.push_all_read();
@@ -66,7 +66,7 @@ impl RelayState {
         self.unread_soon();
     }
 
-    /// Tells those who have news: a message of somebody else's, or another number of mentions.
+    /// Pushes to followers who have a new message from another user, or a changed mention count.
     pub(super) fn flush_unread(&mut self) {
         self.unread_timer = false;
         // The end of a read flushes again.
@@ -78,7 +78,7 @@ impl RelayState {
             let user = unread.follower.user;
             let (read, mentions) = self.deps.markers.of(user, self.room);
             let is_said = self.news.newest.for_reader(user) > unread.head_told.max(read);
-            // Mentions that are gone because they were read are no news.
+            // Mentions cleared by reading need no push.
             let has_other_mentions = mentions != unread.mentions && (mentions > 0 || unread.head_told > read);
             unread.mentions = mentions;
             if has_other_mentions && mentions == 0 {
@@ -96,7 +96,7 @@ impl RelayState {
         self.push_all_read();
     }
 
-    /// Tells those who may show the room as unread, and have nothing to read, that it is read to its end.
+    /// Marks the room as read for followers who may show it as unread but have nothing to read.
     fn push_all_read(&mut self) {
         let News { newest, is_complete: true, discounted, reading: None } = self.news else { return };
         let Some(head) = self.head else { return };

@@ -97,9 +97,7 @@ pub struct RoomActor;
 /// Startup arguments for a room's actor.
 #[derive(Debug)]
 pub struct RoomArguments {
-    /// What all rooms share.
     pub deps: Arc<Dependencies>,
-    /// The room.
     pub room: RoomId,
     /// Its relay, if there is one already.
     pub relay: Option<ActorRef<RelayMessage>>,
@@ -107,7 +105,6 @@ pub struct RoomArguments {
     pub subscriber_nodes: BTreeSet<NodeId>,
 }
 
-/// The state of a room's actor.
 #[derive(Debug)]
 pub struct RoomState {
     deps: Arc<Dependencies>,
@@ -132,7 +129,7 @@ pub struct RoomState {
     messages: HashMap<Seq, MessageState>,
     /// For those of them that imported people wrote, who has claimed the people in them.
     claims: HashMap<Seq, Claims>,
-    /// Of a thread, its accepted answer and the author of that.
+    /// A thread's accepted answer and its author.
     accepted_answer: Option<(Seq, UserId)>,
     /// Repeated texts, for automod.
     repeats: Repeats,
@@ -145,8 +142,8 @@ pub struct RoomState {
     subscribing_nodes: Vec<oneshot::Sender<Seq>>,
     /// Set once the room stops accepting requests; holds the sender to notify when it has stopped, if any.
     releasing: Option<Option<oneshot::Sender<()>>>,
-    /// In a community's log, the last event that may have changed its rooms or permissions. None until first needed, when any
-    /// earlier event is assumed to have changed them.
+    /// In a community's log, the last event that may have changed its rooms or permissions. None until first needed,
+    /// when any earlier event is assumed to have changed them.
     rooms_changed: Option<Seq>,
     /// Settings that came before the log was read.
     new_rules: Option<Rules>,

@@ -1,7 +1,7 @@
 //! Moves and deletes the messages that a moderator has selected.
 //!
-//! Two logs share no transaction, so a message is first copied, and then deleted with a pointer to its copy. It is
-//! never in neither room. Every step can be repeated, also by two nodes at once.
+//! Two logs share no transaction, so a message is first copied, then deleted with a pointer to its copy. It is always
+//! in at least one room. Every step is idempotent, even on two nodes at once.
 
 use std::{collections::BTreeSet, time::Duration};
 

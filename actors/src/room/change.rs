@@ -1,4 +1,4 @@
-//! The rules for changing a message that is there: edit, delete, react, pin.
+//! The rules for changing an existing message: edit, delete, react, pin.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -16,14 +16,12 @@ use super::{poll, request::Change};
 /// What should happen to a change.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Verdict {
-    /// Store this.
     Store(EventBody),
-    /// It is so already.
+    /// The change is already in effect.
     Repeat,
 }
 
-/// Judges `change` by `user`, who has `permissions` in the room, of `message` as it stands.
-/// `pins` is how many pins the room has.
+/// Decides on a `change` to `message` by `user`, who has `permissions` in the room. `pins` is the room's pin count.
 ///
 /// # Errors
 /// The refusals of the op; a deleted message is `not_found`.
@@ -101,7 +99,7 @@ pub fn decide(
     }))
 }
 
-/// The right that a change needs, and what is forbidden to who lacks it. Nobody needs one to take back what is their own.
+/// The permission that a change needs, and its description for refusals. Removing one's own content needs none.
 const fn needed_permission(change: &Change, is_author: bool) -> Option<(Permissions, &'static str)> {
     match change {
         Change::Edit(_) => Some((Permissions::SEND, "send here")),

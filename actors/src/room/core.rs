@@ -1,17 +1,16 @@
 //! The rules of one room: who may do what, in what order, and what counts as a repeat.
 //!
-//! A room numbers its events. History, unread counts and "go on where I stopped" are all expressed in
-//! those numbers, and this module is the only place that creates one. The state runs ahead of the
-//! disk by the events that are being appended; when an append fails the whole state is thrown away
-//! and loaded again, so it never tells of an event that is not going to be stored.
+//! A room numbers its events. History, unread counts and resume cursors all use those numbers, and only this module
+//! assigns them. The state is ahead of the disk by the events being appended. When an append fails, the state is
+//! discarded and reloaded, so it never reflects an event that will not be stored.
 //!
 //! # Invariants
 //!
 //! * Accepted events are numbered on from the head, without a gap.
-//! * One `(author, key)` has at most one number, whatever was forgotten in between.
-//! * A refusal changes nothing: to judge takes `&self`, to change takes [`RoomCore::apply`].
-//! * Times of a room never go back, but for one: a time that lies ahead of the clock by more than [`SKEW_MS`] was set by
-//!   a wrong clock or came with an archive, and holds no later event back.
+//! * One `(author, key)` has at most one number, even after the key is evicted from memory.
+//! * A refusal changes nothing: decisions take `&self`, and changes go through [`RoomCore::apply`].
+//! * Timestamps never decrease, except after one that is more than [`SKEW_MS`] ahead of the clock. Such a time came
+//!   from a wrong clock or an archive, and does not constrain later events.
 //!
 //! Nothing here waits, reads a clock or draws a random number. [`super::actor`] carries decisions out.
 
@@ -36,7 +35,7 @@ use super::{
 /// 16 bytes each: 160 KB at most.
 const SLOW_USERS_MAX: usize = 10_000;
 
-/// What a room is set to, as far as its rules go.
+/// The room settings that the rules depend on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Rules {
     /// Whether it takes no more messages.
@@ -50,10 +49,9 @@ pub struct Rules {
 pub enum Decision {
     /// Store this event, after [`RoomCore::apply`].
     Accept(Box<Event>),
-    /// It is there already, under this number.
+    /// A duplicate of the event with this seq.
     Repeat(Seq, Timestamp),
-    /// The key may lie before what is remembered: look for it in the log from this time on, and
-    /// judge again with what was found.
+    /// The key may predate the window: search the log from this time, then decide again.
     Search(Timestamp),
 }
 
@@ -67,7 +65,7 @@ pub struct RoomCore {
     rules: Rules,
     last_sent: HashMap<UserId, Timestamp>,
     pins: Option<BTreeSet<Seq>>,
-    /// What follows from events that are on their way to the disk.
+    /// The side effects of in-flight events.
     side_effects: VecDeque<(Seq, SideEffects)>,
 }
 
@@ -79,7 +77,7 @@ impl RoomCore {
         Self { room, head, last_ts, keys, rules, last_sent, pins: None, side_effects: VecDeque::new() }
     }
 
-    /// The newest number given out.
+    /// The highest seq assigned.
     #[must_use]
     pub const fn head(&self) -> Seq {
         self.head
@@ -91,7 +89,6 @@ impl RoomCore {
         if self.last_ts > now.plus_ms(SKEW_MS) { now } else { self.last_ts }
     }
 
-    /// Takes over changed settings.
     pub const fn set_rules(&mut self, rules: Rules) {
         self.rules = rules;
     }
@@ -102,7 +99,6 @@ impl RoomCore {
         self.pins.is_some()
     }
 
-    /// Learns the pins.
     pub fn set_pins(&mut self, pins: BTreeSet<Seq>) {
         self.pins = Some(pins);
     }
@@ -113,13 +109,13 @@ impl RoomCore {
         self.pins.as_ref().map_or(0, BTreeSet::len)
     }
 
-    /// What the room remembers of a key.
+    /// Looks up a key in the deduplication window.
     #[must_use]
     pub fn find_key(&self, author: UserId, key: MessageKey, now: Timestamp) -> Seen {
         self.keys.find(author, key, now)
     }
 
-    /// Judges `post` of `author`. `searched` says that the log holds no such key.
+    /// Decides on `post` of `author`. `searched` says that the log holds no such key.
     ///
     /// # Errors
     /// The refusals of `send`.
@@ -164,7 +160,7 @@ impl RoomCore {
             return Err(Refusal::forbidden("send here"));
         }
         let wait_ms = u64::from(self.rules.slow_mode_s) * 1_000;
-        // A time that is still to come is none of this clock's: nobody waits for it.
+        // A future timestamp came from another clock, and does not trigger slow mode.
         let last = self.last_sent.get(&author).filter(|last| **last <= now);
         if let Some(last) = last.filter(|_| !permissions.has(Permissions::BYPASS_SLOW_MODE)) {
             let passed_ms = now.ms_since(*last);
@@ -191,7 +187,7 @@ impl RoomCore {
         if self.rules.archived { Err(archived()) } else { Ok(()) }
     }
 
-    /// Takes in an event of now that is about to be stored.
+    /// Applies a current event that is about to be stored.
     ///
     /// # Panics
     /// When the event is not the room's next.
@@ -199,7 +195,7 @@ impl RoomCore {
         self.apply_at(event, event.ts);
     }
 
-    /// The same of an event that may say another time than `now`, as those of an archive do.
+    /// Like [`Self::apply`], for an event whose timestamp may differ from `now`, such as an imported one.
     ///
     /// # Panics
     /// When the event is not the room's next.
@@ -221,14 +217,14 @@ impl RoomCore {
         }
     }
 
-    /// Notes what follows from an event that was taken in, once it is on disk.
+    /// Keeps an applied event's side effects until it commits.
     pub fn keep_side_effects(&mut self, seq: Seq, side_effects: SideEffects) {
         if !side_effects.is_empty() {
             self.side_effects.push_back((seq, side_effects));
         }
     }
 
-    /// What follows from an event that is on disk now.
+    /// Takes the side effects of a committed event.
     #[must_use]
     pub fn side_effects_of(&mut self, seq: Seq) -> SideEffects {
         let next = self.side_effects.pop_front_if(|(of, _)| *of == seq);

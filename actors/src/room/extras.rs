@@ -55,7 +55,7 @@ impl Rooms {
             ));
         };
         let above = self.metadata_cache().access(user, parent.room).await?;
-        // The copy is sent later, when nobody could be told to wait.
+        // The copy is sent later, when a slow mode refusal could not reach the author.
         let must_wait = above.room.slow_mode_s > 0 && !above.permissions.has(Permissions::BYPASS_SLOW_MODE);
         let may_attach = post.files.is_empty() || above.permissions.has(Permissions::ATTACH);
         if must_wait || !may_attach || !above.permissions.has(Permissions::SEND) {

@@ -1,4 +1,4 @@
-//! The files of messages: which may be sent, who may read them, and telling rooms of their state.
+//! Attachments: checks for sending and reading them, and events for changes of their state.
 //!
 //! Only ids and descriptions pass through here, never a file's bytes.
 
@@ -19,7 +19,7 @@ use crate::{
     permissions::is_published,
 };
 
-/// How long a member without the right `history` can read the files of a message that has just arrived.
+/// How long a member without the permission `history` can read the files of a message that has just arrived.
 const LIVE_MS: u64 = 10 * 60_000;
 
 /// Stale uses that are read at once.
@@ -166,10 +166,10 @@ impl Rooms {
     /// Appends an event for each message of this node's rooms whose file has reached another state.
     ///
     /// # Errors
-    /// `busy`, `unavailable`. What was not told stays stale, for the next call.
+    /// `busy`, `unavailable`. Unannounced files stay stale, for the next call.
     pub async fn announce_files(&self) -> Result<(), Refusal> {
         let (mut outcome, mut stale, mut after) = (Ok(()), Vec::<FileUse>::new(), None);
-        // Reads on past the rooms of other nodes, which may be slow to take theirs.
+        // Skip past the rooms of other nodes, which may be slow to process them.
         while stale.len() < STALE_AT_ONCE {
             let page = self.store().stale_file_uses(after, STALE_AT_ONCE).await.or_unavailable()?;
             stale.extend(page.iter().filter(|used| self.is_local(used.room)));

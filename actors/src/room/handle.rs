@@ -51,7 +51,6 @@ pub(crate) type WeakRooms = Weak<Shared>;
 
 /// The handle's shared state.
 pub(crate) struct Shared {
-    /// The room actors' dependencies.
     pub(crate) deps: Arc<Dependencies>,
     pub(crate) shards: Arc<LocalShards>,
     supervisors: Arc<Supervisors>,

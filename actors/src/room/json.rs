@@ -1,4 +1,4 @@
-//! Values that nodes send each other as JSON, since their types are not made for the codec between nodes.
+//! Values sent between nodes as JSON, because the peer codec does not support their types.
 
 use bytes::Bytes;
 use hubbub_protocol::error::{ErrorCode, Refusal};
@@ -7,8 +7,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::moving::MessageCopy;
 
-/// A value that is JSON between nodes. It is read only where it is needed, so that a request which this release cannot
-/// read is refused by itself.
+/// A value sent between nodes as JSON. It is decoded lazily, so that an undecodable request does not fail its whole
+/// batch.
 #[derive(Debug, Clone)]
 pub enum Json<T> {
     /// On the node that made it.
@@ -17,16 +17,15 @@ pub enum Json<T> {
     Encoded(Bytes),
 }
 
-/// A type with a form in JSON.
+/// A type with a JSON representation.
 pub trait AsJson: Clone {
-    /// Its JSON.
     fn into_json(self) -> Bytes;
     /// The value, if this release can read it.
     fn from_json(json: &[u8]) -> Option<Self>;
 }
 
 impl<T: AsJson> Json<T> {
-    /// The same as JSON, which is cloned and sent at no cost.
+    /// Converts to the encoded form, which is cheap to clone and send.
     #[must_use]
     pub fn encoded(self) -> Self {
         match self {
@@ -35,7 +34,7 @@ impl<T: AsJson> Json<T> {
         }
     }
 
-    /// The value.
+    /// Decodes the value.
     ///
     /// # Errors
     /// `unavailable` for what only a later release can read.
@@ -46,7 +45,7 @@ impl<T: AsJson> Json<T> {
         }
     }
 
-    /// Bytes of the JSON; none of what is not encoded yet.
+    /// The encoded size in bytes; 0 if not encoded yet.
     pub(crate) fn len(&self) -> usize {
         if let Self::Encoded(json) = self { json.len() } else { 0 }
     }

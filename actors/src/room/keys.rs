@@ -1,9 +1,9 @@
-//! The keys a room remembers, so that most repeats are answered without asking the log.
+//! A room's window of recent message keys, which deduplicates most retries without reading the log.
 //!
 //! # Invariants
 //!
 //! * Every version 7 key stored at [`KeyWindow::since`] or later is in the window, or accounted for in `forgotten`.
-//! * A message dated in the future counts from when it was taken in, or what came before it would be forgotten at once.
+//! * A future-dated message ages from its insertion; otherwise it would immediately evict all earlier keys.
 //! * [`Seen::Never`] is answered only for a key that cannot have been stored: a version 7 key whose own time lies
 //!   inside the window, allowing for [`SKEW_MS`] between the two clocks, and after that of its author's forgotten keys.
 
@@ -25,7 +25,7 @@ pub const KEYS_MAX: usize = 8_192;
 /// How far a client's clock may be off before its keys are looked for in the log.
 pub const SKEW_MS: i64 = 60_000;
 
-/// What the window knows of a key.
+/// The result of a key lookup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Seen {
     /// Stored under this number, at this time.
@@ -36,7 +36,8 @@ pub enum Seen {
     Never,
 }
 
-/// The keys of the room's last ten minutes: the last [`KEYS_MAX`] in full, of the others only each author's latest time.
+/// The keys of the room's last ten minutes: the last [`KEYS_MAX`] in full, of the others only each author's latest
+/// time.
 #[derive(Debug)]
 pub struct KeyWindow {
     since: Timestamp,
@@ -46,18 +47,18 @@ pub struct KeyWindow {
 }
 
 impl KeyWindow {
-    /// An empty window that holds all from `since` on.
+    /// An empty window that covers the time from `since`.
     #[must_use]
     pub fn new(since: Timestamp) -> Self {
         Self { since, by_key: HashMap::new(), in_order: VecDeque::new(), forgotten: ForgottenKeys::default() }
     }
 
-    /// Remembers the key of a message that is taken in at `ts`; forgets the oldest beyond the bounds.
+    /// Records the key of a message accepted at `ts`, evicting the oldest keys beyond the limits.
     pub fn insert(&mut self, by: UserId, key: MessageKey, seq: Seq, ts: Timestamp) {
         self.insert_at(by, key, seq, ts, ts);
     }
 
-    /// The same of a message that says the time `ts` and is taken in `now`, or was before.
+    /// Like [`Self::insert`], for a message dated `ts` that was accepted at or before `now`.
     pub fn insert_at(&mut self, by: UserId, key: MessageKey, seq: Seq, ts: Timestamp, now: Timestamp) {
         self.by_key.insert((by, key), (seq, ts));
         let stored = ts.min(now);
@@ -88,7 +89,7 @@ impl KeyWindow {
         }
     }
 
-    /// Looks `key` up at time `now`.
+    /// Looks up a key in the deduplication window.
     #[must_use]
     pub fn find(&self, by: UserId, key: MessageKey, now: Timestamp) -> Seen {
         if let Some((seq, ts)) = self.by_key.get(&(by, key)) {

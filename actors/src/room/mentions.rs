@@ -1,4 +1,4 @@
-//! Whom a message mentions, as events change it: who begins to be mentioned, and who is so no more.
+//! Computes the mentions that an event adds to or withdraws from a message.
 
 use hubbub_protocol::{
     event::{Event, EventBody},
@@ -8,15 +8,14 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, effect::but_for};
 use serde::{Deserialize, Serialize};
 
-/// Somebody, nobody for everyone, and the event that has mentioned them since. A [`but_for`] id exempts somebody.
+/// A mentioned user (`None` for everyone) and the event that added the mention. A [`but_for`] id exempts a user.
 pub type Mention = (Option<UserId>, Seq);
 
 /// How the mentions of one message change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MentionChange {
-    /// The room.
     pub room: RoomId,
-    /// The message's author, for whom one's own mentions do not count.
+    /// The message's author, whose self-mentions do not count.
     pub by: UserId,
     /// Whom it mentioned.
     pub before: Vec<Mention>,
@@ -25,11 +24,11 @@ pub struct MentionChange {
 }
 
 impl MentionChange {
-    /// What `event` changes; `message` is the one it is about, as it stood before. `None` for nothing.
+    /// The change made by `event`, if any. `message` is the prior state of its target.
     #[must_use]
     pub fn of(event: &Event, message: Option<&MessageState>) -> Option<Self> {
         let (by, before, after) = match (&event.body, message) {
-            // Whoever was mentioned in an imported or moved message has been told before.
+            // Users mentioned in an imported or moved message have already been notified.
             (EventBody::MessageCreated(created), _) if !created.is_backdated() => {
                 let users = created.mentions.users.iter().map(|user| Some(*user));
                 let all = users.chain(created.mentions.has_all_members().then_some(None));
@@ -62,7 +61,7 @@ impl MentionChange {
             .chain(new.map(move |(user, seq)| Effect::AddMention { user, room, seq }))
     }
 
-    /// A mention as it is stored: one of everyone with its author beside it.
+    /// The stored rows for a mention. A mention of everyone has a second row for its author.
     fn noted(&self, (whom, seq): Mention) -> impl Iterator<Item = Mention> {
         let author = whom.is_none().then_some((Some(but_for(self.by)), seq));
         std::iter::once((whom, seq)).chain(author)
@@ -84,13 +83,13 @@ impl MentionChange {
         now.filter(|user| !named(&self.before, *user)).collect()
     }
 
-    /// Whether it means people that it does not name, or takes mentions back.
+    /// Whether the change affects unnamed users or withdraws mentions.
     #[must_use]
     pub fn concerns_all(&self) -> bool {
         !self.before.is_empty() || self.after.iter().any(|(whom, _)| whom.is_none())
     }
 
-    /// The events that have mentioned `user` since, each once, before and after.
+    /// The distinct events that mention `user`, before and after the change.
     #[must_use]
     pub fn of_user(&self, user: UserId) -> [Vec<Seq>; 2] {
         [&self.before, &self.after].map(|mentions| {

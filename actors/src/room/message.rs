@@ -1,4 +1,4 @@
-//! What a room's actor is sent, and what it answers when it is observed.
+//! A room actor's messages and status.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -18,10 +18,9 @@ use crate::{
     answer::Answer, claims::Claims, metadata_cache::Access, meter::Stamp, permit::Permit, relay::RelayMessage,
 };
 
-/// A request at the room that carries it out.
+/// A request that awaits execution by its room.
 #[derive(Debug)]
 pub struct PendingRequest {
-    /// What is asked.
     pub request: RoomRequest,
     /// The author's permissions, if they were read before.
     pub access: Option<Access>,
@@ -39,48 +38,67 @@ impl PendingRequest {
 /// The mailbox of a room.
 #[derive(Debug)]
 pub enum RoomMessage {
-    /// Somebody asks something.
     Request(Permit, Box<PendingRequest>),
-    /// The room's log was read; for a thread also what it allows as long as its room stands as it does.
+    /// The room was loaded. For a thread, includes the rules derived from its parent.
     Loaded(Box<Result<Loaded, LoadError>>, Option<Rules>),
     /// The log was searched for the key of the author's oldest waiting post.
-    KeySearched { author: UserId, found: Result<Option<RecentKey>, StoreError> },
+    KeySearched {
+        author: UserId,
+        found: Result<Option<RecentKey>, StoreError>,
+    },
     /// The permissions of the author of the oldest waiting post were read.
-    AccessRead { author: UserId, key_searched: bool, access: Box<Result<Access, Refusal>> },
+    AccessRead {
+        author: UserId,
+        key_searched: bool,
+        access: Box<Result<Access, Refusal>>,
+    },
     /// A message that requests are about was read, and the pins.
-    MessageRead { seq: Seq, read: Box<Result<MessageRead, StoreError>> },
+    MessageRead {
+        seq: Seq,
+        read: Box<Result<MessageRead, StoreError>>,
+    },
     /// The oldest events in flight are on disk, since this moment.
-    Committed { events: usize, at: Stamp },
+    Committed {
+        events: usize,
+        at: Stamp,
+    },
     /// An append failed.
     AppendFailed,
-    /// Another node turned out to own the room: ends it, once what came before is given back.
+    /// Another node owns the room. Stops the actor after earlier requests are handed back.
     NotOwner,
-    /// The relay of this node wants the room's events from now on.
+    /// Subscribes the local relay.
     Subscribe(ActorRef<RelayMessage>),
-    /// A relay of another node wants them too, and is told the seq before the first.
-    SubscribeNode { node: NodeId, reply: oneshot::Sender<Seq> },
-    /// It does not any more.
-    UnsubscribeNode { node: NodeId },
-    /// Send the newest seq to the nodes that missed events, and soon to these, which may have.
+    /// Subscribes another node's relay; replies with the seq after which delivery starts.
+    SubscribeNode {
+        node: NodeId,
+        reply: oneshot::Sender<Seq>,
+    },
+    UnsubscribeNode {
+        node: NodeId,
+    },
+    /// Sends the head to nodes that missed events, and schedules it for the listed ones.
     SendHead(Vec<NodeId>),
     /// Tell subscriber nodes how many people follow elsewhere: it has changed, or the `timer` has fired.
-    SendPeople { timer: bool },
-    /// Another node will order the room, or this one anew: settle what is under way, and end.
-    Release { done: Option<oneshot::Sender<()>> },
+    SendPeople {
+        timer: bool,
+    },
+    /// The room is changing owner or epoch: settle in-flight appends, then stop.
+    Release {
+        done: Option<oneshot::Sender<()>>,
+    },
     /// The room's settings changed.
     Rules(Rules),
-    /// Report what the room cost.
+    /// Reports the room's cost.
     ReportCost,
-    /// Whether to leave memory.
+    /// Unloads the room if it is idle.
     IdleCheck,
-    /// Tells how the room stands.
+    /// Requests the actor's status.
     Observe(RpcReplyPort<RoomStatus>),
 }
 
 /// A message's state, and the room's pins.
 pub type MessageRead = (Option<MessageState>, Vec<Seq>, Option<Claims>);
 
-/// How a room stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RoomStatus {
     /// The newest seq on disk.
@@ -94,10 +112,10 @@ pub struct RoomStatus {
 /// Why a room was not loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum LoadError {
-    /// The store did not answer.
+    /// A store operation failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// Nor did it when asked together with others.
+    /// A batched read failed.
     #[error(transparent)]
     BatchLoad(#[from] BatchLoadError),
     /// Another node orders the room.
@@ -105,7 +123,7 @@ pub enum LoadError {
     NotOwner,
 }
 
-/// An append of a room failed: it reads its log anew.
+/// An append failed, so the room must reload.
 #[derive(Debug, thiserror::Error)]
 #[error("an append failed; the log must be read anew")]
 pub struct AppendFailed;
@@ -115,7 +133,7 @@ pub struct AppendFailed;
 #[error("another node orders the room")]
 pub struct NotOwner;
 
-/// What an activation starts from.
+/// The initial state of an activation.
 #[derive(Debug)]
 pub struct Loaded {
     pub(super) epoch: Epoch,
@@ -123,22 +141,22 @@ pub struct Loaded {
     pub(super) last: Option<StoredEvent>,
     pub(super) keys: KeyWindow,
     pub(super) rules: Rules,
-    /// Of a thread, its accepted answer and the author of that.
+    /// A thread's accepted answer and its author.
     pub(super) accepted_answer: Option<(Seq, UserId)>,
 }
 
-/// One activation of a room, for those that only report to it.
+/// A handle for reporting append outcomes to one activation of a room.
 #[derive(Debug, Clone)]
 pub struct RoomRef(pub(crate) ActorRef<RoomMessage>);
 
 impl RoomRef {
     /// Tells the room that its oldest `events` are on disk since `at`.
     pub fn committed(&self, events: usize, at: Stamp) {
-        // A room that has died meanwhile is loaded anew, with these events in its log.
+        // A room that has died meanwhile is loaded again, with these events in its log.
         let _ = self.0.cast(RoomMessage::Committed { events, at });
     }
 
-    /// Tells the room that an append of its failed.
+    /// Notifies the room of a failed append.
     pub fn failed(&self) {
         let _ = self.0.cast(RoomMessage::AppendFailed);
     }

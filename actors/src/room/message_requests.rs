@@ -1,4 +1,4 @@
-//! Message requests: a conversation that a stranger begins notifies its recipient of nothing until it is accepted.
+//! Message requests: a stranger's conversation sends no notifications until its recipient accepts it.
 //!
 //! No event reports an answer, so the sender cannot tell a declined request from an unread one.
 

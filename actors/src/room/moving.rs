@@ -1,4 +1,4 @@
-//! The rules for moving one message: what its copy says, and what the copy lacks of an original that has changed since.
+//! The rules for moving a message: building its copy, and catching the copy up with later changes.
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -72,7 +72,7 @@ pub(crate) fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
     MessageKey(uuid::Uuid::from_u128(first.0.as_u128() ^ u128::from(reply.0)))
 }
 
-/// A hash of what people can change about a message. The original is deleted only while it has the one that was copied.
+/// A hash of a message's mutable parts. The original is deleted only if it still matches the copied state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fingerprint([u8; 32]);
 
@@ -91,7 +91,7 @@ pub(crate) fn missing_events(original: &MessageState, copy: &MessageState) -> Ve
         return events;
     }
     if original.text != copy.text && original.edited_at >= copy.edited_at {
-        // The edit of the original has notified whom it newly mentions.
+        // The edit of the original has already notified newly mentioned users.
         let (text, mentions) = (original.text.clone(), copy.mentions.clone());
         events.push((copy.by, EventBody::MessageEdited { target, text, mentions }));
     }

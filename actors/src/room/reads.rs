@@ -1,5 +1,4 @@
-//! What is read of a room: history and its kin. These ask the store, not the room's actor; what was
-//! answered as sent is in the store.
+//! History and similar reads. They query the store, which has every acknowledged message, rather than the room's actor.
 
 mod replies;
 mod shown;
@@ -23,11 +22,11 @@ use hubbub_storage::{MessagePage, Window};
 use super::Rooms;
 use crate::{answer::OrUnavailable as _, caller::Caller, claims::Claims, tails};
 
-/// Reads of a page after which one that moved meanwhile is taken as it is.
+/// Attempts to read a page at a stable head, after which the last result is used.
 const STEADY_TRIES: u32 = 3;
 /// Accounts that come with a page: as many as it can have authors.
 const USERS_MAX: usize = 100;
-/// Texts of one message that are told.
+/// Limit on the versions returned for one message.
 const EDITS_MAX: usize = 100;
 
 impl Rooms {
@@ -68,7 +67,7 @@ impl Rooms {
         Ok(History { messages, more_before: page.more_before, more_after: page.more_after, head, users })
     }
 
-    /// Who wrote these messages, and then who is mentioned in them. Who cannot be read now is left out.
+    /// The authors of these messages, then the mentioned users. Accounts that cannot be read are skipped.
     async fn people_of(&self, viewer: UserId, messages: &[Message]) -> Vec<User> {
         let authors = messages.iter().map(|message| message.by);
         let mentioned = messages.iter().flat_map(|message| message.mentions.users.iter().copied());
@@ -78,16 +77,15 @@ impl Rooms {
         self.metadata_cache().readable_user_briefs(viewer, &people).await
     }
 
-    /// The newest page at the head that the store has, made of the room's hot tail; `None` when that does not help.
+    /// Builds the newest page from the room's hot tail, at the store's head; `None` if the tail is unusable.
     async fn newest_by_the_tail(&self, room: RoomId, limit: usize) -> Option<(Seq, MessagePage)> {
         let events = tails::read(self.store(), &*self.env().ports.cache, room).await?;
         let (head, _) = events.last()?;
         Some((*head, tails::page::newest(&events, limit)?))
     }
 
-    /// Reads a page together with the head it was read at, so that a client that applies the events
-    /// after that head ends where a fresh read would. In a room that moves all the time the page may
-    /// hold a little more than its head says, after [`STEADY_TRIES`] reads.
+    /// Reads a page with its head, so that applying later events gives the same result as a fresh read. If the head
+    /// changes during all [`STEADY_TRIES`] attempts, the page may be slightly newer than it.
     async fn page_at_a_head(
         &self,
         room: RoomId,
@@ -193,8 +191,8 @@ impl Rooms {
         Ok(state.votes().filter(|(_, answers)| answers.contains(&answer)).map(|(user, _)| user).collect())
     }
 
-    /// Up to `limit` events after `after`, as pushes, and where to go on if there may be more.
-    /// `room` may be a community's log, for those with the right to view it.
+    /// Up to `limit` events after `after`, as pushes, and where to go on if there may be more. `room` may be a
+    /// community's log, for those with the permission to view it.
     ///
     /// # Errors
     /// The refusals of `history`.
@@ -212,7 +210,7 @@ impl Rooms {
         Ok((events.into_iter().map(|event| event.push).collect(), next))
     }
 
-    /// Messages in the form for `user`, with what is known of their threads.
+    /// Messages as `user` sees them, with their thread summaries.
     async fn seen_by(&self, user: UserId, states: Vec<MessageState>) -> Result<Vec<Message>, Refusal> {
         let threads: Vec<RoomId> =
             states.iter().filter_map(|state| state.thread.as_ref().map(|(room, _)| *room)).collect();

@@ -55,7 +55,6 @@ pub enum RoomRequest {
     ImportNext(ImportBuilder),
 }
 
-/// What a room replies.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum RoomReply {
     /// To a post.
@@ -83,7 +82,7 @@ pub struct NewPost {
     pub files: Vec<String>,
     /// Whether the client says that it sent this before.
     pub retry: bool,
-    /// What few messages have. Between nodes it travels in [`RoomRequest::PostWith`].
+    /// Rarely used fields. Between nodes they travel in [`RoomRequest::PostWith`].
     #[serde(skip)]
     pub extras: Option<Box<PostExtras>>,
 }
@@ -157,13 +156,10 @@ pub enum Change {
     Edit(String),
     /// Delete it.
     Delete(Option<String>),
-    /// React.
     React(Emoji),
     /// Remove a reaction.
     Unreact(Emoji),
-    /// Pin it.
     Pin,
-    /// Unpin it.
     Unpin,
     /// Choose these answers of its poll.
     Vote(Vec<u32>),
@@ -174,9 +170,7 @@ pub enum Change {
 /// An event that was validated elsewhere.
 #[derive(Debug, Clone)]
 pub struct Record {
-    /// Who did it.
     pub by: UserId,
-    /// What happened.
     pub body: EventBody,
     /// In a community's log: refuse as `busy` if rooms or permissions changed after this seq. 0 never refuses.
     pub as_of: Seq,
@@ -190,13 +184,10 @@ pub struct Record {
 /// An event from an archive, with its original timestamp.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ImportedEvent {
-    /// Who did it.
     pub by: UserId,
-    /// When.
     pub ts: Timestamp,
     /// A key, so that importing twice stores once.
     pub key: Option<MessageKey>,
-    /// What happened.
     pub body: EventBody,
 }
 

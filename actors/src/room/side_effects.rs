@@ -1,4 +1,4 @@
-//! What follows from an event: metadata that is stored with it, and what is done once it is on disk.
+//! An event's side effects: metadata stored with it, and actions after its commit.
 
 use hubbub_protocol::{
     attachment::Attachment,
@@ -14,7 +14,6 @@ use hubbub_storage::files::{FileEffect, FileUse};
 
 use super::mentions::MentionChange;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct SideEffects {
     /// How mentions change.
@@ -23,7 +22,7 @@ pub struct SideEffects {
     pub renamed_thread: Option<RenamedThread>,
     /// The thread that no longer has an accepted answer.
     pub unanswered_thread: Option<RoomId>,
-    /// Who begins to read here.
+    /// The user who joined and needs initial read markers.
     pub joined: Option<UserId>,
 }
 
@@ -38,8 +37,7 @@ pub struct RenamedThread {
 }
 
 impl SideEffects {
-    /// What follows from `event`; `message` is the one it is about, as it stood before, and `name` gives names for a
-    /// title.
+    /// The side effects of `event`. `message` is the prior state of its target, and `name` resolves names for a title.
     #[must_use]
     pub fn of(event: &Event, message: Option<&MessageState>, name: impl Fn(Named) -> Option<String>) -> Self {
         let joined = if let EventBody::MemberJoined { user } = event.body { Some(user) } else { None };
@@ -58,7 +56,6 @@ impl SideEffects {
         self.mention_change.iter().flat_map(MentionChange::effects).chain(renamed).chain(unanswered)
     }
 
-    /// Whether nothing follows.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.mention_change.is_none()

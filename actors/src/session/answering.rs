@@ -1,4 +1,4 @@
-//! How a request is answered: by the connection that it came from.
+//! Sends each response on the connection that its request came from.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub(super) fn answer_to<T: Serialize + Send + 'static>(connection: Arc<dyn Conne
     })
 }
 
-/// The same, given by a room.
+/// The response handle for a request that a room executes.
 pub(super) fn room_answer_to(connection: Arc<dyn Connection>, id: u32) -> Answer<RoomReply> {
     Answer::to(move |reply: Result<RoomReply, _>| {
         connection.reply(reply.map_or_else(|refusal| Frame::refused(id, &refusal), |reply| reply.frame(id)));

@@ -1,4 +1,4 @@
-//! A session that arrives at this node: its user's read markers and mentions are brought up to date.
+//! Loads a user's read markers and mentions when a session arrives on this node.
 //!
 //! The order leaves no gap. First this node notes changes, then the user's home learns to send them here, and only then
 //! what happened before is read: from the home, which knows markers that are not stored yet, and from the store.
@@ -48,7 +48,7 @@ impl Drop for Arrival<'_> {
         }
         self.deps.markers.release(self.user);
         if self.deps.registry.caller(self.session).is_none() {
-            // The home expects a device that will not come.
+            // Withdraw the device that was announced to the home.
             self.deps.users.send_if_here(self.user, UserMessage::Detach { session: self.session });
         }
     }

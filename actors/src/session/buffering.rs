@@ -1,4 +1,4 @@
-//! A connection that buffers events until the answer that must go ahead of them has been given.
+//! A connection that buffers events until the response that must precede them has been sent.
 
 use std::{
     fmt,
@@ -20,8 +20,8 @@ use crate::connection::Connection;
 /// An event that waits, and whether it is a replayed one.
 type BufferedEvent = (RoomId, Seq, Arc<Frame>, bool);
 
-/// Buffers events until [`BufferingConnection::flush`]; everything else passes. What it may be handed is bounded
-/// by whoever asks for a replay.
+/// Buffers events until [`BufferingConnection::flush`], and passes other frames through. The caller's replay limit
+/// bounds the buffer.
 pub struct BufferingConnection {
     inner: Arc<dyn Connection>,
     flushed: AtomicBool,
@@ -41,7 +41,7 @@ impl BufferingConnection {
         Self { inner, flushed: AtomicBool::new(false), buffered: Mutex::default() }
     }
 
-    /// Passes on what was buffered, in order, and from now on everything at once.
+    /// Sends the buffered events in order, and stops buffering.
     pub fn flush(&self) {
         // The lock is held throughout, so that no later event overtakes a buffered one.
         let mut buffered = self.buffered.lock();

@@ -1,10 +1,10 @@
-//! Resume hints: what a session followed when that was last saved, so that a node to which its client comes back can
-//! read the metadata of those rooms while it still asks who has the session.
+//! Resume hints: a cached copy of a session's subscriptions, so that a node can prefetch room metadata during a
+//! takeover.
 //!
 //! # Invariants
 //!
-//! * A hint is never what a session is restored from: that is with the node that has the session, or in the store. A
-//!   hint that is old names rooms whose metadata is read in vain, or not early.
+//! * A session is restored from its previous node or the store, never from a hint. A stale hint only makes prefetching
+//!   less effective.
 //! * The metadata itself comes from the store, and permissions are checked against it.
 
 use std::collections::HashMap;
@@ -14,19 +14,19 @@ use hubbub_protocol::ids::SessionId;
 use hubbub_storage::{Hint, HintCache, metadata::ResumeState};
 use parking_lot::Mutex;
 
-/// Hints that wait to be put: at about 500 bytes each, 5 MB. Past it the newest are left out.
+/// Limit on pending hints: at about 500 bytes each, 5 MB. Further ones are dropped.
 const WAITING_MAX: usize = 10_000;
-/// Hints put by one call: of 500 bytes each, within what a call may put.
+/// Hints per cache write; at 500 bytes each they fit its size limit.
 const PUT_MAX: usize = 256;
-/// Puts of one round, which comes every second; the rest waits.
+/// Cache writes per one-second round; the rest wait.
 const PUTS_MAX: usize = 16;
 
-/// Hints that wait to be put.
+/// Hints waiting to be written to the cache.
 #[derive(Debug, Default)]
 pub(crate) struct Hints(Mutex<HashMap<SessionId, Bytes>>);
 
 impl Hints {
-    /// Keeps what was saved for the next round.
+    /// Queues saved states for the next round.
     pub(crate) fn saved(&self, cache: &dyn HintCache, states: Vec<ResumeState>) {
         if !cache.status().configured {
             return;
@@ -39,7 +39,7 @@ impl Hints {
         }
     }
 
-    /// Puts what waits. What is not kept is left out: it is a hint.
+    /// Writes pending hints to the cache. Failed writes are not retried.
     pub(crate) async fn put(&self, cache: &dyn HintCache) {
         for _ in 0..PUTS_MAX {
             let hints = self.take();

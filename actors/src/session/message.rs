@@ -1,4 +1,4 @@
-//! What a session's actor is sent, and what it answers when it is observed.
+//! A session actor's messages and status.
 
 use std::sync::Arc;
 
@@ -17,39 +17,60 @@ use crate::{caller::Caller, connection::Connection};
 /// The mailbox of a session.
 #[derive(Debug)]
 pub enum SessionMessage {
-    /// The client asks.
-    Request { id: u32, op: Op, span: Span },
-    /// The client is here.
-    Attach { connection: Arc<dyn Connection>, caller: Caller, opening: Opening },
+    Request {
+        id: u32,
+        op: Op,
+        span: Span,
+    },
+    /// The client has connected.
+    Attach {
+        connection: Arc<dyn Connection>,
+        caller: Caller,
+        opening: Opening,
+    },
     /// The connection is gone.
-    Detach { connection: Arc<dyn Connection> },
-    /// The client has not come back.
-    Expire { stay: u64 },
-    /// Others need the place in memory.
+    Detach {
+        connection: Arc<dyn Connection>,
+    },
+    /// The client did not reconnect in time.
+    Expire {
+        stay: u64,
+    },
+    /// Evicts the session if it is disconnected.
     LeaveIfAway,
-    /// The user has no right to these rooms any more; `done` is dropped once nothing more comes from there.
-    Revoked { rooms: Vec<RoomId>, community: Option<CommunityId>, done: Option<oneshot::Sender<()>> },
+    /// The user has lost access to these rooms; `done` is dropped once their delivery has stopped.
+    Revoked {
+        rooms: Vec<RoomId>,
+        community: Option<CommunityId>,
+        done: Option<oneshot::Sender<()>>,
+    },
     /// The user shares no community with this one any more.
-    StopWatching { user: UserId },
-    /// A watch has ended because the right to it could not be read. The client must reconnect and watch again.
+    StopWatching {
+        user: UserId,
+    },
+    /// A watch has ended because the permission to it could not be read. The client must reconnect and watch again.
     WatchFailed,
     /// The device was signed out.
     SignOut,
-    /// The client was back on another node at that time, as far as is known: the session ends here, unless the client
-    /// came here later.
-    TakeOver { asked_at: Option<Timestamp>, reply: oneshot::Sender<TakeOverOutcome> },
+    /// The client resumed on another node at `asked_at`, if known. The session ends here unless the client reconnected
+    /// here later.
+    TakeOver {
+        asked_at: Option<Timestamp>,
+        reply: oneshot::Sender<TakeOverOutcome>,
+    },
     /// The node is going away.
-    Drain { after_ms: u64 },
-    /// Tells the status.
+    Drain {
+        after_ms: u64,
+    },
+    /// Requests the actor's status.
     Observe(RpcReplyPort<SessionStatus>),
 }
 
-/// The status of a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionStatus {
     /// The device it signed in from.
     pub device: DeviceId,
-    /// Whether a client is connected, rather than waited for.
+    /// Whether a client is connected.
     pub connected: bool,
     /// Rooms it follows, or will when its client is back.
     pub rooms: usize,

@@ -1,4 +1,4 @@
-//! How a connection and a session come together, and how a session leaves for another node.
+//! Types for attaching a connection to a session, and for takeover by another node.
 
 use hubbub_protocol::{
     frame::Frame,
@@ -8,38 +8,37 @@ use hubbub_protocol::{
 
 use super::snapshot::Snapshot;
 
-/// How long an attempt to resume may be under way, in milliseconds: it asks other nodes and the store, each for a few
-/// seconds at most, and what it sends may be late.
+/// Maximum duration of a resume attempt, in milliseconds. It queries other nodes and the store for a few seconds each,
+/// and its messages may be delayed.
 pub(super) const ABANDONED_MAX_MS: u64 = 60_000;
 
-/// What a client asked for when its connection was attached. The session answers it itself, once the
-/// connection is its own: a client that has an answer may at once resume elsewhere.
+/// The request that opened a connection. The session responds only after attaching it, because the client may then
+/// immediately resume elsewhere.
 #[derive(Debug)]
 pub enum Opening {
     /// A new session, with the answer.
     Identify(Box<Frame>),
-    /// One that was there before.
+    /// An existing session.
     Resume(Resume),
 }
 
-/// What a resume asks for.
 #[derive(Debug)]
 pub struct Resume {
     /// The request to answer.
     pub re: u32,
-    /// When it was asked.
+    /// When the request arrived.
     pub asked_at: Timestamp,
     /// The session's token, to answer with.
     pub token: String,
-    /// Where to go on, by room.
+    /// The last seq that the client has in each room.
     pub cursors: Vec<(RoomId, Seq)>,
 }
 
-/// What a session answers when its client is back on another node.
+/// A session's response to a takeover by another node.
 #[derive(Debug)]
 pub enum TakeOverOutcome {
-    /// What it followed. It has ended.
+    /// The session has ended here, with this snapshot.
     Ended(Snapshot),
-    /// It goes on: its client has abandoned the attempt that asks for it, and is here.
+    /// The client has abandoned that attempt and is connected here.
     Refused,
 }

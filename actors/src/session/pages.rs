@@ -1,9 +1,7 @@
-//! Pages of history for one session: one is made at a time, and none while the client lets what it
-//! asked for lie.
+//! Backpressure for history: a session builds one page at a time, and none while its client is not reading.
 //!
-//! A page of 100 of the longest texts has 3 MB, so 32 of them, asked for by a client that does not
-//! read, would take 100 MB. What waits for it is now the bound of the connection's answers and one
-//! page more.
+//! A page of 100 maximum-length texts is 3 MB, so 32 unread pages would take 100 MB. This limits the backlog to the
+//! connection's response limit plus one page.
 
 use std::sync::Arc;
 
@@ -15,8 +13,7 @@ use tokio::sync::Semaphore;
 use super::answering::answer_to;
 use crate::connection::Connection;
 
-/// Pages that one session has made for it at a time. What a page costs is its read from the store,
-/// so more would hardly be faster.
+/// Concurrent pages per session. The store read dominates, so more would hardly be faster.
 const AT_ONCE: usize = 1;
 
 /// Makes a session's pages, one after the other.

@@ -22,7 +22,6 @@ const THREADS_MAX: usize = 25;
 /// Drafts are left out if their texts are longer than this together, or if the store may have cut their list.
 const DRAFT_BYTES_MAX: usize = 16 * 1024;
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct PreferenceLoader(BatchLoader<UserId, Arc<Preferences>>);
 

@@ -1,4 +1,4 @@
-//! Reads the metadata that a session needs while it still comes back, by the hint of what it followed.
+//! Prefetches metadata for a resuming session, based on its hint.
 
 use std::sync::Arc;
 
@@ -8,10 +8,10 @@ use hubbub_protocol::ids::SessionId;
 use super::Dependencies;
 use crate::caller::Caller;
 
-/// Rooms whose metadata is read at once for one session, a part of the connections that read.
+/// Concurrent reads per session, a fraction of the read pool.
 const AT_ONCE: usize = 4;
 
-/// Reads the metadata of the rooms that a session seems to have followed, beside whoever restores it.
+/// Reads the metadata of the hinted rooms while the session is being restored.
 pub(super) fn prefetch(deps: &Arc<Dependencies>, session: SessionId, caller: Caller) {
     if !deps.env.ports.cache.status().configured {
         return;
@@ -20,7 +20,7 @@ pub(super) fn prefetch(deps: &Arc<Dependencies>, session: SessionId, caller: Cal
     tokio::spawn(async move {
         let Some(hint) = deps.snapshots.hint(session).await else { return };
         let metadata_cache = &deps.metadata_cache;
-        // Who may not see a room learns nothing by this, and a store that fails is told of by whoever needs it.
+        // The result is discarded, so nothing leaks. The later read reports any failure.
         let read = |room| async move { drop(metadata_cache.access(caller.user, room).await) };
         let rooms: Vec<_> = hint.rooms.keys().copied().collect();
         stream::iter(rooms).for_each_concurrent(AT_ONCE, read).await;

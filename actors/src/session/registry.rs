@@ -37,27 +37,26 @@ impl ActorMessage for SessionMessage {
     }
 }
 
-/// What is known of a session without asking it.
+/// Session data that is readable without messaging its actor.
 #[derive(Debug)]
 pub struct SessionInfo {
-    /// Whose it is, and the device it signed in from.
     pub(super) caller: Caller,
     /// Whether it has the intent `sync`.
     pub(super) syncs: bool,
     pub(super) away: AwaySince,
 }
 
-/// Since when a session's client is away, as its actor says and others read.
+/// When a session's client disconnected. Written by the actor, read by others.
 #[derive(Debug, Clone, Default)]
 pub(super) struct AwaySince(Arc<AtomicI64>);
 
 impl AwaySince {
-    /// The client went at `now`.
+    /// Records a disconnect at `now`.
     pub(super) fn set(&self, now: Timestamp) {
         self.0.store(now.0.max(1), Ordering::Release);
     }
 
-    /// The client is here.
+    /// Marks the client as connected.
     pub(super) fn clear(&self) {
         self.0.store(0, Ordering::Release);
     }
@@ -88,7 +87,7 @@ impl Index<SessionId, SessionInfo> for SessionsOfUsers {
 }
 
 impl SessionRegistry {
-    /// Whose a session is, and its device, if it is in memory.
+    /// The user and device of a session in memory.
     #[must_use]
     pub fn caller(&self, session: SessionId) -> Option<Caller> {
         self.with_info(session, |info| info.caller)
@@ -100,7 +99,7 @@ impl SessionRegistry {
         self.index().0.lock().keys().copied().collect()
     }
 
-    /// Those of them with a session that reads lists by itself, and must be told when to.
+    /// The users with a session that lacks the intent `sync`, and must be told to reload its lists.
     #[must_use]
     pub fn users_without_sync(&self) -> Vec<UserId> {
         let mut users = self.filter_map(|_, info| (!info.syncs).then_some(info.caller.user));
@@ -129,7 +128,7 @@ impl SessionRegistry {
         }
     }
 
-    /// At most `sessions` of those whose client is away, longest away first.
+    /// Up to `sessions` disconnected sessions, oldest disconnect first.
     #[must_use]
     pub fn longest_away(&self, sessions: usize) -> Vec<SessionId> {
         let mut away = self.filter_map(|session, info| Some((info.away.get()?, session)));
@@ -137,13 +136,13 @@ impl SessionRegistry {
         away.into_iter().take(sessions).map(|(_, session)| session).collect()
     }
 
-    /// Has sessions rest whose client is connected and asks for nothing; called once a second.
+    /// Puts idle connected sessions to rest; called once a second.
     pub fn rest_quiet(&self) {
         self.rest_if_idle(|info| info.away.get().is_none());
     }
 
-    /// Ends a session whose client was back on another node at that time, unless the client came here later; `None` if
-    /// it is not here.
+    /// Ends a session that was resumed on another node, unless its client reconnected here later; `None` if it is not
+    /// on this node.
     pub(crate) async fn take_over(
         &self,
         session: SessionId,

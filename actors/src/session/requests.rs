@@ -1,7 +1,7 @@
-//! What a client asks of its session.
+//! Handles a client's requests.
 //!
-//! What must keep its order (sends, following and unfollowing) is done in the actor; what only reads
-//! is done by a task of its own, so that a page of history does not hold up a message.
+//! Ordered operations (sending, subscribing, unsubscribing) run in the actor. Reads run in their own tasks, so that a
+//! page of history does not delay a message.
 
 use std::sync::Arc;
 
@@ -130,7 +130,7 @@ impl SessionState {
         Ok(())
     }
 
-    /// Answers a request by a task of its own, so that it holds nothing up.
+    /// Handles a request in its own task, so that it does not block the session.
     fn in_background<T, F>(&self, id: u32, work: impl FnOnce(Rooms) -> F)
     where
         T: Serialize + Send + 'static,
@@ -183,7 +183,8 @@ impl SessionState {
         }
         let members = self.deps.metadata_cache.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
-        // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never read.
+        // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never
+        // read.
         let heads = &self.deps.metadata_cache.heads;
         let without_news = match mode {
             Mode::Live => self.without_news(heads.activity(&[room]).await, marker),
@@ -195,7 +196,7 @@ impl SessionState {
             self.deps.metadata_cache.may_count_people(self.caller.user, &access.room).await.unwrap_or(false);
         let answer: Answer<Subscribed> = answer_to(connection.clone(), id);
         let subscribed = move |begun: Subscription| {
-            // Alone, as far as they may know.
+            // A user who may not see the count is shown as alone.
             let online = if may_count { begun.online } else { 1 };
             let read = if without_news >= begun.head { begun.head.max(marker.0) } else { marker.0 };
             Subscription { online, ..begun }.answer((read, marker.1), permissions, members)
@@ -209,8 +210,8 @@ impl SessionState {
         Ok(())
     }
 
-    /// Up to where a room has nothing new for the user: at least the marker, and the head when only reactions and the like
-    /// came after it.
+    /// Up to where a room has nothing new for the user: at least the marker, and the head when only reactions and the
+    /// like came after it.
     fn without_news(&self, activity: Result<Vec<Activity>, Refusal>, marker: (Seq, u64)) -> Seq {
         activity
             .unwrap_or_default()

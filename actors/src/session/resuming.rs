@@ -1,4 +1,4 @@
-//! A client that comes back: follows again what its session followed, and is sent what it missed.
+//! Resumes a session: restores its subscriptions and replays missed events.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -24,10 +24,11 @@ use crate::{
 /// Events that one resume may replay over all its rooms; further rooms have a gap.
 /// Ten thousand of about 400 bytes are 4 MB.
 const RESUME_EVENTS_MAX: u64 = 10_000;
-/// How long a resume waits for a room's relay. A slower room is left out of the response, and is followed once it can be.
+/// How long a resume waits for a room's relay. A slower room is left out of the response, and is followed once it can
+/// be.
 const RELAY_WAIT: Duration = Duration::from_secs(5);
 
-/// A room that is followed again, until its relay has answered.
+/// A restored subscription that awaits its relay's response.
 struct Following {
     room: RoomId,
     /// Whether more was missed than is replayed.
@@ -36,8 +37,8 @@ struct Following {
 }
 
 impl SessionState {
-    /// Follows again what the session followed, and what the cursors name; answers, then lets the
-    /// missed events go. After a failure that may pass it closes the connection instead, so that the client tries again.
+    /// Resubscribes to the session's rooms and those in the cursors, responds, then releases the missed events. On a
+    /// transient failure it closes the connection instead, so that the client retries.
     pub(super) async fn resume(
         &mut self,
         connection: Arc<dyn Connection>,
@@ -52,7 +53,7 @@ impl SessionState {
                 followed.entry(*room).or_insert(Mode::Live);
             }
         }
-        // A client that is told of no threads now is told at its next sign-in.
+        // On failure, the client gets these threads at its next sign-in.
         let threads = threads::with_mentions(&self.deps, self.caller.user).await.unwrap_or_default();
         let Ok(rooms) = self.restore_rooms(&buffering, &cursors).await else {
             return self.close(CloseCode::GoingAway);
@@ -77,7 +78,7 @@ impl SessionState {
         let (mut rooms, mut wait) = (BTreeMap::new(), RELAY_WAIT);
         for Following { room, gap, subscription } in self.follow_again(buffering, cursors).await? {
             let Ok(answered) = tokio::time::timeout(wait, subscription).await else {
-                // The other relays have had as long.
+                // The other relays have already had the same time to respond.
                 wait = Duration::ZERO;
                 continue;
             };
@@ -130,8 +131,7 @@ impl SessionState {
         Ok(all)
     }
 
-    /// What is to be told of rooms that are followed for their counts and have got further: that there is something to
-    /// read, with the mentions, or that there is nothing.
+    /// The unread or read pushes for rooms in mode `unread` whose head has advanced.
     async fn unread_pushes(&self, resumed: &Resumed) -> Vec<Push> {
         if !self.snapshot.intents.has(Intents::UNREAD) {
             return Vec::new();
@@ -143,7 +143,7 @@ impl SessionState {
         let marked = heads.map(|(room, head)| (room, head, known.of(user, room)));
         let further: Vec<_> = marked.filter(|(_, head, (read, _))| head > read).collect();
         let rooms: Vec<RoomId> = further.iter().map(|(room, ..)| *room).collect();
-        // Without an answer of the store, their heads alone are told.
+        // If the read fails, only the heads are reported.
         let newest = self.deps.metadata_cache.newest(&rooms).await.unwrap_or_default();
         let push = |((room, head, marker), newest): ((RoomId, Seq, (Seq, u64)), NewestMessage)| {
             if markers::read_up_to(user, marker, head, newest) < head {

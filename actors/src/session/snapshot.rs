@@ -1,4 +1,4 @@
-//! What is kept of a session so that it can go on after its node is gone.
+//! The saved state that lets a session survive its node.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -30,7 +30,7 @@ struct Stored {
 }
 
 impl Snapshot {
-    /// The form in which it is kept, and sent to another node.
+    /// Encodes the snapshot for the store and for other nodes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let of = |mode| self.rooms.iter().filter(|(_, known)| **known == mode).map(|(room, _)| *room).collect();

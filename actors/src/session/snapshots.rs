@@ -1,7 +1,7 @@
 //! The snapshots of sessions: written behind, in one transaction for all sessions that have changed.
 //!
-//! A crash forgets at most the last [`HubConfig::write_behind_every`] of subscribing: then a room is
-//! missing until the client subscribes anew or names it in its cursors, and no event is lost.
+//! A crash loses at most the last [`HubConfig::write_behind_every`] of subscription changes. Such a room is missing
+//! until the client resubscribes or names it in its cursors; no event is lost.
 //!
 //! [`HubConfig::write_behind_every`]: crate::env::HubConfig::write_behind_every
 
@@ -32,13 +32,13 @@ pub const KEEP_MS: i64 = 30 * 24 * 3_600 * 1_000;
 pub struct Pending(Mutex<HashMap<SessionId, (UserId, Snapshot)>>);
 
 impl Pending {
-    /// Keeps a snapshot for the next time.
+    /// Queues a snapshot for the next flush.
     pub fn put(&self, session: SessionId, user: UserId, snapshot: Snapshot) {
         self.0.lock().insert(session, (user, snapshot));
     }
 
-    /// Changes what a session follows, and keeps the snapshot for the next time. The copy that waits here is dropped
-    /// first, so that one who follows many rooms does not copy them all for each: at most once for each time of writing.
+    /// Changes a session's subscriptions and queues the snapshot. The queued copy is dropped first, so the room map is
+    /// cloned at most once per flush rather than once per change.
     pub fn change(
         &self,
         session: SessionId,
@@ -58,7 +58,7 @@ impl Pending {
         self.0.lock().get(&session).map(|(_, snapshot)| snapshot.clone())
     }
 
-    /// Leaves a snapshot unwritten.
+    /// Discards a pending snapshot.
     pub fn remove(&self, session: SessionId) {
         self.0.lock().remove(&session);
     }
@@ -69,7 +69,7 @@ impl Pending {
         sessions.into_iter().filter_map(|session| Some((session, pending.remove(&session)?))).collect()
     }
 
-    /// Puts back what was not written, unless something newer waits.
+    /// Requeues unwritten snapshots, unless newer ones are queued.
     fn put_back(&self, taken: Vec<(SessionId, (UserId, Snapshot))>) {
         let mut pending = self.0.lock();
         for (session, snapshot) in taken {
@@ -107,7 +107,7 @@ impl Snapshots {
         Ok(read.and_then(|state| Some((Snapshot::decode(&state.state)?, state.saved_at))))
     }
 
-    /// What the cache says that a session followed.
+    /// A session's cached snapshot, which may be stale.
     pub(super) async fn hint(&self, session: SessionId) -> Option<Snapshot> {
         Snapshot::decode(&self.env.ports.cache.get(Hint::Session(session)).await?)
     }
@@ -115,7 +115,7 @@ impl Snapshots {
     /// Writes what has changed.
     ///
     /// # Errors
-    /// [`StoreError::Write`]: what was not written is kept for the next time.
+    /// [`StoreError::Write`]: unwritten entries are kept for the next flush.
     pub async fn flush(&self) -> Result<(), StoreError> {
         loop {
             let taken = self.pending.take_some();
@@ -150,7 +150,7 @@ mod tests {
 
     use super::*;
 
-    /// A session that followed 16,384 rooms copied all of them for each of the last: a minute of an unoptimised build.
+    /// Regression: each subscription cloned the room map, which took a minute for 16,384 rooms in a debug build.
     #[test]
     fn subscribing_does_not_clone_room_map_each_time() {
         let (pending, session, user) = (Pending::default(), SessionId::from_raw(1), UserId::from_raw(7));

@@ -1,4 +1,4 @@
-//! The state of a session: its connection comes and goes, and what it follows stays.
+//! The state of a session, whose subscriptions outlive its connections.
 //!
 //! Its client's requests are answered in [`super::requests`], in the order in which they came; a
 //! client that comes back is served by [`super::resuming`]. The edge bounds how many requests are in
@@ -7,7 +7,7 @@
 //! # Invariants
 //!
 //! * A session has at most one connection; the one before is closed with 4011 first.
-//! * A session that is over serves nobody: who reaches it late is closed and comes back to a successor.
+//! * An ended session closes late connections, whose clients then resume on a successor.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -41,10 +41,8 @@ use crate::{
     user::UserMessage,
 };
 
-/// The actor of a session.
 pub type SessionActor = StateActor<SessionState>;
 
-/// See the module.
 #[derive(Debug)]
 pub struct SessionState {
     pub(super) deps: Arc<Dependencies>,
@@ -53,20 +51,20 @@ pub struct SessionState {
     actor: Option<ActorRef<Queued<SessionMessage>>>,
     pub(super) caller: Caller,
     pub(super) snapshot: Snapshot,
-    /// What the store has, of a session that was restored from it and has not been attached to yet.
+    /// The stored snapshot, from the restore until the first connection attaches.
     stored: Option<Box<Snapshot>>,
     pub(super) connection: Option<Arc<dyn Connection>>,
-    /// When the client asked for the connection to be the session's.
+    /// When the client requested the current attachment.
     attached_at: Timestamp,
     pub(super) visibility: Visibility,
     pub(super) watched: Vec<UserId>,
-    /// The member list that it watches, and the room by which it does.
+    /// The watched member list and its room.
     pub(super) member_list: Option<(ListsOfRoom, RoomId)>,
     pub(super) pages: Pages,
-    /// Counts attachments, so that an old expiry does not end a new stay.
+    /// Counts attachments, so that a stale expiry timer is ignored.
     stay: u64,
     away: AwaySince,
-    /// Taken out of the registry; what is still queued finds nobody.
+    /// Set once the session has been removed from the registry.
     over: bool,
 }
 
@@ -142,8 +140,8 @@ impl ActorState for SessionState {
 }
 
 impl SessionState {
-    /// Puts a session into memory that nobody has attached a connection to yet, unless it is there; says whether it did.
-    /// `stored` is what the store has of it.
+    /// Inserts a session without a connection unless it exists; returns whether it did. `stored` is its snapshot in the
+    /// store.
     pub(super) fn insert(
         deps: &Arc<Dependencies>,
         session: SessionId,
@@ -175,7 +173,7 @@ impl SessionState {
 
     async fn attach(&mut self, connection: Arc<dyn Connection>, caller: Caller, opening: Opening) {
         if self.over {
-            // It was ended while its client came back: the client tries again, and its state is saved.
+            // The session ended during the resume. Its state is saved, and the client retries.
             connection.close(CloseCode::GoingAway);
             return;
         }
@@ -184,7 +182,7 @@ impl SessionState {
             Opening::Resume(resume) => resume.asked_at,
         };
         if self.is_attached_since(asked_at) {
-            // Its client has given it up; one that has not tries again.
+            // The client has abandoned this attempt, or else will retry.
             connection.close(CloseCode::GoingAway);
             return;
         }
@@ -215,14 +213,14 @@ impl SessionState {
         if let Some(resume) = resume {
             self.resume(connection, resume).await;
         }
-        // What is in the store as it is need not be written again.
+        // Skip the write if the stored snapshot is unchanged.
         if self.stored.take().is_none_or(|stored| *stored != self.snapshot) {
             self.deps.snapshots.pending.put(self.session, self.caller.user, self.snapshot.clone());
         }
     }
 
-    /// Whether the client is connected, and asked for that later than at `asked_at`. What seems to be older by more than
-    /// [`ABANDONED_MAX_MS`] is of a node whose clock is wrong.
+    /// Whether the current connection was requested after `asked_at`. A difference above [`ABANDONED_MAX_MS`] is
+    /// attributed to a wrong clock.
     fn is_attached_since(&self, asked_at: Timestamp) -> bool {
         let lead_ms = self.attached_at.ms_since(asked_at);
         self.connection.is_some() && (1..=ABANDONED_MAX_MS).contains(&lead_ms)
@@ -251,7 +249,7 @@ impl SessionState {
         self.unwatch_members();
     }
 
-    /// Changes what is followed, and has it written behind.
+    /// Changes the subscriptions and queues a snapshot.
     pub(super) fn change_rooms(&mut self, change: impl FnOnce(&mut BTreeMap<RoomId, Mode>)) {
         self.deps.snapshots.pending.change(self.session, self.caller.user, &mut self.snapshot, change);
     }
@@ -265,25 +263,24 @@ impl SessionState {
 
     fn take_over(&mut self, asked_at: Option<Timestamp>, reply: oneshot::Sender<TakeOverOutcome>) {
         if asked_at.is_some_and(|asked_at| self.is_attached_since(asked_at)) {
-            // Whoever asked sends its client away.
+            // The requesting node closes its connection.
             let _ = reply.send(TakeOverOutcome::Refused);
             return;
         }
         let snapshot = self.snapshot.clone();
         self.close(CloseCode::TakenUp);
         self.end();
-        // What is written behind must not undo what the other node writes.
+        // A pending snapshot must not overwrite the other node's.
         self.deps.snapshots.pending.remove(self.session);
-        // Whoever has stopped waiting reads what is saved instead.
+        // If the requester has timed out, it reads the stored snapshot instead.
         let _ = reply.send(TakeOverOutcome::Ended(snapshot));
     }
 
-    /// Ends the session. Who comes from now on starts a successor; what is queued already is still
-    /// handled, and told to try again.
+    /// Ends the session. Later resumes start a successor, and queued ones are told to retry.
     fn end(&mut self) {
         self.over = true;
         self.deps.registry.remove(self.session);
-        // It fails only when the actor is ending already.
+        // This fails only if the actor is already stopping.
         let _ = self.actor.as_ref().map(|actor| actor.drain());
     }
 }

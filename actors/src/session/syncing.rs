@@ -1,4 +1,4 @@
-//! `sync` and `visibility`: a session's part in following whole communities, and in being left alone while hidden.
+//! Handles the `sync` and `visibility` requests.
 
 use std::sync::Arc;
 

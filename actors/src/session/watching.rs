@@ -1,4 +1,4 @@
-//! Whose presence a session is told, which list of members it watches, and how that ends with the right to it.
+//! A session's watches on presence and member lists, and their revocation.
 //!
 //! # Invariants
 //!
@@ -19,7 +19,7 @@ use super::state::SessionState;
 use crate::{answer::Answer, connection::Connection, member_lists::ListsOfRoom, user::UserMessage};
 
 impl SessionState {
-    /// Watches these people, and answers how they stand.
+    /// Watches these users, and responds with their presence.
     pub(super) async fn watch(
         &mut self,
         connection: &Arc<dyn Connection>,
@@ -47,7 +47,7 @@ impl SessionState {
             }
         }
         self.watch_members(member_list, connection);
-        // A recheck since the check above has not found this session among the watchers.
+        // A revocation since the check above would have missed this session.
         if let Some((_, room)) = self.member_list
             && let Err(refusal) = self.deps.metadata_cache.access(self.caller.user, room).await
         {
@@ -55,7 +55,7 @@ impl SessionState {
             return Err(refusal);
         }
         let presences = self.presences(&watched, connection);
-        // Those who are watched still never stop being watched: what is known of them would be forgotten.
+        // Users in both sets stay watched throughout, or their cached presence would be dropped.
         let before = std::mem::replace(&mut self.watched, watched);
         let gone = before.into_iter().filter(|user| !self.watched.contains(user));
         gone.for_each(|user| self.unwatch(user));
@@ -71,7 +71,7 @@ impl SessionState {
         Ok(presences)
     }
 
-    /// Watches people at once, as each may have to ask on another node; the future gives how they stand.
+    /// Watches users concurrently, since each may need a request to another node. Resolves to their presences.
     fn presences(
         &self,
         users: &[UserId],
@@ -88,12 +88,12 @@ impl SessionState {
         async move { answers.await.into_iter().filter_map(|answered| answered.ok()?.ok()).collect() }
     }
 
-    /// Gets no presence for now, and remembers who was watched.
+    /// Suspends presence updates, keeping the list of watched users.
     pub(super) fn pause_watching(&self) {
         self.watched.iter().for_each(|user| self.unwatch(*user));
     }
 
-    /// Watches the same people again, but for those who have left meanwhile, and pushes how they stand.
+    /// Restores the watches, except on users who have left, and pushes their presence.
     pub(super) async fn resume_watching(&mut self, connection: &Arc<dyn Connection>) {
         self.stop_watching_strangers().await;
         let mut users = self.presences(&self.watched, connection).await;
@@ -111,8 +111,8 @@ impl SessionState {
 
     /// The user's subscriptions to these rooms have been ended, and the community is lost if one is named.
     ///
-    /// A room is also ended when its permissions cannot be read. The session then keeps it and closes the connection, so
-    /// that the client resumes instead of waiting for events.
+    /// A room is also ended when its permissions cannot be read. The session then keeps it and closes the connection,
+    /// so that the client resumes instead of waiting for events.
     pub(super) async fn revoked(&mut self, rooms: &[RoomId], community: Option<CommunityId>) {
         let (mut lost, mut must_resume) = (Vec::new(), false);
         // No relay lists a session that is away, or one that it dropped at the event of its user's removal.
@@ -162,7 +162,7 @@ impl SessionState {
         self.stop_watching(|user| strangers.contains(&user));
     }
 
-    /// Stops watching those of whom `gone` says so.
+    /// Stops watching the users that match `gone`.
     pub(super) fn stop_watching(&mut self, gone: impl Fn(UserId) -> bool) {
         let (gone, kept) = std::mem::take(&mut self.watched).into_iter().partition(|user| gone(*user));
         self.watched = kept;
@@ -183,7 +183,6 @@ impl SessionState {
         }
     }
 
-    /// Watches no list of members any more.
     pub(super) fn unwatch_members(&mut self) {
         if let Some((lists, _)) = self.member_list.take() {
             self.deps.member_lists.unwatch(lists, self.session);

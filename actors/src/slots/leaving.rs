@@ -1,4 +1,4 @@
-//! Actors of rooms that are ordered elsewhere now: they were taken out, and have requests to give back.
+//! Tracks the actors of moved rooms until they have handed back their requests.
 
 use hubbub_protocol::ids::RoomId;
 use ractor::ActorId;
@@ -6,7 +6,7 @@ use ractor::ActorId;
 use super::Slots;
 
 impl Slots {
-    /// Takes an actor out that is about to give back what it had not begun with.
+    /// Removes an actor that is about to hand back its unstarted requests.
     pub fn leave_room(&self, room: RoomId, actor: ActorId) {
         self.change(room, |slot| {
             if slot.has_room(actor) {
@@ -16,13 +16,13 @@ impl Slots {
         });
     }
 
-    /// Whether an actor of the room was taken out and has requests to give back.
+    /// Whether a removed actor of the room still has requests to hand back.
     #[must_use]
     pub fn is_leaving(&self, room: RoomId) -> bool {
         self.rooms.lock(room).get(&room).is_some_and(|slot| !slot.leaving.is_empty())
     }
 
-    /// Takes note that an actor that was taken out has given back all that it had not begun with.
+    /// Records that a removed actor has handed back all its requests.
     pub fn note_given_back(&self, room: RoomId, actor: ActorId) {
         self.change(room, |slot| slot.leaving.retain(|leaving| *leaving != actor));
     }

@@ -25,7 +25,7 @@ use crate::{
 fn badge(user: UserId, (read, mentions): (Seq, u64), activity: Activity, mentioned: Seq) -> Badge {
     let at_least = if mentions > 0 { read.next() } else { read };
     let head = activity.head.max(activity.newest.seq).max(at_least);
-    // Without its commit, nobody knows yet whether the event is news.
+    // Until its commit arrives, it is unknown whether the event makes the room unread.
     let head = if mentions > 0 { head.max(mentioned) } else { head };
     Badge { head, read: read_up_to(user, (read, mentions), head, activity.newest), mentions }
 }
@@ -43,7 +43,7 @@ pub(super) fn by_room(badges: &[Checked]) -> BTreeMap<RoomId, Badge> {
 }
 
 impl Followers {
-    /// Takes note of how far a listed room has got.
+    /// Records a listed room's new activity.
     pub(super) fn room_changed(&mut self, room: RoomId, activity: Activity, now: Instant) {
         let Some(audience) = self.audiences.get_mut(&room) else { return };
         let (old, new) = (std::mem::replace(&mut audience.activity, activity).newest, activity.newest);
@@ -60,7 +60,7 @@ impl Followers {
         slots.into_iter().for_each(|slot| self.check(slot, room, Urgency::Ordinary, now));
     }
 
-    /// The followers whom a change of mentions concerns; `None` stands for everyone who sees `listed`.
+    /// The followers whom a change of mentions concerns; `None` stands foreveryone who sees `listed`.
     fn mentioned(&self, whom: Option<UserId>, listed: RoomId) -> (Vec<Slot>, Urgency) {
         match whom {
             Some(user) => (self.of_user(user).into_vec(), Urgency::Personal),
@@ -71,7 +71,7 @@ impl Followers {
         }
     }
 
-    /// Takes note of changed mentions; says whether the room is in a list here.
+    /// Records changed mentions; returns whether the room is in a list here.
     pub(super) fn mentions_changed(&mut self, whom: Option<UserId>, room: RoomId, seq: Seq, now: Instant) -> bool {
         let Some(audience) = self.audiences.get_mut(&room) else { return false };
         audience.mentioned = audience.mentioned.max(seq);
@@ -101,7 +101,7 @@ impl Followers {
         self.check(slot, room, Urgency::Personal, now);
     }
 
-    /// Takes note of a marker that has moved; says whether a client shows mentions in a thread there.
+    /// Records a marker that has moved; returns whether a client shows mentions in a thread there.
     pub(super) fn marker_moved(&mut self, user: UserId, room: RoomId, now: Instant) -> bool {
         let mut is_thread = false;
         for slot in self.of_user(user) {

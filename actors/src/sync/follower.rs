@@ -1,4 +1,4 @@
-//! One connection that has sent `sync`: what it was told, and when it is told more.
+//! A connection that has sent `sync`: its last pushed state and its push schedule.
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
@@ -11,12 +11,12 @@ use tokio::time::Instant;
 use super::{slot_set::Slot, view::View};
 use crate::{connection::Connection, heads::table::Activity};
 
-/// Shortest time between two pushes to a visible client, unless it is mentioned by name.
+/// Minimum interval between pushes to a visible client, unless it is mentioned by name.
 const VISIBLE_EVERY: Duration = Duration::from_millis(250);
-/// How long a hidden client's badges wait for more: for a room that turns unread, and for a mention of everyone.
+/// Batching intervals for a hidden client: for newly unread rooms, and for mentions of everyone.
 const HIDDEN_EVERY: Duration = Duration::from_secs(5);
 const HIDDEN_EVERYONE_EVERY: Duration = Duration::from_secs(1);
-/// Hidden clients are spread over so many moments of that time, so that they never all get a push at once.
+/// Hidden clients are staggered over this many phases of the interval, to avoid bursts of pushes.
 const PHASES: u32 = 50;
 
 /// How soon a badge is pushed.
@@ -49,7 +49,7 @@ pub(super) struct ToldMentions {
     pub(super) mentions: u64,
 }
 
-/// What a session knows of itself when it sends `sync`.
+/// A session's state at the time of `sync`.
 #[derive(Debug)]
 pub(crate) struct Client {
     pub(crate) session: SessionId,
@@ -61,11 +61,10 @@ pub(crate) struct Client {
     pub(crate) live: BTreeSet<RoomId>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Follower {
     pub(super) client: Client,
-    /// Tells it from a later follower in the same slot.
+    /// Distinguishes this follower from a later one in the same slot.
     pub(super) serial: u64,
     pub(super) views: Vec<Arc<View>>,
     /// Whether metadata has changed since `views` were built. It then gets no badge, as it may have lost the room.

@@ -24,17 +24,16 @@ use crate::heads::table::Activity;
 #[derive(Debug, Default)]
 pub(super) struct Audience {
     pub(super) activity: Activity,
-    /// The newest event known to have changed mentions, which may be heard of before its commit is.
+    /// The newest event known to have changed mentions. The change may arrive before its commit.
     pub(super) mentioned: Seq,
     pub(super) is_conversation: bool,
     pub(super) all: SlotSet,
-    /// Those whom a further message tells nothing: they know that the room is unread, or get its events.
+    /// Followers who need no push for further messages: they already show the room as unread, or get its events.
     pub(super) unread: SlotSet,
     /// Those who have the room among their `due`.
     pub(super) due: SlotSet,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Followers {
     pub(super) slots: Vec<Option<Follower>>,
@@ -43,9 +42,9 @@ pub(super) struct Followers {
     of_user: HashMap<UserId, SmallVec<[Slot; 2]>>,
     pub(super) of_community: HashMap<CommunityId, SlotSet>,
     pub(super) audiences: HashMap<RoomId, Audience>,
-    /// Who has badges to check, by when.
+    /// Followers with badges to check, by deadline.
     pub(super) queue: BTreeSet<(Instant, Slot)>,
-    /// Who waits for new views.
+    /// Followers waiting for new views.
     pub(super) stale: SlotSet,
     pub(super) expiring: BTreeSet<(Timestamp, Slot)>,
     origin: Instant,
@@ -172,7 +171,7 @@ impl Followers {
         }
     }
 
-    /// Has a follower's badges checked in time for this urgency.
+    /// Schedules a check of a follower's badges according to the urgency.
     pub(super) fn schedule(&mut self, slot: Slot, urgency: Urgency, now: Instant) {
         if let Some(follower) = &self.slots[slot] {
             self.schedule_at(slot, follower.push_time(slot, urgency, self.origin, now));
@@ -189,7 +188,7 @@ impl Followers {
         }
     }
 
-    /// Has the badge of a listed room checked, if the follower sees it.
+    /// Schedules a check of a listed room's badge, if the follower sees it.
     pub(super) fn check(&mut self, slot: Slot, room: RoomId, urgency: Urgency, now: Instant) {
         let (Some(audience), Some(follower)) = (self.audiences.get_mut(&room), &mut self.slots[slot]) else {
             return;

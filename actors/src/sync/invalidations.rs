@@ -1,9 +1,9 @@
 //! Tells whether metadata has changed while views were being built from it.
 
-/// Ids share so many places: 64 KiB. Two ids in one place cost a needless second attempt.
+/// Hash buckets for ids: 64 KiB. A collision costs one needless retry.
 const PLACES: usize = 8_192;
 
-/// See the module. Ids of users, communities and rooms are all different, so one table serves them all.
+/// Ids of users, communities and rooms are all different, so one table serves them all.
 #[derive(Debug)]
 pub(super) struct Invalidations {
     clock: u64,

@@ -40,17 +40,17 @@ const RETRY_AFTER: Duration = Duration::from_millis(500);
 pub(crate) struct Question<'a> {
     pub(crate) re: u32,
     pub(crate) cursors: &'a ListCursors,
-    /// What its answer has beside lists and badges.
+    /// Included in the response, beside lists and badges.
     pub(crate) preferences: SyncedPreferences,
 }
 
-/// A user's views, with what else has to be read before they can be told.
+/// A user's views, with the other data needed to send them.
 struct Loaded {
     user: UserId,
     /// When the reads began.
     began: u64,
     new: UserViews,
-    /// Of the rooms that the follower did not have.
+    /// The activity of the rooms that are new to the follower.
     activity: HashMap<RoomId, Activity>,
     member_counts: HashMap<CommunityId, u64>,
 }
@@ -99,7 +99,7 @@ impl Shared {
         self.rooms_changed(state, activity.into_keys(), Instant::now());
     }
 
-    /// Has the badges of a user's threads checked, except for those `known`.
+    /// Schedules badge checks for a user's threads, except the `known` ones.
     fn check_threads(&self, state: &mut State, user: UserId, known: &[Thread]) {
         for room in self.markers.rooms_with_mentions(user) {
             if !state.followers.audiences.contains_key(&room) && known.iter().all(|thread| thread.id != room) {
@@ -157,7 +157,7 @@ impl Shared {
         self.check_threads(state, user, threads);
     }
 
-    /// Gives stale followers new views, for ever.
+    /// Gives stale followers new views, forever.
     pub(super) async fn refresh_lists(&self) {
         // Where the last round ended, so that followers who keep failing hold up no others.
         let mut next = 0;

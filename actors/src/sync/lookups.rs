@@ -1,4 +1,4 @@
-//! The task that reads what badges and lists need and memory lacks, so that the pushing task need not wait.
+//! The task that reads uncached data for badges and lists, so that the pushing task never waits.
 
 use std::{collections::HashSet, time::Duration};
 
@@ -26,7 +26,7 @@ impl Shared {
         Ok(threads.map(|((id, parent), activity)| Thread { id, parent, activity: Some(activity) }).collect())
     }
 
-    /// Reads what is wanted, for ever.
+    /// The loop that serves pending lookups.
     pub(super) async fn look_up(&self) {
         loop {
             self.has_lookups.notified().await;
@@ -46,7 +46,7 @@ impl Shared {
     }
 
     async fn read(&self, wanted: &Lookups) -> Result<(), Refusal> {
-        // What is read comes back as a change.
+        // The results arrive as badge changes.
         self.heads.recent_activity(&wanted.activity.iter().copied().collect::<Vec<_>>()).await?;
         self.changes.rooms(wanted.activity.iter().copied());
         self.read_metadata(&wanted.metadata).await?;
@@ -64,7 +64,7 @@ impl Shared {
         Ok(())
     }
 
-    /// Finds out what rooms in no list are: somebody may see them now, or they were threads with mentions.
+    /// Reads the metadata of unlisted rooms, which may have become visible or be threads with mentions.
     async fn read_metadata(&self, rooms: &HashSet<RoomId>) -> Result<(), Refusal> {
         let found = try_join_all(rooms.iter().map(|room| self.metadata_cache.room(*room))).await?;
         let gone: HashSet<RoomId> =

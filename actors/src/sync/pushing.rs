@@ -19,7 +19,7 @@ const PAUSE: Duration = Duration::from_millis(10);
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 impl Shared {
-    /// Pushes badges, for ever.
+    /// Pushes badges, forever.
     pub(super) async fn push_badges(&self) {
         loop {
             match self.round() {
@@ -64,7 +64,7 @@ impl Shared {
         state.followers.queue.first().map(|(due_at, _)| *due_at)
     }
 
-    /// Takes over what is known of these rooms, and has the rest read.
+    /// Applies the cached activity of these rooms, and queues lookups for the rest.
     pub(super) fn rooms_changed(&self, state: &mut State, rooms: impl IntoIterator<Item = RoomId>, now: Instant) {
         let queued = state.followers.queue.len();
         for room in rooms {
@@ -82,7 +82,7 @@ impl Shared {
         }
     }
 
-    /// Serves the follower who has waited longest; says whether one was due.
+    /// Serves the follower who has waited longest; returns whether one was due.
     fn serve_next(&self, State { followers, .. }: &mut State, now: Instant) -> bool {
         let Some(&(due_at, slot)) = followers.queue.first().filter(|(due_at, _)| *due_at <= now) else {
             return false;

@@ -2,17 +2,16 @@
 
 use std::collections::{BTreeMap, btree_map::Entry};
 
-/// The place of a follower among those of a node.
+/// A follower's index on its node.
 pub(super) type Slot = usize;
 
 const BITS: usize = u64::BITS as usize;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct SlotSet(BTreeMap<usize, u64>);
 
 impl SlotSet {
-    /// Says whether the slot is new.
+    /// Returns whether the slot is new.
     pub(super) fn insert(&mut self, slot: Slot) -> bool {
         let (word, bit) = (self.0.entry(slot / BITS).or_default(), 1 << (slot % BITS));
         let is_new = *word & bit == 0;
@@ -20,7 +19,7 @@ impl SlotSet {
         is_new
     }
 
-    /// Says whether the slot was there.
+    /// Returns whether the slot was there.
     pub(super) fn remove(&mut self, slot: Slot) -> bool {
         let Entry::Occupied(mut word) = self.0.entry(slot / BITS) else { return false };
         let (before, bit) = (*word.get(), 1 << (slot % BITS));

@@ -20,7 +20,7 @@ use crate::{
     peers::wire::MetadataChange,
 };
 
-/// What has to be read before followers can be told.
+/// Reads that must finish before followers can be updated.
 #[derive(Debug, Default)]
 pub(super) struct Lookups {
     /// Listed rooms whose activity is not in memory.
@@ -39,7 +39,6 @@ pub(super) struct State {
     pub(super) lookups: Lookups,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Shared {
     pub(super) env: Arc<Env>,

@@ -1,4 +1,4 @@
-//! A list as one member sees it, already encoded, and the frames that tell how two of them differ.
+//! A pre-encoded list as one member sees it, and the frames for the difference between two versions.
 //!
 //! A view's cursor is a hash of its contents. It therefore means the same on every node and after any restart or
 //! restore, and says nothing about rooms that the member does not see.
@@ -40,7 +40,6 @@ pub(super) struct CommunityParts {
     pub(super) categories: Json,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct View {
     /// None for the conversations.
@@ -89,7 +88,7 @@ impl View {
         rooms.iter().filter(move |(id, room)| is_same(*id, room) != Some(true))
     }
 
-    /// What a client that has `old` needs to have this view.
+    /// The changes that turn `old` into this view.
     pub(super) fn since<'a>(&'a self, old: Option<&'a Self>, member_count: Option<u64>) -> ListChange<'a> {
         let part = |of: fn(&CommunityParts) -> &Json| {
             let old = old.and_then(|old| old.parts.as_ref()).map(|parts| of(parts).get());

@@ -53,7 +53,6 @@ struct Built {
     rooms: HashMap<(RoomId, Permissions), Json>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Views {
     metadata_cache: Arc<MetadataCache>,

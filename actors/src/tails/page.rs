@@ -1,4 +1,4 @@
-//! The newest page of messages, folded out of the newest events.
+//! Builds the newest page of messages from the newest events.
 
 use std::collections::HashMap;
 
@@ -10,10 +10,10 @@ use hubbub_protocol::{
 };
 use hubbub_storage::MessagePage;
 
-/// The newest `limit` messages, as the store gives them, of a log whose newest events are `events`, without a hole;
-/// `None` when these are too few to tell, or one of them cannot be read.
+/// The newest `limit` messages, as the store would return them, from the contiguous end of a log. `None` if `events`
+/// are too few or cannot be decoded.
 ///
-/// All that happened to a message comes after it, so what the events do not show of one of them did not happen.
+/// Every change to a message follows its creation, so the state of these messages is complete.
 pub(crate) fn newest(events: &[(Seq, Bytes)], limit: usize) -> Option<MessagePage> {
     let whole = events.first()?.0 == Seq(1);
     let mut messages: Vec<MessageState> = Vec::new();

@@ -1,4 +1,4 @@
-//! A stretch of a room's log, and the rule by which it is believed.
+//! A contiguous range of a room's log, and its validation against the store.
 
 use std::collections::VecDeque;
 
@@ -8,14 +8,14 @@ use hubbub_storage::{StoredEvent, cache::HINT_BYTES_MAX};
 
 /// Events of a tail: as many as a relay keeps, and more than a page of messages.
 pub(crate) const TAIL_MAX: usize = 256;
-/// Events read from the store to confirm a tail, its last one among them. A tail that more has come after is too old.
+/// Events read from the store to confirm a tail, including its last one. A tail further behind is too old.
 pub(crate) const REST_MAX: usize = 256;
 /// The seq of the first event.
 const HEAD_BYTES: usize = 8;
 /// The length before each event.
 const LENGTH_BYTES: usize = 4;
 
-/// Events that follow each other, as the pushes they are stored as; never none.
+/// A non-empty run of consecutive events, as stored pushes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Tail {
     last: Seq,
@@ -24,7 +24,6 @@ pub(crate) struct Tail {
 }
 
 impl Tail {
-    /// One event.
     pub(crate) fn of(seq: Seq, push: Bytes) -> Self {
         Self { last: seq, bytes: HEAD_BYTES + LENGTH_BYTES + push.len(), pushes: VecDeque::from([push]) }
     }
@@ -34,7 +33,7 @@ impl Tail {
         (self.last, self.pushes.back().expect("a tail is never empty"))
     }
 
-    /// Where the store is to be asked from, for the newest event and all that came after.
+    /// The cursor for reading the tail's last event and all later ones from the store.
     pub(crate) fn before_last(&self) -> Seq {
         Seq(self.last.0.saturating_sub(1))
     }
@@ -43,8 +42,8 @@ impl Tail {
         Seq((self.last.0 + 1).saturating_sub(self.pushes.len() as u64))
     }
 
-    /// Takes the next event in, and lets the oldest go past the bounds. An event that is not the next one begins a new
-    /// tail; then this is `false`.
+    /// Appends an event, evicting the oldest beyond the limits. A non-consecutive event restarts the tail and returns
+    /// `false`.
     pub(crate) fn push(&mut self, seq: Seq, push: Bytes) -> bool {
         if seq != self.last.next() {
             *self = Self::of(seq, push);
@@ -79,13 +78,13 @@ impl Tail {
         self.redact_deleted();
     }
 
-    /// Takes out what was deleted by events among these.
+    /// Redacts the messages deleted by events in this tail.
     pub(crate) fn redact_deleted(&mut self) {
         redaction::redact_deleted(self.pushes.iter_mut());
         self.bytes = HEAD_BYTES + self.pushes.iter().map(|push| LENGTH_BYTES + push.len()).sum::<usize>();
     }
 
-    /// The form in which it is kept.
+    /// Encodes the tail for the cache.
     pub(crate) fn encode(&self) -> Bytes {
         let mut bytes = BytesMut::with_capacity(self.bytes);
         bytes.put_u64(self.last.0);
@@ -96,7 +95,6 @@ impl Tail {
         bytes.freeze()
     }
 
-    /// Reads it back.
     pub(crate) fn decode(bytes: &Bytes) -> Option<Self> {
         let mut left = bytes.clone();
         let last = Seq(left.try_get_u64().ok()?);
@@ -112,12 +110,11 @@ impl Tail {
         (!pushes.is_empty() && pushes.len() as u64 <= last.0).then_some(Self { last, pushes, bytes: bytes.len() })
     }
 
-    /// This tail with what came after, given what the store has from its newest event on (see [`Tail::before_last`]);
-    /// `None` when that event is not the store's, or when the store may have more than was read.
+    /// Extends the tail with `rest`, read from [`Tail::before_last`]. Returns `None` if the tail's last event differs
+    /// from the store's, or if the store may have more than was read.
     ///
-    /// That the newest event is the store's makes the older ones so: one owner took them from one log, which only
-    /// grows, and an event holds its time and its author's random key. What was deleted since is emptied by the event
-    /// that did so, which is among them.
+    /// A matching last event validates the older ones: they came from one append-only log, and each event holds a
+    /// timestamp and a random key. Messages deleted since are redacted, as their deletions are among the events.
     pub(crate) fn confirmed(self, rest: Vec<StoredEvent>) -> Option<Vec<(Seq, Bytes)>> {
         let (last, push) = self.last();
         let newest = rest.first()?;

@@ -1,4 +1,4 @@
-//! With a cache that helps, lies, forgets or grows old, a node answers what it answers without one.
+//! Responses are the same without a cache and with a valid, wrong, empty or stale one.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use proptest::prelude::*;
 use super::{tail::Tail, *};
 use crate::{Caller, HubConfig, support::World};
 
-/// Long enough for nobody to leave memory in a test.
+/// A node whose actors stay in memory for the whole test.
 async fn node(store: &Arc<MemStore>, cache: &Arc<MemCache>) -> World {
     World::with_cache(HubConfig::default(), store.clone(), cache.clone()).await
 }
@@ -35,7 +35,7 @@ async fn plain(world: &World, caller: Caller, room: RoomId, limit: usize) -> His
     newest(&node(&world.store, &cache).await, caller, room, limit).await
 }
 
-/// Something of everything that happens in a room.
+/// Writes a mix of event kinds to a room.
 async fn talk(world: &World, ada: Caller, room: RoomId, messages: u32) {
     let client = world.connect(ada).await;
     for at in 0..messages {
@@ -174,7 +174,7 @@ async fn new_relay_serves_all_replays_from_one_tail() {
     let head = store.heads(&[room]).await.expect("a read")[0].0;
     let answer = clients[0].ask(2, missed(head - 20)).await;
     assert_eq!((&answer["ok"]["gap"], &answer["ok"]["head"]), (&serde_json::Value::Null, &head.into()), "{answer}");
-    // What the relay has, it does not read again.
+    // The relay must not reread events that it already has.
     store.faults().fail_reads(true);
     let answer = clients[1].ask(2, missed(head - 40)).await;
     store.faults().fail_reads(false);
@@ -217,7 +217,7 @@ async fn resume_on_other_node_ignores_stale_hint() {
     assert!(rooms.contains_key(&room.to_string()) && rooms.contains_key(&later.to_string()), "{answer}");
 }
 
-/// One thing that happens: to a message some way back, or a new one.
+/// A generated operation: a new message, or a change to an earlier one.
 #[derive(Debug, Clone, Copy)]
 enum Happens {
     Said,

@@ -1,11 +1,11 @@
-//! A user at home: what all nodes have of the user, put together.
+//! The home's side of presence: combines all nodes' reports on a user.
 //!
 //! # Invariants
 //!
-//! * A node that has watchers or devices is told every change of the presence, and at once when it reports.
-//! * A node that is gone counts for as long as a device that has gone: the user may be on the way to another one.
-//! * Only a home that every node has had the time to report to says that a user is absent; until then it goes by what
-//!   was known here before.
+//! * A node with watchers or devices receives the presence when it reports, and on every change.
+//! * A lost node gets the same grace period as a disconnected device, since the user may be reconnecting elsewhere.
+//! * A new home reports a user as offline only after every node has had time to report. Until then it uses the last
+//!   known presence.
 
 use hubbub_protocol::ids::{Epoch, NodeId};
 
@@ -27,7 +27,7 @@ impl UserState {
         let here = self.node_presence().is_present();
         let chosen = self.chosen.clone();
         if !self.is_home() {
-            // The home is about to hear of devices that have just come here.
+            // The home may not know yet of devices that have just connected here.
             let known = if here { None } else { self.from_home.clone() };
             return known.unwrap_or(UserPresence { present: here, chosen, settled: here });
         }
@@ -38,24 +38,24 @@ impl UserState {
         UserPresence { present, chosen, settled }.or_known(known)
     }
 
-    /// Another node tells what it has of the user.
+    /// Applies another node's report.
     pub(super) fn node_reported(&mut self, node: NodeId, has: NodePresence, epoch: Epoch) {
         if !self.is_home() {
-            // It hears of the new home as this node has.
+            // The sender will learn of the new home from the map.
             return;
         }
         self.chosen = ChosenStatus::newer(self.chosen.take(), has.chosen.clone());
         if has.is_empty() {
             self.nodes.remove(&node);
         } else {
-            // It may have forgotten what it was told.
+            // The node may have lost its copy of the presence.
             self.nodes.insert(node, RemoteNode { has, told: None, absence: None, epoch });
             self.tell_node(node);
         }
         self.publish();
     }
 
-    /// Tells one node the presence; says whether it had to be told.
+    /// Sends the presence to a node that needs it; returns whether it did.
     fn tell_node(&mut self, node: NodeId) -> bool {
         let presence = self.presence();
         let Some(remote) = self.nodes.get_mut(&node).filter(|remote| remote.is_told()) else { return false };
@@ -67,7 +67,7 @@ impl UserState {
         true
     }
 
-    /// Tells every node what it does not know yet; says whether there was one.
+    /// Sends the presence to all outdated nodes; returns whether there were any.
     pub(super) fn tell_nodes(&mut self) -> bool {
         if self.nodes.is_empty() || !self.is_home() {
             return false;
@@ -76,14 +76,14 @@ impl UserState {
         nodes.into_iter().filter(|node| self.tell_node(*node)).count() > 0
     }
 
-    /// Every node has had the time to report under the epoch of now; who has not has nothing any more.
+    /// Drops the nodes that did not report under the current epoch in time.
     pub(super) fn home_settled(&mut self) {
         let epoch = self.deps.homes.ownership_of(self.user).epoch;
         self.nodes.retain(|_, node| node.epoch >= epoch || node.is_leaving());
         self.publish();
     }
 
-    /// A node is gone, with all it had.
+    /// Handles the loss of a node.
     pub(super) fn lose_node(&mut self, node: NodeId) {
         let Some(lost) = self.nodes.remove(&node) else { return };
         let has = lost.has.of_lost_node();
@@ -93,7 +93,7 @@ impl UserState {
         }
     }
 
-    /// A node went so long ago that whoever was there is not on the way any more.
+    /// Drops a lost node once its grace period has expired.
     pub(super) fn forget_lost_node(&mut self, node: NodeId, absence: u64) {
         if self.nodes.get(&node).is_some_and(|remote| remote.absence == Some(absence)) {
             self.nodes.remove(&node);

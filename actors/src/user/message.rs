@@ -1,4 +1,4 @@
-//! What a user's actor is sent, and what it answers when it is observed.
+//! A user actor's messages and status.
 
 use std::sync::Arc;
 
@@ -25,43 +25,84 @@ pub type UserRegistry = Registry<UserMessage>;
 /// The mailbox of a user.
 #[derive(Debug)]
 pub enum UserMessage {
-    /// A session is about to have a connection; `known` is told once the user's home knows that devices are here.
-    Expect { session: SessionId, known: oneshot::Sender<()> },
+    /// A session is about to connect; `known` is signalled once the home has registered the device.
+    Expect {
+        session: SessionId,
+        known: oneshot::Sender<()>,
+    },
     /// A session has a connection.
-    Attach { session: SessionId, connection: Arc<dyn Connection>, intents: Intents },
-    /// It has none any more.
-    Detach { session: SessionId },
+    Attach {
+        session: SessionId,
+        connection: Arc<dyn Connection>,
+        intents: Intents,
+    },
+    /// A session has disconnected.
+    Detach {
+        session: SessionId,
+    },
     /// The user chooses a status.
-    SetStatus { status: Status, text: Option<String>, emoji: Option<Emoji> },
-    /// A session wants to know the presence, and its changes.
-    Watch { session: SessionId, connection: Arc<dyn Connection>, answer: Answer<Presence> },
-    /// It does not any more.
-    Unwatch { session: SessionId },
-    /// The user has left a community: watchers who share none with them any more are removed, and then `done` is dropped.
-    RecheckWatchers { done: oneshot::Sender<()> },
+    SetStatus {
+        status: Status,
+        text: Option<String>,
+        emoji: Option<Emoji>,
+    },
+    /// Subscribes a session to the user's presence.
+    Watch {
+        session: SessionId,
+        connection: Arc<dyn Connection>,
+        answer: Answer<Presence>,
+    },
+    Unwatch {
+        session: SessionId,
+    },
+    /// The user has left a community: watchers who share none with them any more are removed, and then `done` is
+    /// dropped.
+    RecheckWatchers {
+        done: oneshot::Sender<()>,
+    },
     /// The user's nickname has changed: watchers who are members of that community are told.
-    NicknameChanged { community: CommunityId },
+    NicknameChanged {
+        community: CommunityId,
+    },
     /// Removes these watchers, and then drops `done`.
-    RemoveWatchers { sessions: Vec<SessionId>, done: oneshot::Sender<()> },
-    /// Send to every device but that of one session.
-    Push { frame: Arc<Frame>, except: Option<SessionId> },
-    /// Tell watchers what has changed since they were told last.
+    RemoveWatchers {
+        sessions: Vec<SessionId>,
+        done: oneshot::Sender<()>,
+    },
+    /// A push for all devices except one session's.
+    Push {
+        frame: Arc<Frame>,
+        except: Option<SessionId>,
+    },
+    /// Publishes batched changes to watchers.
     PublishChanges,
-    /// An absence has lasted for long enough to be shown: from this node, or from another one that is gone.
-    AbsenceTimeout { node: Option<NodeId>, absence: u64 },
-    /// The home has not told the presence in time.
+    /// The grace period has expired, for local devices or for a lost node.
+    AbsenceTimeout {
+        node: Option<NodeId>,
+        absence: u64,
+    },
+    /// The home did not send the presence in time.
     HomeTimeout,
-    /// The home may be another one, or have forgotten: report anew.
+    /// Resend the report, since the home may have changed or lost it.
     ReportAgain,
-    /// To the home: what another node has of the user, under the epoch of the home's shard that the node knows.
-    NodeReport { node: NodeId, presence: NodePresence, epoch: Epoch },
+    /// To the home: another node's state for the user, with the epoch that it knows for the home's shard.
+    NodeReport {
+        node: NodeId,
+        presence: NodePresence,
+        epoch: Epoch,
+    },
     /// From the home: the user's presence.
-    HomeReport { home: NodeId, presence: UserPresence },
+    HomeReport {
+        home: NodeId,
+        presence: UserPresence,
+    },
     /// A node cannot be reached any more.
-    NodeLost { node: NodeId },
-    /// This node has been the home for long enough for every other one to report.
+    NodeLost {
+        node: NodeId,
+    },
+    /// This node has been the home for long enough forevery other one to report.
     HomeSettled,
-    /// Tells the status.
+    /// Requests the actor's status.
     Observe(RpcReplyPort<UserStatus>),
 }
 
@@ -74,7 +115,7 @@ pub struct UserStatus {
     pub devices: usize,
     /// Sessions that are told of the user's presence.
     pub watchers: usize,
-    /// Whether the last device has gone, and not for long enough to say so.
+    /// The last device has disconnected, and the grace period is still running.
     pub away: bool,
 }
 

@@ -1,12 +1,11 @@
-//! What nodes tell each other of a user's presence: each tells the user's home what it has, a [`NodePresence`], and the
-//! home tells them what it makes of it, the [`UserPresence`].
+//! Presence reports: each node sends the user's home a [`NodePresence`], and receives the combined [`UserPresence`].
 //!
-//! Both are whole states, never changes, so the newest one alone counts and a repeat does no harm.
+//! Both are full states rather than deltas, so the newest wins and duplicates are harmless.
 //!
 //! # Invariants
 //!
-//! * Of two statuses a user chose, all nodes take the same one for newer: the later choice is dated *after* everything
-//!   known there, whatever the clocks of the nodes show.
+//! * All nodes agree on the order of a user's statuses: a new one is dated after every status known on its node,
+//!   regardless of clock skew.
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -19,9 +18,8 @@ use serde::{Deserialize, Serialize};
 /// The status that a user chose last.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChosenStatus {
-    /// How present.
     pub status: Status,
-    /// A line of the user's own.
+    /// The custom status text.
     pub text: Option<String>,
     /// An emoji beside it.
     pub emoji: Option<Emoji>,
@@ -46,14 +44,14 @@ impl ChosenStatus {
     }
 }
 
-/// What one node has of a user.
+/// One node's state for a user.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodePresence {
     /// A session, connected or waiting for its client: mentions are counted there.
     pub sessions: bool,
     /// A device that is connected: pushes go there.
     pub devices: bool,
-    /// The last device has gone, and not for long enough to say so.
+    /// The last device has disconnected, and the grace period is still running.
     pub leaving: bool,
     /// Somebody who watches the user's presence.
     pub watched: bool,
@@ -62,7 +60,7 @@ pub struct NodePresence {
 }
 
 impl NodePresence {
-    /// Whether the node need not be known of.
+    /// Whether the home can drop this node's entry.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         !(self.sessions || self.devices || self.leaving || self.watched)
@@ -74,7 +72,7 @@ impl NodePresence {
         self.devices || self.leaving
     }
 
-    /// What is left of it when the node is gone: a user who was there may be on the way to another node.
+    /// The state to keep for a lost node, whose user may be reconnecting elsewhere.
     #[must_use]
     pub fn of_lost_node(self) -> Self {
         Self { sessions: false, devices: false, leaving: self.is_present(), watched: false, chosen: self.chosen }
@@ -84,16 +82,16 @@ impl NodePresence {
 /// The presence of a user, as the home knows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserPresence {
-    /// Whether the user is on any node, or has gone a moment ago.
+    /// Whether the user is connected to any node, or within the grace period.
     pub present: bool,
     /// The status that the user chose last.
     pub chosen: Option<ChosenStatus>,
-    /// Whether every node that may have the user has told the home. Until then an absence is a guess.
+    /// Whether all nodes have had time to report. Until then an absence is provisional.
     pub settled: bool,
 }
 
 impl UserPresence {
-    /// What others are shown.
+    /// The presence shown to other users.
     #[must_use]
     pub fn shown(&self, user: UserId) -> Presence {
         let offline = Presence { user, status: Status::Offline, text: None, emoji: None };
@@ -107,7 +105,7 @@ impl UserPresence {
         }
     }
 
-    /// This, or what was `known` before, when this is no more than a guess that the user is absent.
+    /// Falls back to the `known` presence if this one is only a provisional absence.
     #[must_use]
     pub fn or_known(self, known: Option<Self>) -> Self {
         match known {

@@ -1,4 +1,4 @@
-//! What users do as homes move, and as nodes come and go.
+//! Updates users when homes move and links change.
 
 use std::{collections::HashSet, time::Duration};
 
@@ -10,19 +10,19 @@ use hubbub_protocol::{
 use super::{UserMessage, Users};
 use crate::peers::homes::NewShards;
 
-/// Shortest time for which a home that is new sends to every node. Others hear of the move and report to it within a
-/// second or two; a home that is new says for as long as [`HubConfig::offline_after`] that it may not know.
+/// Minimum time for which a new home broadcasts updates; other nodes report within a second or two. Its presence stays
+/// provisional for [`HubConfig::offline_after`].
 ///
 /// [`HubConfig::offline_after`]: crate::env::HubConfig::offline_after
 const SETTLING_MIN: Duration = Duration::from_secs(2);
 
 impl Users {
-    /// The node begins. One that has been here before has forgotten what it knew as a home.
+    /// Starts the settling period, since a restarted node has lost its state as a home.
     pub(crate) fn start(&self) {
         self.settle_later(self.0.homes.start());
     }
 
-    /// The map says something new of these shards: whoever has users of them reports to their new home.
+    /// Reports the users of these changed shards to their new homes.
     pub(crate) fn map_changed(&self, shards: &[ShardId]) {
         let got = self.0.homes.map_changed(shards);
         let changed: HashSet<ShardId> = shards.iter().copied().collect();
@@ -30,7 +30,7 @@ impl Users {
         self.settle_later(got);
     }
 
-    /// Counts shards as known once every node has had the time to report.
+    /// Marks shards as settled once every node has had time to report.
     fn settle_later(&self, got: NewShards) {
         if got.is_empty() {
             return;
@@ -47,9 +47,9 @@ impl Users {
         });
     }
 
-    /// Has those users who are here and of whom it is wanted reported to their homes anew.
+    /// Resends the reports of the local users that match `wanted`.
     fn report_again(&self, wanted: impl Fn(UserId) -> bool) {
-        // A session whose client is away has no need of a user's actor here, but of being known at the home.
+        // A disconnected session may have no user actor, but the home must still know of it.
         let with_session = self.0.sessions.users();
         let users: HashSet<UserId> = self.0.registry.keys().into_iter().chain(with_session).collect();
         for user in users.into_iter().filter(|user| wanted(*user)) {
@@ -57,7 +57,7 @@ impl Users {
         }
     }
 
-    /// There is a new link: those who live at the other end are reported there.
+    /// Reports the users homed on a newly linked node.
     pub(crate) fn node_found(&self, node: NodeId) {
         let link = self.0.homes.node_found(node);
         self.report_again(|user| self.0.homes.home_of(user) == node);
@@ -68,7 +68,7 @@ impl Users {
         });
     }
 
-    /// A link is gone, and so is what the node at the other end has told of its users.
+    /// Discards the reports of a node whose link broke.
     pub(crate) fn node_lost(&self, node: NodeId) {
         self.0.homes.node_lost(node);
         for user in self.0.registry.keys() {

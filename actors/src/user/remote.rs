@@ -1,9 +1,9 @@
-//! A user away from home: reports to the home what this node has, and is told the presence.
+//! The remote side of presence: reports this node's state to the user's home, and receives the presence.
 //!
 //! # Invariants
 //!
-//! * The home is told of every change, and all of it again when it is another node or has a new link.
-//! * Whoever watches is answered within [`HOME_TIMEOUT`], by what is known here if the home says nothing.
+//! * Every change is reported, and the report is repeated for a new home or link.
+//! * A watcher gets a response within [`HOME_TIMEOUT`], from local state if the home is silent.
 
 use std::time::Duration;
 
@@ -17,18 +17,18 @@ use super::{
 };
 use crate::{answer::Answer, peers::wire::Report};
 
-/// How long the home may take to tell the presence.
+/// Timeout for the home to send the presence.
 const HOME_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl UserState {
     /// Whether a watcher can be answered without asking the home.
     pub(super) fn knows_presence(&self) -> bool {
-        // Of a device that has just come here this node knows, but not of a status that was chosen on another.
+        // A local device is not enough, since the status may have been set on another node.
         let informed = self.informed_by == Some(self.deps.homes.home_of(self.user));
         self.from_home.is_some() || informed && self.node_presence().is_present() || self.is_home()
     }
 
-    /// Asks the home, by reporting that somebody watches.
+    /// Requests the presence by reporting a watcher to the home.
     pub(super) fn ask_home(&mut self, answer: Answer<Presence>) {
         self.report();
         self.waiting.push(answer);
@@ -43,7 +43,7 @@ impl UserState {
         std::mem::take(&mut self.waiting).into_iter().for_each(|answer| self.answer(answer));
     }
 
-    /// Tells the home what this node has, if it has not been told.
+    /// Reports this node's state to the home if it has changed.
     pub(super) fn report(&mut self) {
         if self.is_home() {
             self.reported = None;
@@ -51,7 +51,7 @@ impl UserState {
         }
         let (home, has) = (self.deps.homes.ownership_of(self.user), self.node_presence());
         if !has.watched {
-            // Nobody tells changes of it any more.
+            // The home stops sending updates, so this copy would go stale.
             self.from_home = None;
         }
         if !has.watched && !has.devices {
@@ -65,20 +65,20 @@ impl UserState {
         self.reported = Some((home.owner, has));
     }
 
-    /// Tells `known` once the home has what was reported.
+    /// Signals `known` once the home acknowledges the report.
     pub(super) fn tell_when_known(&self, known: oneshot::Sender<()>) {
         let home = self.deps.homes.home_of(self.user);
         if self.is_home() {
-            // Whoever stopped waiting goes on without.
+            // The receiver may be gone.
             let _: Result<(), ()> = known.send(());
         } else if !self.deps.reachability.is_unreachable(home) {
             self.deps.homes.tell_when_taken(home, self.user, known);
         }
     }
 
-    /// Reports all of it anew: the home is another one, or its link is new.
+    /// Resends the report for a new home or link.
     pub(super) fn report_again(&mut self) {
-        // What there is no more has been taken back, or ends with the epoch under which it was reported.
+        // Obsolete reports were either withdrawn or expire with their epoch.
         (self.reported, self.informed_by) = (None, None);
         if self.is_home() {
             self.answer_waiting();
@@ -89,13 +89,13 @@ impl UserState {
         self.publish();
     }
 
-    /// The home tells the user's presence.
+    /// Applies the presence sent by the home.
     pub(super) fn home_reported(&mut self, home: NodeId, presence: UserPresence) {
         if home != self.deps.homes.home_of(self.user) || self.is_home() {
             return;
         }
         self.chosen = ChosenStatus::newer(self.chosen.take(), presence.chosen.clone());
-        // What the home says is known there.
+        // Do not report the home's own data back to it.
         if let Some((_, told)) = &mut self.reported {
             told.chosen.clone_from(&self.chosen);
         }

@@ -1,27 +1,27 @@
-//! What a user's home keeps of another node that has the user.
+//! The home's record of another node that has the user.
 
 use hubbub_protocol::ids::Epoch;
 
 use super::presence::{NodePresence, UserPresence};
 
-/// What another node has of the user, and what it was told.
+/// A node's last report, and the presence last sent to it.
 #[derive(Debug)]
 pub(super) struct RemoteNode {
     pub(super) has: NodePresence,
     pub(super) told: Option<UserPresence>,
-    /// The absence that began when the node went.
+    /// Identifies the grace period that began when the node was lost.
     pub(super) absence: Option<u64>,
-    /// Of the home's shard, as the node knew it.
+    /// The epoch of the home's shard, as the reporting node knew it.
     pub(super) epoch: Epoch,
 }
 
 impl RemoteNode {
-    /// Whether the node has gone, and not for long enough to say so.
+    /// Whether the node is lost but still within the grace period.
     pub(super) const fn is_leaving(&self) -> bool {
         self.absence.is_some()
     }
 
-    /// Whether the node is told the presence.
+    /// Whether the node receives presence updates.
     pub(super) const fn is_told(&self) -> bool {
         self.has.watched || self.has.devices
     }

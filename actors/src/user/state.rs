@@ -33,13 +33,11 @@ use crate::{
     session::SessionMessage,
 };
 
-/// Changes of presence within this are told together.
+/// Presence changes within this interval are batched.
 const PUBLISH_EVERY: Duration = Duration::from_secs(2);
 
-/// The actor of a user.
 pub type UserActor = StateActor<UserState>;
 
-/// See the module.
 #[derive(Debug)]
 pub struct UserState {
     pub(super) deps: Arc<Dependencies>,
@@ -53,23 +51,23 @@ pub struct UserState {
     pub(super) watchers: BTreeMap<SessionId, Arc<dyn Connection>>,
     /// The newest status that the user chose, on any node.
     pub(super) chosen: Option<ChosenStatus>,
-    /// The absence that has begun, as devices are gone, but not for long enough yet.
+    /// Identifies the running grace period after the last device disconnected.
     absence: Option<u64>,
-    /// Counts the times that devices have gone, here or with their node.
+    /// Numbers the grace periods, for local devices and lost nodes.
     absences: u64,
-    /// What watchers here were told last.
+    /// The presence last published to local watchers.
     published: Option<Presence>,
     /// Whether a new watcher has been answered with something else since.
     has_diverged: bool,
-    /// Whether a change was told a moment ago.
+    /// Whether the batching timer is running.
     publish_timer: bool,
-    /// At home: what other nodes have.
+    /// At home: the other nodes' reports.
     pub(super) nodes: BTreeMap<NodeId, RemoteNode>,
-    /// Remote: the presence that the home told. A home that is new believes it for a while.
+    /// Remote: the presence received from the home. A new home keeps using it while it settles.
     pub(super) from_home: Option<UserPresence>,
-    /// Remote: what a home was told last.
+    /// Remote: the last report and its receiver.
     pub(super) reported: Option<(NodeId, NodePresence)>,
-    /// Remote: the home that has told the presence, and tells every change since.
+    /// Remote: the home that currently sends presence updates.
     pub(super) informed_by: Option<NodeId>,
     /// Remote: watchers that wait for the home.
     pub(super) waiting: Vec<Answer<Presence>>,
@@ -132,7 +130,7 @@ impl ActorState for UserState {
                 Some(self.devices_except(*except).map(|device| (device.clone(), frame.clone())).collect())
             }
             UserMessage::NodeLost { node } if !self.nodes.contains_key(node) => Some(Pushes::new()),
-            // Who has devices here is present, whatever other nodes report.
+            // A user with local devices is present regardless of other nodes.
             UserMessage::HomeSettled if self.nodes.is_empty() && !self.devices.is_empty() => Some(Pushes::new()),
             _ => None,
         }
@@ -147,7 +145,7 @@ impl ActorState for UserState {
         }
     }
 
-    /// A timer knows the actor that it was set by, so nobody rests while one runs.
+    /// A timer targets the actor that set it, so the state cannot rest while one is running.
     fn may_rest(&self) -> bool {
         let timers =
             self.publish_timer || self.absence.is_some() || self.nodes.values().any(RemoteNode::is_leaving);
@@ -158,13 +156,12 @@ impl ActorState for UserState {
     fn is_needed(&self) -> bool {
         let here = !self.devices.is_empty() || !self.expected.is_empty() || self.absence.is_some();
         let watched = !self.watchers.is_empty() || !self.nodes.is_empty();
-        // A remote user has to take back what was reported of a session.
+        // A remote actor must stay to withdraw its report when the session ends.
         here || watched || !self.is_home() && self.deps.markers.has_session(self.user)
     }
 }
 
 impl UserState {
-    /// A user of whom nothing is known here yet.
     pub(super) fn new(deps: Arc<Dependencies>, user: UserId) -> Box<Self> {
         Box::new(Self {
             deps,
@@ -187,7 +184,7 @@ impl UserState {
         })
     }
 
-    /// Sends the actor a message of its own after a while.
+    /// Sends a delayed message to this actor.
     pub(super) fn send_later(&self, after: Duration, message: impl FnOnce() -> UserMessage + Send + 'static) {
         if let Some(actor) = &self.actor {
             actor.send_after(after, move || Queued::uncounted(message()));
@@ -198,7 +195,6 @@ impl UserState {
         self.devices.iter().filter(move |(session, _)| Some(*session) != except).map(|(_, device)| device)
     }
 
-    /// What this node has of the user.
     pub(super) fn node_presence(&self) -> NodePresence {
         NodePresence {
             sessions: self.deps.markers.has_session(self.user),
@@ -246,7 +242,7 @@ impl UserState {
         self.report();
     }
 
-    /// Counts an absence, from this node or from one that is gone, and looks later whether it lasts.
+    /// Starts a grace period for this node or a lost one.
     pub(super) fn begin_absence(&mut self, node: Option<NodeId>) -> u64 {
         self.absences += 1;
         let absence = self.absences;
@@ -305,7 +301,7 @@ impl UserState {
                     Err(_) => SessionMessage::WatchFailed,
                 };
                 sessions.push(session);
-                // One that has ended watches nobody.
+                // The session may have ended.
                 let _ = deps.sessions.send(session, message);
             }
             // A busy session must not delay the removal. A user who has left memory has no watchers.
@@ -324,7 +320,7 @@ impl UserState {
         self.presence().shown(self.user)
     }
 
-    /// Tells watchers of a change, here and on other nodes, unless the last was told a moment ago: then soon.
+    /// Publishes a change to local and remote watchers, or defers it while the batching timer runs.
     pub(super) fn publish(&mut self) {
         let is_invisible = self.chosen.as_ref().is_some_and(|chosen| chosen.status == Status::Invisible);
         self.deps.env.invisible.set(self.user, is_invisible);

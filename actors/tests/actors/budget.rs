@@ -1,4 +1,4 @@
-//! What leaves memory when there is no place for all, and that nobody loses anything by it.
+//! Which actors are evicted when the budget is exceeded, and that eviction loses nothing.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use crate::support::World;
 use hubbub_actors::{Caller, Connection, HubConfig, observed::Observed, room::NewPost};
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq};
 
-/// A node with place for `actors_max`, of which four fifths stay.
+/// A node with a budget of `actors_max`; eviction starts at four fifths of it.
 async fn small_world(actors_max: usize) -> World {
     World::with(HubConfig { actors_max, ..HubConfig::default() }).await
 }
@@ -94,7 +94,7 @@ async fn longest_disconnected_sessions_are_evicted_and_resume_losslessly() {
     for client in [&first, &second] {
         client.until("told", |frame| frame["seq"] == head.0).await;
     }
-    // Two sessions, two users, the room, its relay, the community's log: one needs two more to be too many.
+    // In memory: two sessions, two users, the room, its relay and the community's log.
     first.disconnect();
     assert!(matches!(world.hub.observe_user(bob.user).await.sessions[..], [Observed::Here(s)] if !s.connected));
     second.disconnect();
@@ -135,7 +135,7 @@ async fn evicted_room_acknowledges_in_flight_appends() {
         world.store.faults().until_held(1).await;
         assert!(world.hub.sweep() > Some(0));
         assert_eq!(in_memory(&world, &[room]).await, []);
-        // A successor that comes meanwhile begins after what is held.
+        // A successor started meanwhile continues after the held appends.
         let (third, ()) = tokio::join!(world.say(ada, room, "third"), async {
             tokio::time::sleep(std::time::Duration::from_millis(100)).await;
             world.store.faults().release_appends();

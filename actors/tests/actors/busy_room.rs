@@ -1,4 +1,4 @@
-//! A room that takes more messages in a minute than it remembers keys: new messages still cost no read of the log.
+//! New messages need no log search, even when a minute's keys overflow the room's window.
 
 use std::sync::Arc;
 

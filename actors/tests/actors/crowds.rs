@@ -55,7 +55,7 @@ impl Stage {
         self.world.store.notifications_about(self.room, seq, seq, usize::MAX).await.expect("a read").len()
     }
 
-    /// Mentions the role, and returns once some of its holders have been notified by the task that is returned too.
+    /// Mentions the role and waits for the first notifications. Returns the seq and the notifying task.
     async fn begin_to_call(&self) -> (Seq, JoinHandle<()>) {
         self.world.store.faults().delay(|| Duration::from_millis(50));
         let mut runner = Runner::new(self.world.hub.jobs());

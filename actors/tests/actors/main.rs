@@ -1,4 +1,4 @@
-//! Actors over a store in memory, asked as the node asks them.
+//! Integration tests of the actors over an in-memory store.
 
 #[path = "../support/mod.rs"]
 mod support;

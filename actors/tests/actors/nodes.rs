@@ -1,4 +1,4 @@
-//! Rooms, followers, metadata and sessions on several nodes: what is promised on one node holds on all of them.
+//! Single-node guarantees for rooms, followers, metadata and sessions also hold in a cluster.
 
 mod badges;
 mod cluster;
@@ -46,7 +46,7 @@ fn numbered(count: usize) -> Vec<String> {
     (0..count).map(|number| format!("#{number}")).collect()
 }
 
-/// Posts `#0`, `#1` and so on from one node, in order, as a session does; gives the answers.
+/// Posts `#0`, `#1` and so on from one node, in order, as a session does; returns the answers.
 async fn talk(world: &World, by: Caller, room: RoomId, count: usize, pause: Duration) -> Vec<Sent> {
     let mut answers = Vec::new();
     for number in 0..count {
@@ -70,7 +70,7 @@ async fn talk(world: &World, by: Caller, room: RoomId, count: usize, pause: Dura
     sent
 }
 
-/// Everything was stored once, in the order in which it was said, in the places that the answers told.
+/// Asserts that each message was stored once, in order, at its acknowledged seq.
 async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
     let events = nodes.store.events(room, Seq(0), 10_000).await.expect("a read");
     let seqs: Vec<u64> = events.iter().map(|event| event.seq.0).collect();
@@ -104,7 +104,7 @@ async fn messages_reach_every_node() {
         assert_eq!(texts(phone, general), numbered(50));
     }
     assert_log(&nodes, general, &sent).await;
-    // Who has an answer finds the message on any node.
+    // An acknowledged message is readable on every node.
     let page =
         three.hub.rooms().history(bob, general, hubbub_protocol::op::Page::Newest, 10).await.expect("a page");
     assert_eq!(page.messages.last().map(|message| message.seq), sent.last().map(|sent| sent.seq));
@@ -160,7 +160,7 @@ async fn reassigned_shard_continues_on_new_owner() {
         retry: false,
         extras: None,
     };
-    // The first node does not know that it was given up; the fence does.
+    // The first node does not know that it lost the shard, but the fence stops it.
     let refused = tokio::time::timeout(Duration::from_secs(20), one.hub.rooms().post(ada, general, late)).await;
     assert!(refused.expect("answered").is_err(), "a node that lost a shard stored a message");
 }
@@ -213,7 +213,7 @@ async fn kick_applies_on_partitioned_node_within_bound() {
     assert!(phone.follow(2, elsewhere).await["ok"].is_object());
     nodes.cut(1, 2, true);
     one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
-    // Links break within 4 s, and the rest of the 6 s that a right may outlive its end is this.
+    // Stay within the 6 s bound for a revocation during a partition.
     tokio::time::sleep(Duration::from_secs(4)).await;
     for _ in 0..5 {
         two.say(ada, elsewhere, "after").await;
@@ -233,7 +233,7 @@ async fn kick_during_brief_partition_applies_within_bound() {
     nodes.cut(1, 2, true);
     one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     nodes.cut(1, 2, false);
-    // Nobody told the second node, whose links all stand again.
+    // The second node missed the invalidation, and its links are restored.
     tokio::time::sleep(Duration::from_secs(5)).await;
     for _ in 0..5 {
         two.say(ada, general, "after").await;
@@ -370,7 +370,7 @@ async fn resume_on_lagging_node_does_not_rewind_cursor() {
     let answer = again.until("answered", |frame| frame["re"] == 9).await;
     let room = &answer["ok"]["rooms"][general.to_string()];
     assert_eq!((room["head"].as_u64(), room["replay"].as_u64()), (Some(seen.0), Some(0)), "no gap in {answer}");
-    // Those who were there before are told too, though the owner cannot be reached.
+    // Existing followers get the events too, although the owner is unreachable.
     other.until("told of the last", |frame| frame["data"]["text"] == "#19").await;
     assert_eq!(texts(&other, general), numbered(20));
 }

@@ -181,7 +181,7 @@ struct Slow {
     events: AtomicUsize,
 }
 
-/// How long it takes.
+/// The duration of each write.
 const WRITE: Duration = Duration::from_millis(4);
 
 impl Connection for Slow {

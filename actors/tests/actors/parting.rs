@@ -1,4 +1,4 @@
-//! Who has been removed learns nothing more, and who looks at a list of members is told who comes and goes.
+//! Removed members get no further updates, and member list watchers see joins and leaves.
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ fn presences(client: &Client) -> usize {
     client.frames().iter().filter(|frame| frame["ev"] == "presence").count()
 }
 
-/// Bob was kicked, and went on seeing when ada came and went, since they had once written to each other.
+/// Regression: after a kick, Bob still saw Ada's presence because they had a conversation.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn removed_member_receives_no_presence() {
     let world = World::new().await;
@@ -61,7 +61,7 @@ async fn removed_member_receives_no_presence() {
     assert_eq!(watch(&of_bob, 4, &[ada, eve]).await, Vec::<String>::new());
 }
 
-/// Bob was kicked, and could still see in what they had written to each other that ada was there, and that she typed.
+/// Regression: after a kick, Bob still saw Ada online and typing in their conversation.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_conversations_do_not_leak_presence() {
     let world = World::new().await;
@@ -141,7 +141,7 @@ async fn private_room_and_its_threads_use_own_member_list() {
     }
 }
 
-/// She was told who came to the community, as if they could read the room, and not who was let into it.
+/// Regression: the watcher kept getting the community's joins instead of the private room's.
 #[tokio::test(start_paused = true)]
 async fn member_list_watch_follows_room_turning_private() {
     let world = World::new().await;
@@ -166,7 +166,7 @@ async fn member_list_watch_follows_room_turning_private() {
     of_ada.until("told that eve went", |frame| names(frame, "left", eve)).await;
 }
 
-/// Those who stayed were unsubscribed in the background, after the leaving had been answered.
+/// Regression: watchers were unsubscribed in the background, after the leave was acknowledged.
 #[tokio::test(start_paused = true)]
 async fn remaining_members_get_no_updates_about_former_member() {
     let world = World::new().await;

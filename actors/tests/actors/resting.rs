@@ -1,5 +1,4 @@
-//! A session that asks for nothing, and a user to whom nothing happens, keep their state and not their actor, and
-//! nobody notices.
+//! Idle sessions and users keep their state without an actor, transparently to clients.
 
 use std::{
     sync::{
@@ -23,7 +22,7 @@ use hubbub_protocol::{
     push::{Push, Status},
 };
 
-/// Lets so many rounds pass that every session without a message rests.
+/// Runs rounds until every idle session rests.
 async fn until_all_rest(world: &World) {
     let hub = &world.hub;
     for _ in 0..6 {
@@ -120,7 +119,7 @@ async fn repeatedly_resting_session_responds_in_order() {
     assert_eq!(world.hub.observe().actors_failed, 0);
 }
 
-/// Lets so many rounds pass that every user to whom nothing is sent rests.
+/// Runs rounds until every idle user rests.
 async fn until_users_rest(world: &World) {
     let users = world.hub.users();
     (0..6).for_each(|_| users.rest_quiet());
@@ -131,7 +130,7 @@ fn read(room: RoomId, seq: u64) -> Push {
     Push::Read { room, seq: Seq(seq) }
 }
 
-/// The seqs up to which somebody was told to have read, in order.
+/// The seqs of the `read` pushes, in order.
 fn reads(frames: &[serde_json::Value]) -> Vec<u64> {
     frames.iter().filter(|frame| frame["ev"] == "read").filter_map(|frame| frame["seq"].as_u64()).collect()
 }
@@ -153,7 +152,7 @@ async fn resting_user_gets_pushes_and_wakes_on_changes() {
     of_bob.request(3, Op::Presence { status: Status::Dnd, text: Some("at work".into()), emoji: None });
     of_ada.until("told", |frame| frame["users"][0]["text"] == "at work").await;
     let users = world.hub.users();
-    // Changes of presence are told together, so that somebody who has just changed waits for that.
+    // A user whose presence has just changed rests only after the batching timer fires.
     let quiet = async {
         while users.awake() > 0 {
             users.rest_quiet();
@@ -192,7 +191,7 @@ async fn repeatedly_resting_user_misses_no_push() {
     let count = 3_000;
     for seq in 1..=count {
         match seq % 60 {
-            // What wakes bob: somebody who looks at him, and looks away.
+            // Watching and unwatching wakes bob's actor.
             0 => of_ada.request(10, Op::Watch(WatchTarget::Users(vec![bob.user]))),
             30 => of_ada.request(10, Op::Watch(WatchTarget::Users(Vec::new()))),
             // A third device that comes and goes is told all that is pushed meanwhile.
@@ -218,8 +217,8 @@ async fn repeatedly_resting_user_misses_no_push() {
     assert_eq!(world.hub.observe().actors_failed, 0);
 }
 
-/// What it rested with was kept for ever: its last watcher went while it was about to be told to rest.
-/// On one thread, so that both messages are queued before the actor sees the first.
+/// Regression: the state leaked if its last watcher left just before the request to rest. Single-threaded, so that both
+/// messages are queued before the actor sees the first.
 #[tokio::test]
 async fn unused_user_is_evicted_instead_of_resting() {
     let world = World::new().await;

@@ -1,4 +1,4 @@
-//! Thousands who come at once: a node that has never seen them asks the store a few times for all of them.
+//! A node restores a burst of unknown sessions with a few batched reads.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use hubbub_storage::{NoCache, mem::MemStore};
 /// People, each with [`DEVICES`] devices.
 const PEOPLE: usize = 60;
 const DEVICES: usize = 5;
-/// Reads that restoring them all may take. One by one, each session takes six and more.
+/// The read budget for all restores. Unbatched, each session takes at least six.
 const READS_MAX: u64 = 60;
 
 async fn node(store: &Arc<MemStore>) -> World {

@@ -1,4 +1,4 @@
-//! A session that syncs: what it is told of lists and badges, and what it is spared.
+//! Which list and badge updates a syncing session receives.
 
 pub(crate) mod device;
 mod preferences;

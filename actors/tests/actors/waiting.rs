@@ -1,4 +1,4 @@
-//! How long they wait who send.
+//! Send latency on an idle node and during store outages.
 
 use std::time::Duration;
 
@@ -9,14 +9,14 @@ use tokio::time::Instant;
 
 use crate::support::World;
 
-/// The clock moves only while nothing is left to do, so what is measured is waiting alone. Once batches waited for
-/// company at any load: with 50 messages a second everybody was answered after 40 ms.
+/// The paused clock measures only waiting. Regression: batches lingered at any load, so at 50 messages a second every
+/// send took 40 ms.
 #[tokio::test(start_paused = true)]
 async fn send_on_idle_node_does_not_linger() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
-    // What it took to start is forgotten.
+    // Let the startup load decay.
     tokio::time::sleep(Duration::from_secs(5)).await;
     for number in 0..150 {
         let begun = Instant::now();
@@ -26,7 +26,7 @@ async fn send_on_idle_node_does_not_linger() {
     }
 }
 
-/// A database that is out of reach takes its time to say so, and then does not say what became of the append.
+/// An unreachable database fails slowly, and leaves the append's outcome unknown.
 #[tokio::test(start_paused = true)]
 async fn send_to_unresponsive_store_fails_after_five_seconds() {
     let world = World::new().await;
@@ -51,8 +51,8 @@ async fn send_to_unresponsive_store_fails_after_five_seconds() {
     assert!(begun.elapsed() < Duration::from_secs(6), "{:?}", begun.elapsed());
 }
 
-/// What the store fails at while a room is loaded was once taken for a fault of the room, if it was read together with
-/// others: the room was left alone for a minute, though the store was back.
+/// Regression: a failed batch read during loading counted against the room, which stayed quarantined after the store
+/// recovered.
 #[tokio::test]
 async fn store_outage_does_not_quarantine_room() {
     let world = World::new().await;
@@ -63,7 +63,7 @@ async fn store_outage_does_not_quarantine_room() {
     while shard_of(room) != shard_of(first) {
         room = world.public_room(ada, community, &format!("room-{}", room.raw())).await;
     }
-    // The shard is this node's now, so that it is the room's log that cannot be read.
+    // Activate the shard first, so that the failure hits the read of the room's log.
     world.say(ada, first, "before").await;
     world.hub.metadata_cache().access(ada.user, room).await.expect("she may send there");
     let post = || NewPost {

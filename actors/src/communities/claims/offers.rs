@@ -1,4 +1,4 @@
-//! The ways to a claim: a personal link from the owner, or a request that the owner accepts.
+//! Starting a claim: by a personal link from the owner, or by a request that the owner accepts.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -80,7 +80,8 @@ impl ImportedPeople {
         Ok(people)
     }
 
-    /// Makes links in place of earlier ones: for `person`, or for a page of those who can be expected to come.
+    /// Creates claim links, replacing earlier ones: for `person`, or for a page of the people who may be expected to
+    /// join.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `conflict`, `unavailable`.
@@ -119,7 +120,7 @@ impl ImportedPeople {
         Ok(rest::Page { items, next })
     }
 
-    /// What a link leads to.
+    /// Previews the claim behind a link.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.

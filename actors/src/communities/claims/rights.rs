@@ -9,7 +9,7 @@ use hubbub_storage::{
 
 use crate::communities::shared::audited_change::State;
 
-/// Makes the overwrite of `from` that of `to`, unless `to` has one; returns whether it did.
+/// Reassigns the overwrite of `from` to `to`, unless `to` has one; returns whether it did.
 fn move_overwrite(list: &mut [Overwrite], from: UserId, to: UserId) -> bool {
     if list.iter().any(|one| one.id == to.into()) {
         return false;
@@ -73,7 +73,7 @@ pub(super) fn hand_over(
     Ok((rights, effects))
 }
 
-/// Leaves to the claimant's `others` what they would have granted too; returns the rest.
+/// Transfers to the claimant's `others` the grants that they also cover; returns the rest.
 pub(super) fn lost(claim: &Claim, others: &mut [Claim]) -> Rights {
     let mut lost = claim.rights.clone();
     for Claim { person, rights, .. } in others {

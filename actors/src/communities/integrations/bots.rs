@@ -118,7 +118,7 @@ impl Integrations {
                 secret.clone_from(&fresh);
             }
             if std::mem::take(&mut one.orphaned) {
-                // The addresses of its commands are the former creator's.
+                // The former creator controls the URLs of its commands.
                 if let IntegrationKind::Bot { commands, .. } = &mut one.kind {
                     commands.clear();
                 }

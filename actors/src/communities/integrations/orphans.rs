@@ -19,7 +19,8 @@ impl Integrations {
         Ok(all)
     }
 
-    /// Pauses what `user` has created in a community, with an audit entry by `by` for each. Returns the bots among them.
+    /// Pauses what `user` has created in a community, with an audit entry by `by` for each. Returns the bots among
+    /// them.
     pub(crate) async fn pause_made_by(
         &self,
         by: UserId,

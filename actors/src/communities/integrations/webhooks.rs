@@ -66,7 +66,7 @@ fn wrong_kind() -> Refusal {
     Refusal::field("room", "a webhook writes in a text room or an announcement room")
 }
 
-/// What lets a new incoming webhook write in `room`, where its creator has `permissions`.
+/// Grants a new incoming webhook write access to `room`, where its creator has `permissions`.
 fn admission(
     state: &State,
     one: &Integration,
@@ -180,8 +180,8 @@ impl Integrations {
         })
     }
 
-    /// Nobody follows the logs while no webhook sends, so the first one would otherwise wait for all of that to be read.
-    /// Returns the heads of all shards.
+    /// Skips the backlog, which builds up while no outgoing webhook is active and would delay the first one. Returns
+    /// the heads of all shards.
     async fn skip_to_present(&self) -> Result<Vec<ShardSeq>, Refusal> {
         let env = &self.shared.env;
         let shards: Vec<ShardId> = (0..env.ports.placement.shard_bits().count()).map(ShardId).collect();

@@ -1,8 +1,8 @@
 //! Joining a community.
 //!
-//! The data for the response is read before the membership is stored, so that a failed read cannot turn a success
-//! into an error: the caller would retry and find the invite used up.
-//! Those who join at the same time share their reads, their commit and their announcement ([`crate::communities::shared::join_steps`]).
+//! The data for the response is read before the membership is stored, so that a failed read cannot turn a success into
+//! an error: the caller would retry and find the invite used up. Those who join at the same time share their reads,
+//! their commit and their announcement ([`crate::communities::shared::join_steps`]).
 
 use std::sync::Arc;
 

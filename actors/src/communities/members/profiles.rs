@@ -1,6 +1,6 @@
 //! Nicknames and profiles.
 //!
-//! No permission rests on them, so they are stored without an event in the community's log, and hold up no other change.
+//! They affect no permission, so they are stored without an event in the community's log and block no other change.
 
 use hubbub_protocol::{
     automod::AutomodAction,
@@ -85,7 +85,7 @@ impl Members {
             let Some(text) = after.as_ref().filter(|text| !text.is_empty() && before != after) else { continue };
             for community in metadata_cache.communities_of(user).await? {
                 let Some(author) = metadata_cache.context(user, community.id).await? else { continue };
-                // A profile is not written in any one community, so it earns no timeout there.
+                // A profile belongs to no single community, so it never causes a timeout.
                 self.screen(&author, field, text, AutomodAction::Block).await?;
             }
         }
@@ -116,7 +116,7 @@ impl Members {
         Ok(profile)
     }
 
-    /// The automod rules for a member's texts that are in no room; `None` for who is exempt or no member.
+    /// The automod rules for a member's texts outside rooms; `None` for exempt users and non-members.
     async fn screening(&self, context: &MemberContext) -> Result<Option<Screening>, Refusal> {
         let Some(member) = context.member.clone().filter(|_| !context.granted().has(EXEMPTING_PERMISSION)) else {
             return Ok(None);

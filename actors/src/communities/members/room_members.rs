@@ -70,7 +70,7 @@ impl Members {
         }
     }
 
-    /// Adds a member to a room that has its own.
+    /// Adds a member to a room with its own member list.
     ///
     /// # Errors
     /// `bad_request` for a room without members of its own, `forbidden`, `not_found`, `unavailable`.
@@ -108,8 +108,8 @@ impl Members {
         Ok(())
     }
 
-    /// Removes a member from a room that has its own; oneself always. The event that tells of it is
-    /// the last of the room that reaches the member.
+    /// Removes a member from a room with its own member list; anyone may remove themselves. The removal is the last
+    /// event of the room that the member receives.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.

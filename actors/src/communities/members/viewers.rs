@@ -19,7 +19,7 @@ use crate::{
     permissions::is_open,
 };
 
-/// People on a private room's own member list who are read for its list of viewers.
+/// Limit on the explicit members that are read to list a private room's viewers.
 const LISTED_MAX: usize = 50_000;
 /// Suggestions of each kind.
 const SUGGESTIONS_MAX: usize = 10;

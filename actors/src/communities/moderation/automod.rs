@@ -29,7 +29,7 @@ use crate::{
     },
 };
 
-/// The right to read, try and change the rules, and what it is the right to do.
+/// The permission to read, test and change the rules, and its description for refusals.
 pub(crate) const RIGHT: Permissions = Permissions::MANAGE_COMMUNITY;
 pub(crate) const WHAT: &str = "manage automod";
 

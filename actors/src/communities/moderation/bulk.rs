@@ -55,7 +55,7 @@ impl Moderation {
             };
             match outcome {
                 Ok(()) => done.push(user),
-                // A wrong field is wrong for every member.
+                // An invalid field would fail for every member.
                 Err(refusal) if refusal.code == ErrorCode::BadRequest && done.is_empty() => return Err(refusal),
                 Err(Refusal { code, message, .. }) => refused.push(RefusedMember { user, code, message }),
             }

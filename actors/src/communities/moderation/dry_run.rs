@@ -23,11 +23,11 @@ use crate::{
     caller::Caller,
 };
 
-/// Messages that a trial checks.
+/// Messages checked by a dry run.
 const MESSAGES: usize = 1_000;
-/// Matches that it shows.
+/// Matches shown by a dry run.
 const SAMPLES_MAX: usize = 50;
-/// Threads that it reads: the newest ones.
+/// How many of the newest threads a dry run reads.
 const THREADS_MAX: usize = 200;
 
 /// A message, with its room or, in a thread, the parent room.

@@ -151,7 +151,7 @@ impl Moderation {
         self.store_change(action, &access, ModerationEffect::DeleteNote(id), audited_as).await
     }
 
-    /// A change of a warning is `audited_as` an action, and the member is told of it.
+    /// A change to a warning is audited under the action `audited_as`, and the member is notified.
     async fn store_change(
         &self,
         action: &Action,

@@ -1,4 +1,4 @@
-//! What follows a ban: the user's webhooks and bots are paused, and their recent messages, reactions and titles removed.
+//! Cleanup after a ban: pauses the user's webhooks and bots, and removes their recent messages, reactions and titles.
 
 use std::ops::RangeInclusive;
 
@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-/// The first and the largest stretch of a log that is searched at once, in events. Most rooms are quiet.
+/// Initial and maximum number of events scanned per read. Most rooms are quiet.
 const STRETCH_MIN: u64 = 64;
 const STRETCH_MAX: u64 = 32_768;
 
@@ -58,7 +58,7 @@ impl Moderation {
         let mut outcome = Ok(());
         for (room, head) in rooms.into_iter().zip(heads) {
             let purged = self.shared.purge_room(by, user, room, self.sent_in(room, head, user, &time).await?).await;
-            // A room may be deleted meanwhile, and one that does not answer must not keep the others from their turn.
+            // A room may have been deleted, and an unresponsive one must not block the others.
             outcome = outcome.and(unless_refused(purged).map(drop));
         }
         outcome?;

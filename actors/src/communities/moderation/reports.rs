@@ -21,7 +21,7 @@ use crate::{answer::OrUnavailable as _, caller::Caller, communities::shared::Act
 
 /// The right to work on the queue.
 const RIGHT: Permissions = Permissions::MANAGE_MESSAGES;
-/// Waiting reports of one member, and of automod.
+/// Limits on open reports per member and from automod.
 const OF_MEMBER_MAX: u64 = 25;
 const OF_AUTOMOD_MAX: u64 = 10_000;
 /// Reports within this time are announced together, since each announcement asks every node who is connected.

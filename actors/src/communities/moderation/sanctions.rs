@@ -35,7 +35,7 @@ const BAN_S_MAX: u64 = 3_653 * 24 * 3_600;
 /// How far back a ban deletes messages: 7 days, in seconds.
 const PURGE_S_MAX: u64 = 7 * 24 * 3_600;
 
-/// The right that a kind of sanction needs, and what it is the right to do.
+/// The permission that a kind of sanction needs, and its description for refusals.
 pub(super) const fn right_for(kind: SanctionKind) -> (Permissions, &'static str) {
     match kind {
         SanctionKind::Ban => (Permissions::BAN, "ban members"),
@@ -94,7 +94,7 @@ impl Moderation {
         self.impose_ban(action, user, wanted, true).await
     }
 
-    /// Unless it `waits`, the job is left to the queue.
+    /// Without `waits`, the job is left to the queue.
     pub(super) async fn impose_ban(
         &self,
         action: &Action,

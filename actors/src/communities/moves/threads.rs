@@ -59,7 +59,7 @@ impl MessageMoves {
         Ok(())
     }
 
-    /// Moves the replies of a message whose copy is at `copy` and has the key `key`. Every step can be repeated.
+    /// Moves the replies of a message whose copy is at `copy` and has the key `key`. Every step is idempotent.
     pub(super) async fn move_thread(
         &self,
         by: UserId,
@@ -76,7 +76,7 @@ impl MessageMoves {
         let Some(new) = new else { return Ok(()) };
         unless_refused(manager.update_unlisted_room(by, old, &vacated()).await)?;
         self.copy_follows(old, new, is_merge).await?;
-        // Without an end, two threads that are merged into each other at once could pass replies back and forth.
+        // Without an upper bound, two threads merged into each other concurrently could pass replies back and forth.
         let end = self.shared.env.store.heads(&[old]).await.or_unavailable()?.pop().unwrap_or_default();
         let mut pages = self.replies(old);
         while let Some(page) = pages.try_next().await? {

@@ -83,7 +83,7 @@ impl Removal {
         unless_refused(RoomManager::new(&self.shared).remove_room(self.by, community, &thread).await).map(drop)
     }
 
-    /// Takes a title again from the message of `event`, if that mentions the person, who has no name any more.
+    /// Regenerates a thread title from the message of `event`, if it mentions the erased person.
     pub(super) async fn retitle_after_mention(&self, event: &Event) -> Result<(), Refusal> {
         let (text, seq) = match &event.body {
             EventBody::MessageCreated(created) => (&created.text, event.seq),

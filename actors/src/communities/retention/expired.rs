@@ -9,14 +9,14 @@ use hubbub_protocol::{
 use hubbub_storage::{LogStore, StoreError, StoredEvent};
 use tokio::time::Instant;
 
-/// Events of the first read, which is the only one in most rooms, and of the largest.
+/// Initial and maximum page size, in events. Most rooms need only the first page.
 const PAGE_MIN: usize = 4;
 const PAGE_MAX: usize = 1_000;
 
-/// The events before a room's oldest message that stays.
+/// The events before a room's oldest retained message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct Expired {
-    /// The last of them that is a message, or old itself; 0 if there is none.
+    /// The last of these events that is a message or has itself expired; 0 if there is none.
     pub(super) to: Seq,
     /// When the first of their messages was written, deleted ones included.
     pub(super) oldest: Option<Timestamp>,

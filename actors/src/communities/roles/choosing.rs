@@ -38,7 +38,7 @@ impl Roles {
         }
         let rooms = shared.metadata_cache.rooms_of(community).await?;
         let change = if holds {
-            // A node of an earlier release may have given the role more.
+            // A node of an earlier release may have added permissions to the role.
             check_is_harmless(role, &member.policy, &rooms)?;
             ModerationEffect::AddRole(user, role.id)
         } else {

@@ -1,4 +1,4 @@
-//! Answers what a user may do in a room or a community, and why.
+//! Explains a user's permissions in a room or community.
 
 use hubbub_protocol::{
     error::Refusal,
@@ -27,7 +27,7 @@ impl Roles {
         self.explain_for_operator(room, user).await
     }
 
-    /// The same without a check of who asks.
+    /// Like [`Self::explain`], without checking the caller.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.

@@ -120,7 +120,7 @@ impl Roles {
     }
 }
 
-/// Tells the overwrites that admit a community's incoming webhooks from those that people have set.
+/// Distinguishes the overwrites that admit incoming webhooks from those set by people.
 pub(crate) struct WebhookOverwrites(Vec<SubjectId>);
 
 impl WebhookOverwrites {

@@ -52,7 +52,7 @@ pub(super) fn check_is_harmless(role: &Role, policy: &Policy, rooms: &[Arc<Room>
 /// Checks a change of a role that is, was or becomes self-assignable.
 pub(super) fn check_change(state: &State, before: &Role, after: &Role) -> Result<(), Refusal> {
     if before.self_assignable {
-        // Also in the change that ends it, because those who chose the role still have it.
+        // This also applies when the role stops being self-assignable, because its holders keep it.
         check_permissions("permissions", after.permissions.without(before.permissions))
     } else if after.self_assignable {
         check_is_harmless(after, state.policy(), &state.rooms)?;

@@ -1,4 +1,4 @@
-//! What a user's way of signing in means for their communities: roles that a provider gives, and second factors.
+//! How sign-in affects communities: roles assigned by a provider, and second factors.
 
 use std::collections::BTreeSet;
 
@@ -20,8 +20,8 @@ use crate::{
 };
 
 impl Roles {
-    /// Gives or takes the role with this name on behalf of a sign-in provider. Giving also admits the user, and does only
-    /// that without a name. Returns whether the role changed hands.
+    /// Grants or revokes the named role on behalf of a sign-in provider. Granting also admits the user; without a name
+    /// it does only that. Returns whether the assignment changed.
     ///
     /// # Errors
     /// `not_found` for the community or the role, `forbidden` for a banned user, `unavailable`.

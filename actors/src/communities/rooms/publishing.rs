@@ -1,4 +1,4 @@
-//! Rooms that anyone may read on the web: who may publish one, and when that ends by itself.
+//! Publishing rooms on the web: the permission check, and automatic unpublishing.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -38,8 +38,8 @@ impl RoomManager {
         Ok(())
     }
 
-    /// Takes the rooms of a community that was closed from the web, so that they do not come back when it is opened again.
-    /// Nobody can read them there in any case.
+    /// Unpublishes the rooms of a community that became private, so that reopening it does not republish them. They are
+    /// already unreadable on the web.
     pub(crate) async fn unpublish_rooms(&self, caller: Caller, id: CommunityId) {
         let Ok(rooms) = self.shared.metadata_cache.rooms_of(id).await else { return };
         for room in rooms.iter().filter(|room| room.published) {

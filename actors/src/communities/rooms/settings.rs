@@ -1,4 +1,4 @@
-//! The settings of a room: what a request makes of them.
+//! Validates and applies changes to a room's settings.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ const SLOW_MODE_S_MAX: u32 = 21_600;
 /// Longest time before idle threads are listed as archived: a year.
 const AUTO_ARCHIVE_S_MAX: u32 = 365 * 24 * 3_600;
 
-/// Changes `room` as asked, and tells the fields that are others now, with their new values.
+/// Applies `change` to `room`, and returns the changed fields with their new values.
 ///
 /// # Errors
 /// `bad_request`.
@@ -68,11 +68,11 @@ pub(crate) fn apply(change: UpdateRoom, room: &mut Room) -> Result<Map<String, V
         }
         room.published = published;
     }
-    // Whoever opens it again decides anew whether the web may read it.
+    // Reopening the room must not republish it automatically.
     if room.private && room.published {
         room.published = false;
     }
-    // Forms send all they have, and nobody wants to be told what stayed.
+    // Forms submit every field, so report only those that changed.
     let changed = fields(room).into_iter().zip(before).filter(|(after, before)| after != before);
     Ok(changed.map(|((field, value), _)| (field.to_owned(), value)).collect())
 }
@@ -159,7 +159,7 @@ pub(crate) fn check_post_tags(forum: &Room, tags: &[String], before: &[String]) 
     Ok(())
 }
 
-/// What a request can change, by its names there.
+/// The editable fields, under their names in the request.
 fn fields(room: &Room) -> [(&'static str, Value); 16] {
     [
         ("name", room.name.clone().into()),

@@ -126,7 +126,7 @@ impl RoomManager {
         Ok(threads)
     }
 
-    /// Adds what needs the right `history`.
+    /// Adds the fields that need the `history` permission.
     async fn add_messages(&self, caller: Caller, thread: &mut ListedThread) -> Result<(), Refusal> {
         let (rooms, room) = (&self.shared.rooms, &thread.room);
         let Some(parent) = room.parent else { return Ok(()) };

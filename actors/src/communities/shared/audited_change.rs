@@ -33,7 +33,7 @@ use crate::{
 /// The largest policy as JSON: a quarter of what a message between nodes may hold.
 const POLICY_BYTES_MAX: usize = 256 * 1024;
 
-/// Everything that a decision may rest on.
+/// The inputs to a decision.
 pub(crate) struct State {
     /// Who acts.
     pub(crate) actor: MemberContext,
@@ -148,7 +148,7 @@ impl Shared {
         subject: UserId,
         decide: &Decide<'_>,
     ) -> Result<State, Refusal> {
-        // Turns outsiders away from the cache, before anything large is read.
+        // Reject non-members using the cache, before any large read.
         self.context(action.by, action.community).await?;
         for _ in 0..TRIES_MAX {
             let as_of = self.as_of(action.community).await?;
@@ -184,7 +184,7 @@ impl Shared {
         Err(busy())
     }
 
-    /// A member begins to read at the end of the rooms that were hidden `before`: what was said there is no news.
+    /// Marks newly visible rooms as read, so that their earlier messages do not show as unread.
     pub(crate) async fn start_markers(&self, before: &MemberContext, rooms: &[Arc<Room>]) {
         if let Err(refusal) = self.try_start_markers(before, rooms).await {
             tracing::warn!(user.id = %before.user, %refusal, "rooms that a member has gained look unread");

@@ -1,8 +1,8 @@
 //! Serialises changes to a community and its rooms.
 //!
-//! A change is decided on the metadata as of an event in the community's log. The owner of that log stores it only if no
-//! other change has come in between; otherwise it is decided again. So if two people create rooms with the same name at
-//! once, on any nodes, the second is told that the name is taken, and two changes to one room never undo each other.
+//! A change is decided on the metadata as of an event in the community's log. The owner of that log stores it only if
+//! no other change has come in between; otherwise it is decided again. So if two people create rooms with the same name
+//! at once, on any nodes, the second is told that the name is taken, and two changes to one room never undo each other.
 
 use std::time::Duration;
 
@@ -33,7 +33,6 @@ pub(crate) struct CommunityChange<T> {
     pub body: EventBody,
     /// For its audit log.
     pub audit: AuditEntry,
-    /// The metadata.
     pub effects: Vec<Effect>,
     /// For the caller.
     pub result: T,

@@ -1,4 +1,4 @@
-//! The steps of joining that ask the store or other nodes, each done once for all who are at that step together.
+//! The steps of joining that query the store or other nodes, batched across concurrent joins.
 //!
 //! No step waits for more users, and none joins a batch that has begun. A join therefore sees what it would see alone.
 
@@ -32,7 +32,7 @@ type Applicant = (CommunityId, UserId, Option<String>);
 /// The invite with the use counted, or why it was not.
 type Use = Result<Invite, Refusal>;
 
-/// What the store says about a join. It holds unless the community's log has a change after `as_of`.
+/// The stored state that decides a join. Valid unless the community's log has a change after `as_of`.
 #[derive(Debug, Clone)]
 pub(crate) struct Standing {
     pub(crate) as_of: Seq,
@@ -41,7 +41,6 @@ pub(crate) struct Standing {
     pub(crate) is_invite_revoked: bool,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct JoinSteps {
     invites: BatchLoader<String, Invite>,

@@ -93,7 +93,7 @@ impl Shared {
         }
     }
 
-    /// Pushes a change that `sync` covers to the connected members who do without it.
+    /// Pushes a change that `sync` covers to connected members without that intent.
     pub(crate) async fn push_without_sync(&self, community: CommunityId, who: Who, changed: Map<String, Value>) {
         self.push_changed(&self.without_sync(community, who).await, community, changed);
     }

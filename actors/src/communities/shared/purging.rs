@@ -12,7 +12,7 @@ use hubbub_storage::Effect;
 use super::Shared;
 use crate::{answer::OrUnavailable as _, peers::MetadataChange, room::side_effects::SideEffects};
 
-/// Past so many messages or effects, a room's purge continues with another event. The effects of one event must fit
+/// Past this many messages or effects, a room's purge continues with another event. The effects of one event must fit
 /// into a message between nodes.
 const BATCH_MAX: usize = 4_000;
 

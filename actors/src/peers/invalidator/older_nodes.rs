@@ -10,7 +10,7 @@ use hubbub_storage::{ErrorChain, StoreError};
 use super::Invalidator;
 use crate::peers::wire::{Ack, Recheck, Revoke, Scope};
 
-/// How often the rooms are read, and the pause after a failure: a minute, which outlasts the request.
+/// Attempts to read the rooms, and the pause between them: a minute in all, which outlasts the request.
 const TRIES_MAX: u32 = 120;
 const PAUSE: Duration = Duration::from_millis(500);
 

@@ -1,14 +1,15 @@
 //! Ends the subscriptions of users who have lost a room.
 //!
-//! The acting node names only where permissions may have been lost. Each node then judges those who follow these rooms or
-//! watch their member lists on it, so the cost depends neither on a community's threads nor on its members.
+//! The acting node names only where permissions may have been lost. Each node then checks those who follow these rooms
+//! or watch their member lists on it, so the cost depends neither on a community's threads nor on its members.
 //!
 //! # Invariants
 //!
-//! * Metadata is forgotten first. Whoever subscribes during a recheck is judged by the new metadata, by the relay.
+//! * Metadata is invalidated first, so the relay checks subscriptions that arrive during a recheck against the new
+//!   metadata.
 //! * Every room in the scope that a user cannot see is revoked, not only those that this change has hidden: of two
 //!   concurrent changes, each could otherwise leave a room to the other.
-//! * A user whose permissions cannot be read is disconnected, and is judged again on resuming.
+//! * A user whose permissions cannot be read is disconnected, and is checked again on resuming.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -71,8 +72,8 @@ impl Invalidator {
         .await;
     }
 
-    /// Returns once every relay and session here has done so and every append accepted before is settled, so that what
-    /// is committed from now on is judged by the new metadata.
+    /// Rechecks local relays and sessions and waits for earlier appends to settle, so that later commits use the new
+    /// metadata.
     pub(crate) async fn recheck_here(&self, &Recheck { scope, user, has_left }: &Recheck) {
         self.appenders.barrier().await;
         let mut lost: BTreeMap<UserId, Vec<RoomId>> = user.map(|user| (user, Vec::new())).into_iter().collect();
@@ -95,13 +96,13 @@ impl Invalidator {
             .await;
     }
 
-    /// Who follows the rooms in `scope` here, or watches their member lists; with `only`, nobody but that user.
+    /// The local followers and member list watchers of the rooms in `scope`, optionally limited to the user `only`.
     async fn followers(&self, scope: Scope, only: Option<UserId>) -> BTreeMap<RoomId, BTreeSet<UserId>> {
         let may_be_covered = |room| self.metadata_cache.cached_room(room).is_none_or(|room| covers(scope, &room));
         let relays = self.slots.relays().into_iter().filter(|(room, _)| may_be_covered(*room));
         let asked = relays.map(|(_, relay)| {
             let (reply, wait) = oneshot::channel();
-            // A relay that dies meanwhile hands its followers on, and they are judged anew then.
+            // If the relay dies, its successor rechecks the followers.
             let _ = relay.cast(RelayMessage::ListFollowers { only, reply });
             wait
         });
@@ -128,7 +129,7 @@ impl Invalidator {
 
     /// Those of `users` who cannot see a room.
     pub(super) async fn outsiders(&self, room: RoomId, users: Vec<UserId>) -> Vec<UserId> {
-        // Spares a read for each user while the store is away.
+        // Avoids one failing read per user while the store is unavailable.
         if !matches!(self.metadata_cache.room(room).await, Ok(Some(_))) {
             return users;
         }
@@ -143,13 +144,14 @@ impl Invalidator {
         outsiders
     }
 
-    /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them against.
+    /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them
+    /// against.
     pub(crate) async fn community_deleted(&self, id: CommunityId, users: Vec<UserId>, rooms: Vec<RoomId>) {
         let revoke = Revoke { users, rooms, community: Some(id) };
         let (_, _) = tokio::join!(self.revoke_here(&revoke), self.peers.request_all::<Ack>(&revoke));
     }
 
-    /// Like [`Invalidator::recheck_here`], for users and rooms that the sender has judged.
+    /// Like [`Invalidator::recheck_here`], for users and rooms that the sender has checked.
     pub(crate) async fn revoke_here(&self, Revoke { users, rooms, community }: &Revoke) {
         self.appenders.barrier().await;
         for room in rooms {
@@ -184,7 +186,7 @@ impl Invalidator {
             SessionMessage::Revoked { rooms: rooms.to_vec(), community: left, done: Some(done) }
         });
         if left.is_some() {
-            // Whoever is not here is watched by nobody here.
+            // A user who is not in memory has no local watchers.
             let (done, wait) = oneshot::channel();
             let _ = self.users.send(user, UserMessage::RecheckWatchers { done });
             waits.push(wait);

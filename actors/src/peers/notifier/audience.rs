@@ -1,4 +1,4 @@
-//! Finds the connected users that a push about a community is for. Each node judges its own, whose metadata it has cached.
+//! Finds the connected recipients of a community's push. Each node filters its own users, whose metadata it has cached.
 
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
@@ -39,7 +39,7 @@ impl Notifier {
         self.audience_here(&GetAudience { community, who: Who::Members, without_sync: false }).await
     }
 
-    /// Those of `users` that `wanted` describes, as far as the store can be asked.
+    /// Those of `users` that match `wanted`, as far as their metadata can be read.
     async fn among(&self, mut users: Vec<UserId>, wanted: &GetAudience) -> Vec<UserId> {
         if let Who::Users(named) = &wanted.who {
             users.retain(|user| named.binary_search(user).is_ok());

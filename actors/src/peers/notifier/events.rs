@@ -1,5 +1,4 @@
-//! Who is notified of an event that is on disk: the mentioned, the other people of a conversation, and the author of an
-//! answered message.
+//! Notifies users of committed events: mentioned users, conversation participants, and authors who get a reply.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -17,7 +16,7 @@ use crate::room::mentions::MentionChange;
 type Reasons = BTreeMap<UserId, NotifyReason>;
 
 impl Notifier {
-    /// Takes note of an event that is on disk: the author has read it, the mentioned have not.
+    /// Updates the author's marker and the recipients' mentions for a committed event.
     pub(crate) fn committed(self: &Arc<Self>, event: &Event, mention_change: Option<&MentionChange>) {
         if let Some(mention_change) = mention_change {
             self.mentions_changed(mention_change, event.seq);

@@ -1,4 +1,4 @@
-//! How far users have read, told between nodes: the store may not have it yet.
+//! Shares read markers between nodes before they reach the store.
 
 use std::{collections::HashMap, sync::Arc, time::Duration};
 
@@ -18,14 +18,15 @@ use crate::{
     peers::wire::{GetMovedMarkers, MovedMarkers, PushToUsers, RoomOpened, UserUpdate, ViaHome},
 };
 
-/// How long somebody who signs in waits for what was read elsewhere a moment ago.
+/// How long a sign-in waits for markers that recently moved on other nodes.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
-/// How long a `read` waits for the user's home, and the home for the other nodes. Past it the marker still arrives, late.
+/// How long a `read` waits for the user's home, and the home for the other nodes. Past it the marker still arrives,
+/// late.
 const SHARE_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 impl Notifier {
-    /// Tells a user's devices, but that of one session, of a marker that has moved here. Returns once the user's home and
-    /// every node with a session of the user have it, so that no later request anywhere finds the old one.
+    /// Pushes a locally moved marker to the user's devices, except one session's. Returns once the home and every node
+    /// with a session of the user have it, so that no later request sees the old value.
     pub(crate) async fn share_marker(&self, user: UserId, room: RoomId, seq: Seq, except: Option<SessionId>) {
         let frame = Arc::new(Frame::of(&Push::Read { room, seq }));
         self.push_here(&[user], &frame, except);
@@ -61,16 +62,15 @@ impl Notifier {
         join_all(shared).await;
     }
 
-    /// Sends a message as a request, and waits for the answer. `false` if the node has certainly not taken it, as one of an
-    /// earlier release does, which takes it only as a message.
+    /// Sends a message as a request and awaits the response. Returns `false` if the node definitely did not accept it;
+    /// earlier releases accept it only as a one-way message.
     async fn hand_over(&self, node: NodeId, message: &impl PeerMessage) -> bool {
         let Some(envelope) = self.peers.pack(message) else { return true };
         let answer = self.peers.bus().request(node, USERS, envelope, SHARE_TIMEOUT).await;
         !answer.is_err_and(|error| error.is_safe_to_retry())
     }
 
-    /// Who sees a room for the first time, since it was opened to the `community`, begins to read at its end. When that
-    /// fails, it looks unread.
+    /// Marks a room that was opened to the `community` as read for its new viewers. On failure it shows as unread.
     pub(crate) async fn room_opened(&self, community: CommunityId, room: RoomId) {
         let Ok(Some(seq)) = self.metadata_cache.heads(&[room]).await.map(|heads| heads.first().copied()) else {
             return;
@@ -84,8 +84,8 @@ impl Notifier {
         self.peers.send_to_all(&RoomOpened { room, seq });
     }
 
-    /// Markers of a user that moved a moment ago elsewhere and may not be stored yet, as the user's home has heard. One
-    /// that does not answer costs a room that looks unread.
+    /// Fetches recently moved, possibly unstored markers from the user's home. Without a response, a room may show as
+    /// unread.
     pub(crate) async fn markers_moved_elsewhere(&self, user: UserId) -> Vec<(RoomId, Seq)> {
         if self.homes.is_local(user) {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! Mentions in threads, which most of the people they mean do not follow.
+//! Mentions in threads, which most of the mentioned users do not follow.
 
 use std::sync::Arc;
 
@@ -12,7 +12,8 @@ use super::Notifier;
 use crate::room::mentions::MentionChange;
 
 impl Notifier {
-    /// Sends an `unread` push to the devices here that do not sync, when a thread mentions everyone. Every node hears of such a change.
+    /// Sends an `unread` push to the devices here that do not sync, when a thread mentions everyone. Every node hears
+    /// of such a change.
     pub(super) fn announce_in_thread(self: &Arc<Self>, change: &MentionChange) {
         let is_new = |mention: &&(Option<UserId>, Seq)| mention.0.is_none() && !change.before.contains(mention);
         let Some((_, seq)) = change.after.iter().find(is_new).copied() else { return };

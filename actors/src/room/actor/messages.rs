@@ -138,7 +138,7 @@ impl RoomState {
                             }
                             effects.extend(screened.effects());
                         }
-                        // A reaction is taken back in the name that it was made in.
+                        // A reaction is removed as the account that added it.
                         let by = if matches!(change, Change::Unreact(_)) { acting } else { author };
                         let event = core.event(by, None, body, now);
                         let reply = Some((pending.answer, RoomReply::Changed(Some(event.seq))));

@@ -1,7 +1,6 @@
-//! Those who are sent a room's events: the relay of this node, and the nodes that subscribe.
+//! A room's subscribers: the local relay and other nodes.
 //!
-//! A node that could not be sent an event, or may have missed one, is *behind*: it is sent the newest seq, again until that
-//! gets through, and reads the log up to there.
+//! A node that may have missed an event is *behind*. It is sent the head, with retries, and reads the log up to there.
 
 use std::time::Duration;
 
@@ -18,13 +17,13 @@ use crate::{
     relay::{Delivery, RelayMessage},
 };
 
-/// Shortest time between two counts of people for one node.
+/// Minimum interval between online counts sent to one node.
 const PEOPLE_EVERY: Duration = Duration::from_secs(2);
 /// Pause before a node that is behind is sent the newest seq again.
 const BEHIND_EVERY: Duration = Duration::from_millis(100);
 
 impl RoomState {
-    /// The relay of this node wants the room's events from now on.
+    /// Subscribes the local relay.
     pub(super) fn subscribe(&mut self, relay: ActorRef<RelayMessage>) {
         if self.core.is_some() {
             // Cast before any later delivery, so the relay knows after which seq it begins.
@@ -33,15 +32,15 @@ impl RoomState {
         self.relay = Some(relay);
     }
 
-    /// A relay of `node` wants them.
+    /// Subscribes the relay on `node`.
     pub(super) fn subscribe_node(&mut self, node: NodeId, reply: oneshot::Sender<Seq>) {
         self.subscriber_nodes.insert(node);
         self.nodes_behind.remove(&node);
-        // The reply holds the newest count; the others hear of the node's people.
+        // The reply has the current count; the other nodes need an update.
         self.people_counts.sent.remove(&node);
         self.people_changed();
         if self.core.is_some() {
-            // Whoever stopped waiting asks again.
+            // A subscriber that timed out retries.
             let _ = reply.send(self.committed);
         } else {
             self.subscribing_nodes.push(reply);
@@ -55,8 +54,8 @@ impl RoomState {
         self.people_changed();
     }
 
-    /// The log was read: nodes that subscribed meanwhile are answered, and all are sent the seq after which this activation
-    /// begins, as what the one before stored may not have reached them.
+    /// After loading, responds to pending subscriptions and sends all subscribers the head, since they may have missed
+    /// the previous activation's last commits.
     pub(super) fn begin_for_nodes(&mut self) {
         for reply in std::mem::take(&mut self.subscribing_nodes) {
             let _ = reply.send(self.committed);
@@ -86,7 +85,7 @@ impl RoomState {
         self.are_behind(behind);
     }
 
-    /// The nodes to send an event to, each with those that it sends it on to. A node that is behind is left out.
+    /// The nodes to send an event to, each with those that it forwards it to. A node that is behind is left out.
     fn branches(&self) -> Vec<Branch> {
         let there: Vec<NodeId> = self.subscriber_nodes.difference(&self.nodes_behind).copied().collect();
         if self.subscriber_nodes.len() >= tree::FLAT_MAX {
@@ -102,7 +101,7 @@ impl RoomState {
         self.nodes_behind.extend(nodes);
     }
 
-    /// It is time to send the newest seq to those behind; or these may be, if they subscribe.
+    /// Sends the head to nodes that are behind, or marks the subscribers among `nodes` as behind.
     pub(super) fn send_head(&mut self, nodes: Vec<NodeId>) {
         if nodes.is_empty() {
             self.send_head_to_those_behind();
@@ -124,7 +123,7 @@ impl RoomState {
         }
     }
 
-    /// More people follow, or fewer, somewhere: nodes are told at once, or [`PEOPLE_EVERY`] after the last time.
+    /// Sends changed online counts to nodes, at most once per [`PEOPLE_EVERY`].
     pub(super) fn people_changed(&mut self) {
         if !self.people_counts.timer {
             self.send_people();
@@ -145,7 +144,7 @@ impl RoomState {
                     self.people_counts.sent.insert(*node, people);
                 }
                 SendOutcome::Busy => again = true,
-                // It subscribes anew once it has a link.
+                // It subscribes again once it has a link.
                 SendOutcome::NoLink => {}
             }
         }

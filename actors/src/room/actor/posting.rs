@@ -1,9 +1,9 @@
-//! A message's way through its room, in the order in which things happen: decide, append, committed, deliver, answer.
+//! The stages of a post, in order: decide, append, committed, deliver, answer.
 //!
 //! # Order of effects
 //!
-//! Nobody is sent an event, and no author is answered, before the event is on disk. The author is answered after the event
-//! was handed to those who follow: who is answered may at once ask for somebody to be removed.
+//! An event is neither delivered nor acknowledged before it is on disk. It is handed to the relays before it is
+//! acknowledged, because the author may immediately request a member's removal.
 
 use std::{
     borrow::Cow,
@@ -54,8 +54,8 @@ struct CommittedEvent {
 }
 
 impl RoomState {
-    /// **Decide**: the rules accept a post, know it already, or refuse it. Some first need something to be read: whether the
-    /// log has the post's key, unless it was searched, or the author's permissions.
+    /// **Decide**: the rules accept, deduplicate or refuse a post. This may first need a read: a search of the log for
+    /// its key, or the author's permissions.
     pub(super) fn post(&mut self, (permit, pending): QueuedRequest, key_searched: bool) {
         if matches!(pending.request, RoomRequest::MoveIn { .. }) {
             return self.move_in((permit, pending), key_searched);
@@ -93,8 +93,8 @@ impl RoomState {
         }
     }
 
-    /// **Append**: hands events that were asked for at the moment `asked` to the appender, with `effects` that commit with
-    /// them, and goes on from there. From now on the room's state is ahead of the disk.
+    /// **Append**: submits events requested at `asked` to the appender, with the `effects` that commit with them. The
+    /// room's state is then ahead of the disk.
     pub(super) fn append(&mut self, asked: Stamp, accepted: Vec<Accepted>, effects: Vec<Effect>) {
         self.append_all(asked, accepted, effects, false);
     }
@@ -122,7 +122,7 @@ impl RoomState {
             failed: self.failed.clone(),
             events: Vec::with_capacity(accepted.len()),
             effects,
-            // Whoever imports an archive waits for each part of it.
+            // The importer waits for each batch, so lingering would only slow it down.
             may_linger: !is_archive && !std::mem::take(&mut self.has_waited),
             handed_in: tokio::time::Instant::now(),
         };
@@ -134,7 +134,7 @@ impl RoomState {
             let message = event.target().and_then(|seq| self.messages.get(&seq));
             let mut side_effects =
                 SideEffects::of(&event, message, |named| self.deps.metadata_cache.cached_name(self.room, named));
-            // Who is in an archive has not just joined.
+            // Imported joins set no read markers.
             side_effects.joined = side_effects.joined.filter(|_| !is_archive);
             append.effects.extend(side_effects.to_store().chain(file_effects(&event)));
             let frame = Arc::new(Frame::event(&event));
@@ -216,7 +216,7 @@ impl RoomState {
         }
     }
 
-    /// **Answer**: the author, and whoever has repeated the post meanwhile.
+    /// **Answer**: responds to the request and to any retries that arrived meanwhile.
     fn answer(&self, CommittedEvent { seq, ts, reply, repeats, side_effects }: CommittedEvent) {
         let give = move || reply.into_iter().for_each(|(answer, reply)| answer.give(Ok(reply)));
         match self.before_answering(side_effects, seq) {
@@ -229,7 +229,7 @@ impl RoomState {
         repeats.into_iter().for_each(|answer| answer.give(Ok(RoomReply::Sent { seq, ts, repeat: true })));
     }
 
-    /// What has to be done before an event is answered, if anything is.
+    /// Any work that must finish before an event is acknowledged.
     fn before_answering(&self, side_effects: SideEffects, seq: Seq) -> Option<BoxFuture<'static, ()>> {
         if let Some(thread) =
             side_effects.renamed_thread.map(|renamed| renamed.thread).or(side_effects.unanswered_thread)
@@ -260,7 +260,7 @@ fn refuse_all(replies: impl Iterator<Item = PendingReply>) {
     replies.flatten().for_each(|(answer, _)| answer.give(Err(busy())));
 }
 
-/// All that a post shows its readers.
+/// All visible text of a post.
 fn words_of(post: &NewPost) -> Cow<'_, str> {
     let Some(extras) = &post.extras else { return Cow::Borrowed(&post.text) };
     words::shown(&post.text, extras.poll.as_ref().map_or(&[][..], |poll| &poll.answers), &extras.files)

@@ -1,5 +1,4 @@
-//! What must be read before a post can be decided on. The author's later posts wait behind it, so that they keep their
-//! order.
+//! Reads that a post's decision depends on. The author's later posts wait, to keep their order.
 
 use std::collections::VecDeque;
 
@@ -59,7 +58,7 @@ impl RoomState {
         self.decide_later_posts(author, later);
     }
 
-    /// The post that something was read for, and those behind it.
+    /// Takes the author's oldest waiting post and those queued behind it.
     fn take_oldest(&mut self, author: UserId) -> Option<(QueuedRequest, VecDeque<QueuedRequest>)> {
         let mut queue = self.waiting_posts.remove(&author)?;
         queue.pop_front().map(|oldest| (oldest, queue))

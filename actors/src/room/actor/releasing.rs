@@ -1,4 +1,4 @@
-//! How a room ends here because another node will order it, or this one under a newer epoch.
+//! Stops a room whose shard is moving to another node or a newer epoch.
 
 use tokio::sync::oneshot;
 
@@ -6,15 +6,15 @@ use super::{PendingRequest, RoomState};
 use crate::answer::moving;
 
 impl RoomState {
-    /// Takes nothing more: what waits is asked anew, wherever the room is ordered then, and what is under way is settled
-    /// first. The room has been taken out of the slots.
+    /// Stops accepting requests: queued ones are forwarded to the next owner, and in-flight appends settle first. The
+    /// room has already been removed from the slots.
     pub(super) fn release(&mut self, done: Option<oneshot::Sender<()>>) {
         self.releasing = Some(done);
         self.give_back_all();
         self.end_when_settled();
     }
 
-    /// Gives back what has not been begun with.
+    /// Hands back all unstarted requests.
     pub(super) fn give_back_all(&mut self) {
         let before_load = self.waiting_for_load.drain(..);
         let posts = self.waiting_posts.drain().flat_map(|(_, posts)| posts);
@@ -24,8 +24,8 @@ impl RoomState {
         self.deps.slots.note_given_back(self.room, self.me.get_id());
     }
 
-    /// What a queue waits for, here or on another node, stays in it: the queue is told that the room is moving. Anything
-    /// else gets into this node's queue.
+    /// Requests that came from a local or remote queue are refused as moving, so that it resends them. The others go
+    /// into this node's queue.
     pub(super) fn give_back(&self, requests: Vec<PendingRequest>) {
         let (queued, new): (Vec<_>, Vec<_>) =
             requests.into_iter().partition(|pending| pending.answer.is_awaited_by_queue());
@@ -33,13 +33,13 @@ impl RoomState {
         self.deps.queues.give_back(self.room, new);
     }
 
-    /// Ends a room that is being released, once nothing of it is under way.
+    /// Stops a releasing room once it has nothing in flight.
     pub(super) fn end_when_settled(&mut self) {
         if self.in_flight.is_empty()
             && let Some(done) = self.releasing.take()
         {
             self.me.stop(Some("the room is ordered elsewhere".into()));
-            // Whoever waited may have given up.
+            // The receiver may be gone.
             let _ = done.map(|done| done.send(()));
         }
     }

@@ -16,7 +16,7 @@ use crate::{
     room::Dependencies,
 };
 
-/// What automod makes of a text.
+/// Automod's verdict on a text.
 #[derive(Debug, Default)]
 pub(super) struct Screened {
     /// `blocked_by_automod`, unless the text is accepted.
@@ -29,7 +29,7 @@ impl Screened {
         self.refusal.is_some()
     }
 
-    /// What is stored together with an accepted text.
+    /// The effects to store with an accepted text.
     pub(super) fn effects(self) -> Vec<Effect> {
         self.job.map(Effect::AddJob).into_iter().collect()
     }
@@ -60,7 +60,7 @@ impl RoomState {
 }
 
 impl Dependencies {
-    /// Checks words that are no message: the title of a thread, or the name of a reaction.
+    /// Screens a thread's title or a reaction's name.
     pub(super) fn screen_title(&self, screening: &Screening, room: RoomId, title: &str) -> Screened {
         let Some(violation) = screening.check(room, title, 1) else { return Screened::default() };
         self.screened(Violation { excerpt: Some(excerpt(title)), ..violation })

@@ -100,7 +100,8 @@ fn timestamps_stay_monotonic_under_small_clock_skew() {
     assert_eq!(event.ts, NOW);
 }
 
-/// One node's clock was a day ahead: for a day every later message had that time, and slow mode let nobody in.
+/// Regression: after one node's clock was a day ahead, later messages inherited that time and slow mode blocked
+/// everyone for a day.
 #[test]
 fn future_timestamp_does_not_block_later_posts() {
     let rules = Rules { archived: false, slow_mode_s: 10 };

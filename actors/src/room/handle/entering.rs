@@ -1,4 +1,4 @@
-//! How requests get to a room: into the mailbox of its actor, or into the queue of one that is ordered elsewhere.
+//! Routes requests to a local room's mailbox or a remote room's queue.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use crate::{
 };
 
 impl Rooms {
-    /// Asks a room, wherever it is ordered.
+    /// Sends a request to a local or remote room.
     pub(crate) fn request(&self, room: RoomId, pending: PendingRequest) {
         let queues = &self.0.deps.queues;
         if queues.has(room) || !self.is_local(room) {
@@ -49,7 +49,7 @@ impl Rooms {
         self.0.deps.slots.enter_room(room, is_behind, start, send)
     }
 
-    /// Sends a request to a room's actor, and leaves it where it is when that has too much to do.
+    /// Sends a request to a room's actor, or leaves it with the caller if the mailbox is full.
     pub(super) fn hand_in(&self, mailbox: &Mailbox<RoomMessage>, pending: &mut Option<Box<PendingRequest>>) {
         if let Ok(permit) = mailbox.permit()
             && let Some(pending) = pending.take()

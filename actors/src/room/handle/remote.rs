@@ -1,4 +1,4 @@
-//! What another node, or a queue of this one, asks of a room that is ordered here.
+//! Executes requests to a local room that come from another node or a local queue.
 
 use std::collections::HashMap;
 
@@ -13,8 +13,8 @@ use super::{PendingRequest, RoomMessage, RoomReply, RoomRequest, Rooms, answered
 use crate::answer::{Answer, Refused, busy, moving, unavailable};
 
 impl Rooms {
-    /// Carries requests out in order, and gives the reply to each. What the room had not begun with when it was released is
-    /// answered `moving`, and so is a post of whose author one before it was refused.
+    /// Executes requests in order and returns their replies. The reply is `moving` for requests not started when the
+    /// room was released, and for a post that follows a refused one by the same author.
     pub(crate) async fn carry_out(
         &self,
         room: RoomId,
@@ -31,7 +31,7 @@ impl Rooms {
             answer.span = spans.next().unwrap_or_default();
             replies.push(answered(reply));
             self.read_names_for(&request).await;
-            // By the metadata of this node.
+            // Permissions are checked against this node's metadata.
             let access = match author {
                 Some(author) => self.metadata_cache().access(author, room).await.map(Some),
                 None => Ok(None),
@@ -45,8 +45,7 @@ impl Rooms {
         join_all(replies).await
     }
 
-    /// Hands requests of one queue to the room's actor, up to the first for which it has no place: those that are sent again
-    /// come after the others.
+    /// Submits one queue's requests until the mailbox is full, so that resent requests keep their order.
     fn hand_in_all(&self, room: RoomId, mut requests: Vec<Option<Box<PendingRequest>>>) {
         let refuse = |requests: Vec<Option<Box<PendingRequest>>>, refusal: fn() -> Refusal| {
             requests.into_iter().flatten().for_each(|pending| pending.refuse(refusal()));
@@ -58,7 +57,7 @@ impl Rooms {
             return refuse(requests, unavailable);
         }
         let queues = &self.0.deps.queues;
-        // Into a queue they must not get: the one that they stand in waits for them.
+        // They must not be queued again, because their own queue is waiting for them.
         let entered = self.is_local(room).then(|| {
             self.enter(
                 room,
@@ -67,7 +66,7 @@ impl Rooms {
                     for pending in requests.iter_mut().filter(|pending| pending.is_some()) {
                         self.hand_in(mailbox, pending);
                         if pending.is_some() {
-                            // The room has too much to do, and may have less when the next is handed in.
+                            // The mailbox is full. A later request might fit, and would overtake this one.
                             break;
                         }
                     }
@@ -77,12 +76,12 @@ impl Rooms {
         refuse(requests, if entered.flatten().is_some() { busy } else { moving });
     }
 
-    /// Has an actor that is still here give back what it has not begun with, once another node orders the room. Says whether
-    /// everything has been given back.
+    /// Asks a local actor to hand back its unstarted requests after the room has moved. Returns whether it has
+    /// finished.
     pub(crate) fn release(&self, room: RoomId) -> bool {
         let slots = &self.0.deps.slots;
         if let Some(actor) = slots.take_room(room, None) {
-            // One that has died is cleared away by its supervisor.
+            // A failed actor is removed by its supervisor.
             let _ = actor.cast(RoomMessage::Release { done: None });
         }
         !slots.is_leaving(room)

@@ -1,8 +1,7 @@
-//! How relays come to be sent a room's events: by the room's actor, if the room is ordered here, or by its owner on another
-//! node.
+//! Subscribes relays to a room's local actor or remote owner.
 //!
-//! A relay subscribes at the owner when it begins, when its room's shard has a new owner, and when the link to the owner is
-//! new.
+//! A relay subscribes at the owner when it begins, when its room's shard has a new owner, and when the link to the
+//! owner is new.
 
 use std::time::Duration;
 
@@ -19,21 +18,20 @@ use crate::{
     relay::RelayMessage,
 };
 
-/// How long an owner may take to answer: a room is loaded meanwhile.
+/// Timeout for the owner's response, which may include loading the room.
 const SUBSCRIBED_WITHIN: Duration = Duration::from_secs(3);
 /// First pause before asking again, doubled up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_millis(25);
-/// Longest pause.
 const PAUSE_MAX: Duration = Duration::from_millis(500);
 
 impl Rooms {
-    /// Has the room's events sent to `relay`, the one of this node.
+    /// Subscribes the local `relay` to the room.
     pub(crate) fn subscribe(&self, room: RoomId, relay: &ActorRef<RelayMessage>) {
         if !self.is_local(room) {
             return self.subscribe_at_owner(room);
         }
         let subscribe = || RoomMessage::Subscribe(relay.clone());
-        // A full queue cannot keep a relay out: it would never learn after which seq it begins.
+        // Bypass the queue limit, or the relay might never learn its starting seq.
         let slots = &self.0.deps.slots;
         if slots.with_room(room, |actor| actor.cast(subscribe()).is_ok()) != Some(true) {
             let start = |_, nodes| self.start(room, Some(relay.clone()), nodes);
@@ -41,7 +39,7 @@ impl Rooms {
         }
     }
 
-    /// Starts a room that somebody follows, so that they go on being served.
+    /// Starts a room that still has followers.
     pub(crate) fn wake(&self, room: RoomId) {
         let slots = &self.0.deps.slots;
         if let Some(relay) = slots.with_relay(room, Clone::clone) {
@@ -53,14 +51,14 @@ impl Rooms {
         }
     }
 
-    /// Takes note that a relay of `node` follows the room, which this node orders, for so many people; `reply` is told the
-    /// seq before the first event that it is sent.
+    /// Subscribes `node` to a local room and records its online count. `reply` receives the seq after which delivery
+    /// starts.
     pub(crate) fn subscribe_node(&self, room: RoomId, node: NodeId, people: u64, reply: oneshot::Sender<Seq>) {
         let slots = &self.0.deps.slots;
         slots.add_subscriber_node(room, node, people);
         let start = |relay, nodes| self.start(room, relay, nodes);
         if slots.to_room(room, start, |_| RoomMessage::SubscribeNode { node, reply }).is_err() {
-            // A full queue is no answer; the relay asks again.
+            // With a full queue there is no response, and the relay retries.
             slots.remove_subscriber_node(room, node);
         }
     }
@@ -70,14 +68,13 @@ impl Rooms {
         self.0.deps.slots.people_elsewhere(room, self.env().this_node(), node)
     }
 
-    /// Takes note that it does not any more.
     pub(crate) fn unsubscribe_node(&self, room: RoomId, node: NodeId) {
         let slots = &self.0.deps.slots;
         slots.remove_subscriber_node(room, node);
         slots.with_room(room, |actor| actor.cast(RoomMessage::UnsubscribeNode { node }).is_ok());
     }
 
-    /// Asks the owner on another node, again until it sends or there is no relay any more.
+    /// Subscribes at the remote owner, retrying until that succeeds or the relay is gone.
     pub(crate) fn subscribe_at_owner(&self, room: RoomId) {
         let mut subscribing = self.0.subscribing.lock();
         if let Some(once_more) = subscribing.get_mut(&room) {
@@ -99,21 +96,21 @@ impl Rooms {
                     pause = PAUSE_MIN;
                     continue;
                 }
-                // The map that says where the room is now may be on its way.
+                // A map with the room's new owner may be about to arrive.
                 let _ = timeout(pause, map_changes.changed()).await;
                 pause = (pause * 2).min(PAUSE_MAX);
             }
         });
     }
 
-    /// The link to `node` is new: relays of rooms that it orders subscribe anew.
+    /// The link to `node` is new: relays of rooms that it orders subscribe again.
     pub(crate) fn node_found(&self, node: NodeId) {
         let relays = self.0.deps.slots.relays().into_iter().map(|(room, _)| room);
         let theirs = relays.filter(|room| self.env().ownership_of(*room).owner == node);
         theirs.for_each(|room| self.subscribe_at_owner(room));
     }
 
-    /// Whether somebody wanted the owner to be asked meanwhile; else nobody asks it any more.
+    /// Whether another subscription was requested meanwhile. If not, ends the attempt.
     fn has_to_ask_again(&self, room: RoomId) -> bool {
         let mut subscribing = self.0.subscribing.lock();
         match subscribing.get_mut(&room) {
@@ -128,7 +125,7 @@ impl Rooms {
         }
     }
 
-    /// Whether the relay is being sent events now.
+    /// Sends one subscription request; returns whether it succeeded.
     async fn ask_owner(&self, room: RoomId) -> bool {
         let (env, slots, peers) = (self.env(), &self.0.deps.slots, &self.0.peers);
         let owner = env.ownership_of(room).owner;
@@ -149,7 +146,7 @@ impl Rooms {
             return false;
         };
         slots.with_relay(room, |relay| {
-            // Ahead of what answers those who wait.
+            // Sent first, so that waiting followers get the count in their response.
             relay.cast(RelayMessage::PeopleElsewhere { people: elsewhere, reported: Some(people) }).is_ok()
                 && relay.cast(RelayMessage::Subscribed { head }).is_ok()
         });

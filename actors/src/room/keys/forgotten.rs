@@ -1,7 +1,7 @@
-//! What a busy room still knows about the keys that left its window: the time of each author's latest one.
+//! Summarises the keys evicted from a busy room's window by each author's latest key time.
 //!
-//! An author's keys grow with that author's clock, however wrong it is, so a new key is later than all the forgotten ones.
-//! Memory follows the number of authors, not the rate of messages.
+//! An author's keys grow with that author's clock, however wrong it is, so a new key is later than all the forgotten
+//! ones. Memory follows the number of authors, not the rate of messages.
 
 use std::collections::HashMap;
 
@@ -15,7 +15,7 @@ const SWEEP_MS: i64 = 60_000;
 
 #[derive(Debug, Clone, Copy)]
 struct Latest {
-    /// The greatest time within a forgotten key.
+    /// The latest timestamp embedded in an evicted key.
     made: Timestamp,
     /// When the last of those keys was stored.
     stored: Timestamp,
@@ -38,8 +38,8 @@ impl ForgottenKeys {
         self.by_author.get(&by).is_some_and(|latest| made <= latest.made)
     }
 
-    /// Drops authors who have been silent since `horizon`, and more if there are too many. Returns when the last key that
-    /// is now unaccounted for was stored.
+    /// Drops authors who have been silent since `horizon`, and more if there are too many. Returns when the last key
+    /// that is now unaccounted for was stored.
     pub(super) fn sweep(&mut self, horizon: Timestamp) -> Option<Timestamp> {
         let up_to = if self.by_author.len() > AUTHORS_MAX {
             let mut times: Vec<_> = self.by_author.values().map(|latest| latest.stored).collect();

@@ -10,10 +10,9 @@ use hubbub_storage::Window;
 use super::Rooms;
 use crate::{answer::OrUnavailable as _, caller::Caller};
 
-/// The newest messages of a thread that are looked at, and so the highest count of new ones.
+/// How many of a thread's newest messages are scanned, which caps the unread count.
 const REACH: u8 = 99;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Replies {
     /// The newest message that is not deleted.

@@ -1,5 +1,4 @@
-//! Whatever people do, on whichever node: every device ends up with the lists and badges that the store gives when
-//! they are counted afresh.
+//! After random operations on any node, every device's lists and badges match a recount from the store.
 
 use std::time::Duration;
 
@@ -68,7 +67,7 @@ impl Stage {
         }
     }
 
-    /// Refusals, such as of a room that the person does not see, are part of the game.
+    /// Runs one random operation. Refusals are expected, such as for hidden rooms.
     async fn step(&mut self) {
         let (text, kind) = (self.text(), self.dice.below(16));
         let Self { nodes, dice, people, rooms, devices, said, .. } = self;
@@ -197,7 +196,7 @@ async fn heads_propagate_without_store_reads() {
     tokio::time::sleep(SETTLED).await;
     one.say(ada, room, "first").await;
     two.hub.metadata_cache().newest(&[room]).await.expect("a read");
-    // Commits would arrive long after the question.
+    // Delay the commits until long after the request.
     nodes.fill(2, true);
     let seq = one.say(ada, room, "second").await;
     nodes.store.faults().fail_reads(true);

@@ -1,4 +1,4 @@
-//! Several nodes over one store, in one process, with links that can be cut and a map that the test draws.
+//! An in-process cluster over one store, whose links and shard map the test controls.
 
 mod bus;
 mod seen;
@@ -24,14 +24,14 @@ use super::dice::Dice;
 use crate::support::{TickingClock, World};
 
 const BITS: ShardBits = ShardBits::new(4);
-/// The longest way of a message, where messages take time.
+/// Maximum simulated message latency.
 const LAG_MAX_MS: u64 = 8;
-/// The longest an operation of the store takes, where it takes time.
+/// Maximum simulated store latency.
 const STORE_MAX_MS: u64 = 6;
-/// How long an isolated node waits in vain for an epoch.
+/// How long an isolated node's request for an epoch takes to fail.
 const NOBODY_SAYS: Duration = Duration::from_secs(2);
 
-/// What all nodes share: the map, and which links stand.
+/// The shard map and link states, shared by all nodes.
 #[derive(Debug, Default)]
 struct Shared {
     map: RwLock<HashMap<ShardId, Ownership>>,
@@ -43,19 +43,19 @@ struct Shared {
     down: RwLock<HashSet<NodeId>>,
     cut: RwLock<HashSet<(NodeId, NodeId)>>,
     full: RwLock<HashSet<NodeId>>,
-    /// Nodes that are dead and whose links stand: what is sent to them is lost.
+    /// Dead nodes whose links still appear up; messages to them are dropped.
     dumb: RwLock<HashSet<NodeId>>,
     /// Nodes of the previous release, which reject newer kinds of requests.
     older: RwLock<HashSet<NodeId>>,
     /// The map as nodes that are isolated last saw it.
     frozen: RwLock<HashMap<NodeId, HashMap<ShardId, Ownership>>>,
-    /// How long the next thing that is sent is on its way; at once without it.
+    /// The source of random message latency; no latency if unset.
     lag: OnceLock<Mutex<Dice>>,
-    /// How much longer answers are on their way.
+    /// Extra latency for responses.
     slow: RwLock<Duration>,
     /// How much longer messages and requests take from one node to another.
     slow_links: RwLock<HashMap<(NodeId, NodeId), Duration>>,
-    /// The longest that an operation of the store may take beyond what the dice say.
+    /// Maximum extra store latency.
     slow_store: RwLock<Duration>,
     /// What was put on a stream: sender, receiver, kind.
     sent: Mutex<Vec<(NodeId, NodeId, u16)>>,
@@ -66,7 +66,7 @@ impl Shared {
         self.map.read()[&shard]
     }
 
-    /// The place of a shard as a node sees it.
+    /// A shard's ownership as one node sees it.
     fn seen(&self, by: NodeId, shard: ShardId) -> Ownership {
         let frozen = self.frozen.read();
         frozen.get(&by).map_or_else(|| self.place(shard), |map| map[&shard])
@@ -83,7 +83,7 @@ impl Shared {
             && !self.down.read().contains(&from)
     }
 
-    /// Changes the places of `shards` and tells every node.
+    /// Changes the ownership of `shards` and notifies every node.
     fn redraw(&self, shards: &[ShardId], change: impl Fn(Ownership) -> Ownership) {
         {
             let mut map = self.map.write();
@@ -130,7 +130,7 @@ impl Nodes {
             shared.residents.write().insert(me, world.hub.clone());
             worlds.push(world);
         }
-        // A node begins before it has heard of the others.
+        // A node starts before it knows its peers.
         let _ = shared.nodes.set((1..=u64::from(count)).map(NodeId).collect());
         Self { shared, worlds, store }
     }
@@ -157,7 +157,7 @@ impl Nodes {
         BITS.shard_of(one) == BITS.shard_of(other)
     }
 
-    /// Moves the room's shard as planned: its owner lets go first.
+    /// Moves the room's shard gracefully: its owner releases it first.
     pub(crate) async fn hand_over(&self, room: RoomId, to: u64) {
         let shard = BITS.shard_of(room);
         self.shared.redraw(&[shard], |place| Ownership { moving: true, ..place });
@@ -166,7 +166,7 @@ impl Nodes {
         self.give(room, to);
     }
 
-    /// Gives the room's shard to a node, whatever its owner thinks of it.
+    /// Reassigns the room's shard without its owner releasing it.
     pub(crate) fn give(&self, room: RoomId, to: u64) {
         let given = |place: Ownership| Ownership { owner: NodeId(to), epoch: place.epoch.next(), moving: false };
         self.shared.redraw(&[BITS.shard_of(room)], given);
@@ -184,7 +184,7 @@ impl Nodes {
         self.shared.residents.read()[&NodeId(number)].map_changed(&[BITS.shard_of(room)]);
     }
 
-    /// The node is gone, for everybody.
+    /// Kills a node; all peers notice.
     pub(crate) fn kill(&self, number: u64) {
         self.shared.down.write().insert(NodeId(number));
         for (node, inbox) in &*self.shared.inboxes.read() {
@@ -194,7 +194,7 @@ impl Nodes {
         }
     }
 
-    /// The node is held up so shortly that nobody notices, but misses changes of the map.
+    /// Stalls a node unnoticed, so that it misses changes of the map.
     pub(crate) fn hold_up(&self, number: u64, held: bool) {
         let mut down = self.shared.down.write();
         if held {
@@ -219,7 +219,7 @@ impl Nodes {
         }
     }
 
-    /// From now on messages and the store take their time, as the dice say.
+    /// Adds random latency to messages and the store.
     pub(crate) fn lag(&self, mut dice: Dice) {
         let (of_store, shared) = (Mutex::new(dice.fork()), self.shared.clone());
         self.store.faults().delay(move || {
@@ -229,23 +229,23 @@ impl Nodes {
         let _ = self.shared.lag.set(Mutex::new(dice));
     }
 
-    /// From now on answers are on their way for so much longer.
+    /// Adds latency to responses.
     pub(crate) fn slow_answers(&self, by: Duration) {
         *self.shared.slow.write() = by;
     }
 
-    /// From now on everything from one node to another takes so much longer.
+    /// Adds latency to one direction of a link.
     pub(crate) fn slow_link(&self, from: u64, to: u64, by: Duration) {
         self.shared.slow_links.write().insert((NodeId(from), NodeId(to)), by);
     }
 
-    /// From now on an operation of the store takes up to so much longer.
+    /// Adds up to `by` of latency to store operations.
     pub(crate) fn slow_store(&self, by: Duration) {
         *self.shared.slow_store.write() = by;
     }
 
-    /// Cuts a node off from all others and from changes of the map. It lives on, with its clients and the store, and
-    /// orders what it ordered; its links break for the others at once, and for itself when [`Nodes::notices`] is called.
+    /// Partitions a node from its peers and from map changes. It keeps its clients, the store and its shards. Peers see
+    /// the links break immediately; the node itself only on [`Nodes::notices`].
     pub(crate) fn isolate(&self, number: u64) {
         let map = self.shared.map.read().clone();
         self.shared.frozen.write().insert(NodeId(number), map);
@@ -284,7 +284,7 @@ impl Nodes {
         nodes.filter(|node| node.0 != number).for_each(|other| each(NodeId(number), *other));
     }
 
-    /// The node is dead, and nobody knows.
+    /// Kills a node without its peers noticing.
     pub(crate) fn swallow(&self, number: u64) {
         self.shared.dumb.write().insert(NodeId(number));
     }

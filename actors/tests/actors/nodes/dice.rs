@@ -1,8 +1,8 @@
-//! Numbers that one seed decides: `SplitMix64`.
+//! A seeded random number generator: `SplitMix64`.
 
 use std::time::Duration;
 
-/// Throws the same numbers for the same seed, on every machine.
+/// Yields the same sequence for a seed on every machine.
 #[derive(Debug, Clone)]
 pub(crate) struct Dice(u64);
 
@@ -11,7 +11,7 @@ impl Dice {
         Self(seed)
     }
 
-    /// Dice of their own for a part of the whole, so that parts do not take numbers from each other.
+    /// Derives an independent generator, so that components do not affect each other's sequences.
     pub(crate) fn fork(&mut self) -> Self {
         Self(self.throw())
     }
@@ -29,7 +29,7 @@ impl Dice {
         self.throw() % bound
     }
 
-    /// So many milliseconds, both ends included.
+    /// A random duration in an inclusive range of milliseconds.
     pub(crate) const fn ms(&mut self, least: u64, most: u64) -> Duration {
         Duration::from_millis(least + self.below(most - least + 1))
     }
@@ -39,7 +39,7 @@ impl Dice {
         self.below(times) == 0
     }
 
-    /// One of them.
+    /// A random element.
     pub(crate) fn pick<T: Copy>(&mut self, of: &[T]) -> T {
         of[usize::try_from(self.below(of.len() as u64)).expect("an index")]
     }

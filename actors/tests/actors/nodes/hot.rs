@@ -1,4 +1,4 @@
-//! Hot rooms, and how nodes are, asked of all nodes at once.
+//! Cluster-wide queries for hot rooms and node status.
 
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ async fn any_node_reports_room_cost_per_node() {
         assert!(phone.follow(2, general).await["ok"].is_object());
     }
     talk(one, ada, general, 10, Duration::ZERO).await;
-    // What came within a second of the first is told when that is over.
+    // Activity within a second of the first event is reported when that second ends.
     let mut told = Vec::new();
     for _ in 0..500 {
         let asked = three.hub.hot_rooms(Measure::Deliveries).await;

@@ -1,4 +1,4 @@
-//! Many who join at once share their reads and messages, and each is still judged alone.
+//! Concurrent joins share reads and messages, but each is checked individually.
 
 use std::{borrow::Cow, time::Duration};
 
@@ -20,7 +20,7 @@ use hubbub_storage::{InviteStore as _, MemberStore as _, ReadStateStore as _};
 use super::cluster::Nodes;
 use crate::session::reading::told;
 
-/// How long the store takes for anything.
+/// The latency of every store operation.
 const STORE_TAKES: Duration = Duration::from_millis(2);
 
 /// Ada's community, in whose room `general` she has mentioned everyone, and people who are not members yet.

@@ -1,4 +1,4 @@
-//! Changes of messages that are under way while the room moves: whoever asked does not notice, and nothing is done twice.
+//! Message changes in flight during a shard move succeed and are applied exactly once.
 
 use std::time::Duration;
 
@@ -15,9 +15,9 @@ use tokio::task::JoinHandle;
 use super::cluster::Nodes;
 use crate::support::World;
 
-/// A change is answered within this once nothing keeps it; what asks again does so every 50 ms.
+/// Time limit for an unblocked change; retries happen every 50 ms.
 const SOON: Duration = Duration::from_secs(5);
-/// Long enough for whoever waits for an answer from the room's last owner to lose patience.
+/// Longer than the brief wait for a previous owner's response.
 const LONG: Duration = Duration::from_millis(300);
 
 /// Ada, a member on the second node, and a message of hers in a room that the first one orders.
@@ -33,13 +33,13 @@ fn reacting(world: &World, by: Caller, room: RoomId, seq: Seq) -> JoinHandle<Res
     tokio::spawn(async move { rooms.react(by, room, seq, Emoji::from_archive("👍")).await })
 }
 
-/// So many reads of the message wait.
+/// Waits until this many reads are held.
 async fn until_held(nodes: &Nodes, reads: usize) {
     let held = nodes.store.faults().until_messages_held(reads);
     tokio::time::timeout(SOON, held).await.expect("it is read");
 }
 
-/// It is answered, as carried out, and was so once.
+/// Asserts that the change succeeded and was applied once.
 async fn assert_once(nodes: &Nodes, room: RoomId, change: JoinHandle<Result<Changed, Refusal>>) {
     let answer = tokio::time::timeout(SOON, change).await.expect("answered").expect("no panic");
     let Ok(Changed::Event { event_seq }) = answer else { panic!("{answer:?}") };
@@ -101,7 +101,7 @@ async fn change_follows_room_through_second_move() {
     let change = reacting(nodes.node(2), ada, general, seq);
     until_held(&nodes, 1).await;
     nodes.hand_over(general, 2).await;
-    // The second node asks itself, in turn with what else is asked through it.
+    // The second node now serves the request itself, in queue order.
     until_held(&nodes, 2).await;
     nodes.hand_over(general, 1).await;
     until_held(&nodes, 3).await;
@@ -130,7 +130,7 @@ async fn request_reaches_new_owner_after_failed_load() {
     let (ada, general, seq) = talked(&nodes).await;
     nodes.give(general, 2);
     nodes.give(general, 1);
-    // The first node orders the room, as far as it knows, and has it not in memory; nobody says so.
+    // The first node believes that it owns the room, but cannot get an epoch to load it.
     nodes.isolate(1);
     nodes.give(general, 2);
     let change = reacting(nodes.node(1), ada, general, seq);

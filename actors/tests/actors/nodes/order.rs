@@ -1,5 +1,4 @@
-//! Messages that one session sends without waiting for answers, while the room changes the node that orders it: they are
-//! stored in the order in which they were sent, at whatever moment that happens.
+//! A session's pipelined messages are stored in order, whenever the room changes owner.
 
 use std::time::Duration;
 
@@ -38,7 +37,7 @@ impl Conversation {
         let connect = async |caller: Caller| nodes.node(2).connect(caller).await;
         let clients = [connect(ada).await, connect(bob).await];
         nodes.give(room, owner);
-        // Whoever orders the room has to read what its authors may do.
+        // Forces the owner to read the authors' permissions.
         nodes.node(1).hub.metadata_cache().forget_everything();
         nodes.store.faults().delay(|| STORE_TAKES);
         Self { nodes, room, clients }
@@ -67,7 +66,8 @@ impl Conversation {
         }
     }
 
-    /// Each author's messages stand in the log in the order in which they were sent; those that were refused may be missing.
+    /// Each author's messages stand in the log in the order in which they were sent; those that were refused may be
+    /// missing.
     async fn assert_order(&self, moment: u64) {
         let mut stored = 0;
         for client in &self.clients {
@@ -99,8 +99,8 @@ async fn sends_stay_ordered_when_room_leaves_sender_node() {
     }
 }
 
-/// What the owner refused of a batch is sent again with the rest when the answer is lost, and nobody is told of the refusal:
-/// once the rest was stored by then, and what was refused came after it.
+/// Regression: when the response was lost, a batch was resent with its refused requests, which were then stored after
+/// later ones.
 #[tokio::test(start_paused = true)]
 async fn sends_stay_ordered_after_store_failure_and_lost_response() {
     for moment in (150..300).step_by(3) {

@@ -1,4 +1,4 @@
-//! Users on several nodes: who is present is told everywhere, and what is sent to somebody goes where they are.
+//! Presence and push routing for users on several nodes.
 
 use std::time::Duration;
 
@@ -15,16 +15,16 @@ use crate::support::{Client, World};
 
 /// How long after the last device has gone a user is shown as offline, in these tests.
 const OFFLINE_AFTER: Duration = Duration::from_millis(300);
-/// Changes of presence are told together within 2 s, at the home and on the way from it.
+/// Presence changes are batched for 2 s at the home, and again on the watcher's node.
 const TOLD: Duration = Duration::from_millis(4_500);
-/// What carries pushes and mentions.
+/// The message kinds that carry pushes and mentions.
 const CARRIERS: [u16; 3] = [wire::PushToUsers::KIND, wire::Mentioned::KIND, wire::ViaHome::KIND];
 
 async fn nodes(count: u16) -> Nodes {
     Nodes::with(count, HubConfig { offline_after: OFFLINE_AFTER, ..HubConfig::default() }).await
 }
 
-/// What decides where the user lives.
+/// A room id in the user's shard, for placing the user's home.
 fn home(of: Caller) -> RoomId {
     RoomId::from_raw(of.user.raw())
 }
@@ -46,7 +46,7 @@ async fn until_pushed(client: &Client, whom: Caller, status: &str) {
     client.until(status, |_| pushed(client, whom).last().is_some_and(|last| last == status)).await;
 }
 
-/// Three nodes, on which ada and bob know each other.
+/// A cluster in which ada and bob share a community.
 async fn acquainted(count: u16) -> (Nodes, Caller, Caller, RoomId) {
     let nodes = nodes(count).await;
     let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
@@ -93,7 +93,7 @@ async fn presence_is_the_same_on_every_node() {
         let _ = of_bob.ask(3, busy).await;
         until_pushed(&of_ada, bob, "dnd").await;
         assert_eq!(watch(&of_ada, 4, bob).await, "dnd");
-        // Another device elsewhere is the same user, and what was said there last counts.
+        // A status set later on another node's device wins.
         let other = nodes.node(1).connect(bob).await;
         assert_eq!(watch(&other, 2, bob).await, "dnd", "the home at {home_node}");
         let _ = other.ask(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
@@ -138,7 +138,7 @@ async fn watch_survives_home_move_or_failure() {
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
     let _ = of_bob.ask(2, Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
-    // What is said at one node is known at another a moment later.
+    // A status takes a moment to reach other nodes.
     of_ada.until("told", |_| true).await;
     tokio::time::sleep(Duration::from_millis(50)).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "dnd");
@@ -163,7 +163,7 @@ async fn new_home_reports_offline_only_after_settling() {
     let of_ada = nodes.node(2).connect(ada).await;
     let _of_bob = nodes.node(1).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
-    // bob's devices die with bob's home: nobody is left who knows, but those who watched.
+    // bob's devices and home die together, so only his watchers' nodes know of him.
     nodes.kill(1);
     nodes.give(home(bob), 3);
     tokio::time::sleep(Duration::from_millis(500)).await;
@@ -331,7 +331,7 @@ async fn online_count_covers_all_nodes() {
     until_online(&of_ada, 300_000, general, 1).await;
 }
 
-/// Follows again and again until so many people are said to.
+/// Resubscribes until the expected online count is reported.
 async fn until_online(phone: &Client, from_id: u32, room: RoomId, people: u64) {
     let mut seen = 0;
     for id in from_id..from_id + 400 {
@@ -370,7 +370,7 @@ async fn returning_home_discards_stale_reports() {
     tokio::time::timeout(Duration::from_secs(6), gone).await.expect("the first node forgets what it knew");
 }
 
-/// A change that was taken back before it was pushed had still been told to a new watcher, who then kept it.
+/// Regression: a new watcher saw a change that was reverted before being published, and kept it.
 #[tokio::test(start_paused = true)]
 async fn watcher_added_between_changes_gets_final_presence() {
     let (nodes, ada, bob, _) = acquainted(1).await;

@@ -1,4 +1,4 @@
-//! What is read and mentioned on one node, for who comes to another.
+//! Read markers and mentions follow a user across nodes.
 
 use std::time::Duration;
 
@@ -17,9 +17,9 @@ const SLOW: Duration = Duration::from_millis(100);
 
 #[tokio::test(start_paused = true)]
 async fn sign_in_sees_recent_read_from_other_node() {
-    // Bob's home is where he reads, where he comes, and neither.
+    // Bob's home is the node where he reads, the one where he signs in, or a third.
     for home in 1..=3 {
-        // Where he comes there is a session of his whose client is away, or nothing of him.
+        // With and without a disconnected session on the node where he signs in.
         for was_there in [true, false] {
             let nodes = Nodes::new(3).await;
             let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
@@ -119,7 +119,7 @@ async fn missed_read_is_repaired_at_next_sign_in() {
     assert_eq!(told(nodes.node(3), bob, room).await, [1, 1, 0]);
 }
 
-/// A mention travels by way of the user's home and its deletion directly, so the deletion can arrive first.
+/// A mention travels via the user's home and its deletion directly, so the deletion can arrive first.
 #[tokio::test(start_paused = true)]
 async fn mention_arriving_after_deletion_does_not_count() {
     let (nodes, ada, bob, room) = mentioned(2).await;

@@ -1,4 +1,4 @@
-//! Once a right is taken away, no later message reaches that user, on any node.
+//! Once a permission is taken away, no later message reaches that user, on any node.
 
 use std::{
     sync::atomic::{AtomicU64, Ordering},
@@ -30,7 +30,7 @@ struct Stage {
     room: RoomId,
     /// Revocations so far. Messages keep pace with them, so that every revocation races with some.
     revoked: AtomicU64,
-    /// Revocations that messages followed before the user was let in again.
+    /// Revocations followed by messages before the user was readmitted.
     raced: AtomicU64,
 }
 
@@ -95,7 +95,7 @@ impl Stage {
         let mut ids = 2..;
         for turn in number..number + REVOCATIONS_EACH {
             let own = *role.insert(self.admit(user, role).await);
-            // A subscription that meets another change of permissions is to be repeated.
+            // Retry a subscription that races with another permission change.
             for id in &mut ids {
                 let answer = client.follow(id, self.room).await;
                 if answer["ok"].is_object() {

@@ -1,9 +1,9 @@
-//! Seeded simulation: nodes, people and faults that one number decides, on a clock that nobody waits for.
+//! Deterministic simulation of nodes, clients and faults, on a virtual clock.
 //!
-//! Time stands still while anybody has something to do and jumps to the next timer otherwise, all on one thread; so a
-//! minute of a cluster takes a few seconds. Messages between nodes take their time and are lost with their
-//! links. While people talk, things break; the [`oracle`] holds what everybody is told against the promises, and reads
-//! the logs again and again. In the end all is mended, and then everything has to heal.
+//! Everything runs on one thread, and the clock jumps to the next timer when all tasks are idle, so a simulated minute
+//! takes a few seconds. Messages between nodes have latency and are lost with their links. Faults are injected while
+//! clients send, and the [`oracle`] checks deliveries and logs against the invariants. Finally all faults are cleared,
+//! and the cluster must recover.
 //!
 //! [`seeds`] has the tests, and [`process`] makes a run reproducible.
 
@@ -30,17 +30,17 @@ use self::{oracle::Oracle, person::Person};
 use super::{cluster::Nodes, dice::Dice};
 use crate::support::World;
 
-/// How long things break, in simulated time.
+/// How long faults are injected, in simulated time.
 const BROKEN_FOR: Duration = Duration::from_secs(30);
-/// After the last fault everything has to be as if nothing had been, within this.
+/// Time limit for full recovery after the last fault.
 const HEALS_WITHIN: Duration = Duration::from_secs(20);
 /// How often the logs are read.
 const INSPECTED_EVERY: Duration = Duration::from_millis(500);
-/// How far the clocks of the nodes get at once.
+/// The step by which the nodes' clocks advance.
 const TICK: Duration = Duration::from_millis(10);
 /// Where those clocks begin.
 const BEGINNING_MS: u64 = 1_800_000_000_000;
-/// Who is thrown out.
+/// The index of the user who gets kicked.
 const VICTIM: usize = 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,7 +50,6 @@ enum Phase {
     Over,
 }
 
-/// Where things stand.
 struct State {
     phase: Phase,
     quiet: bool,
@@ -58,7 +57,7 @@ struct State {
     changes: u64,
     isolated: BTreeSet<u64>,
     barred: bool,
-    /// How often somebody was thrown out.
+    /// The number of kicks so far.
     removals: u64,
     unsettled: BTreeSet<usize>,
     /// The end of the latest time in which reads fail.
@@ -169,7 +168,7 @@ impl Trial {
         state.removals += u64::from(barred);
     }
 
-    /// How often somebody was thrown out: from then on their connection follows nothing, also once they are back.
+    /// How often a user was kicked. A kick ends the connection's subscriptions, even if the user rejoins.
     fn removals(&self, who: usize) -> u64 {
         if who == VICTIM { self.state.lock().removals } else { 0 }
     }
@@ -188,14 +187,14 @@ impl Trial {
         self.rooms.iter().map(|room| (*room, oracle.catch_up(&self.nodes.store, *room))).collect()
     }
 
-    /// A client's key, as the dice say.
+    /// A message key from the seeded generator.
     fn key(&self, dice: &mut Dice) -> MessageKey {
         let mut random = [0; 10];
         random[..8].copy_from_slice(&dice.throw().to_le_bytes());
         MessageKey(uuid::Builder::from_unix_timestamp_millis(self.now_ms(), &random).into_uuid())
     }
 
-    /// Every node takes a message for every room.
+    /// Checks that every node accepts a message for every room.
     async fn probe(&self, mut dice: Dice) {
         for node in 1..=self.count {
             for room in &self.rooms {
@@ -222,7 +221,6 @@ impl Trial {
     }
 }
 
-/// What came of a run.
 #[derive(Default, Serialize, Deserialize)]
 struct Outcome {
     broken: Vec<String>,
@@ -257,7 +255,7 @@ async fn run(seed: u64) -> Outcome {
         trial.inspect();
     }
     trial.state.lock().phase = Phase::Healing;
-    // Each ends by mending what it broke.
+    // Each nemesis clears its faults before it ends.
     for nemesis in nemeses {
         if timeout(HEALS_WITHIN * 2, nemesis).await.is_err() {
             trial.oracle.lock().broken("somebody cannot be let in again, or a room cannot be moved".into());

@@ -1,5 +1,4 @@
-//! A node whose process is stopped for a moment, as by a debugger or a host that moves it: its links stand, and the others
-//! take it for dead.
+//! A node that is briefly suspended, as by a debugger or VM migration, keeps its links but is marked down.
 
 use std::time::Duration;
 

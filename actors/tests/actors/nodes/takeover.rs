@@ -1,4 +1,4 @@
-//! A client that has given an attempt to resume up, and is back elsewhere: the attempt, carried out late, takes nothing.
+//! An abandoned resume that executes late must not take the session from a newer connection.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use hubbub_protocol::{
 use super::cluster::Nodes;
 use crate::support::{Recorder, World};
 
-/// When the client asked last.
+/// The time of the client's latest resume.
 const LAST_MS: i64 = 1_000_000;
 
 /// Who resumes: Bob, who follows a room.
@@ -38,7 +38,7 @@ impl Stage {
         Self { ada, bob, general, token: phone.session().0, nodes }
     }
 
-    /// Bob resumes on a node, having asked for it at that time.
+    /// Resumes Bob's session on a node, with the given request time.
     async fn resume(&self, node: usize, asked_ms: i64) -> (Arc<Recorder>, Result<SessionHandle, CloseCode>) {
         let world: &World = self.nodes.node(node);
         let recorder = world.recorder();
@@ -51,7 +51,7 @@ impl Stage {
         (recorder, resumed)
     }
 
-    /// The session is on this connection, which is told what is said.
+    /// Asserts that this connection has the session and receives events.
     async fn assert_served(&self, by: &Recorder, handle: &SessionHandle) {
         self.nodes.node(1).say(self.ada, self.general, "#0").await;
         by.until("told of it", |frame| frame["data"]["text"] == "#0").await;

@@ -1,4 +1,4 @@
-//! Rooms that very many nodes follow: up to 64 the home sends to each, beyond them nodes send on to each other.
+//! Fan-out to many nodes: direct up to 64, and through a forwarding tree beyond that.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -42,7 +42,7 @@ impl Crowd {
         Self { nodes, phones, by: ada, room }
     }
 
-    /// Waits until everyone but the followers of these nodes was told of the last of `count` messages, and of each once.
+    /// Waits until all followers, except those on the nodes in `but`, have received each of `count` messages once.
     async fn all_told(&self, count: usize, but: &[u64]) {
         let last = format!("#{}", count - 1);
         for (number, phone) in (1..).zip(&self.phones).filter(|(number, _)| !but.contains(number)) {
@@ -77,8 +77,7 @@ async fn fan_out_becomes_a_tree_above_64_nodes() {
     }
 }
 
-/// The dead node had others behind it, and was dead for a while before anybody noticed: what was said then was lost on
-/// its way to them.
+/// A forwarder dies unnoticed, so events for its downstream nodes are lost for a while.
 #[tokio::test(start_paused = true)]
 async fn forwarder_failure_loses_and_duplicates_nothing() {
     let crowd = Crowd::of(80).await;
@@ -90,11 +89,11 @@ async fn forwarder_failure_loses_and_duplicates_nothing() {
     let sends = crowd.sends();
     let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("somebody sends on");
     assert!(behind.len() >= 3, "{sends:?}");
-    // Silent at first, with its links standing.
+    // The node goes silent while its links stay up.
     crowd.nodes.swallow(*inner);
     talk_on(&crowd, 1..6).await;
     crowd.nodes.kill(*inner);
-    // Nothing more is said: what was missed is found all the same.
+    // The loss must be detected without further messages.
     crowd.all_told(6, &[*inner]).await;
     let _ = crowd.sends();
     talk_on(&crowd, 6..9).await;
@@ -102,7 +101,7 @@ async fn forwarder_failure_loses_and_duplicates_nothing() {
     assert!(!crowd.sends().contains_key(inner));
 }
 
-/// The link between two nodes of which one sends on to the other: neither the home nor the other hears of it.
+/// The link between a forwarder and its downstream node breaks, and only the forwarder notices.
 #[tokio::test(start_paused = true)]
 async fn owner_catches_up_node_unreachable_by_forwarder() {
     let crowd = Crowd::of(80).await;

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Client, World};
 
-/// What a device of `whom` that signs in is told of a room: its head, how far it is read, and the mentions.
+/// A room's head, read marker and mention count, as a new session of `whom` gets them.
 pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] {
     let device = world.connect(whom).await;
     let rooms = device.frames()[0]["ok"]["rooms"].as_array().expect("rooms").clone();
@@ -145,7 +145,7 @@ async fn resume_reports_unread_rooms() {
 
 #[tokio::test]
 async fn mention_counts_while_message_contains_it() {
-    // Counted in memory for who is here all the time, and by the store for who comes.
+    // Mentions are counted in memory for connected users, and from the store at sign-in.
     for stays in [true, false] {
         let world = World::new().await;
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
@@ -245,7 +245,7 @@ async fn sending_message_ends_typing() {
     reader.until("told that nobody does", |frame| frame["ev"] == "typing" && frame["users"] == json!([])).await;
 }
 
-/// Calls of long ago counted for whoever came when something else had happened in the room since.
+/// Regression: mentions that had been read counted again at sign-in if the room had later events.
 #[tokio::test]
 async fn recently_read_mentions_stay_read_after_later_events() {
     let world = World::new().await;

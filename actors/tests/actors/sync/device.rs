@@ -31,7 +31,7 @@ pub(crate) const SETTLED: Duration = Duration::from_secs(6);
 pub(crate) struct Line {
     lists: Arc<Mutex<Lists>>,
     frames: Mutex<Vec<Value>>,
-    /// Whether it refuses what may be dropped.
+    /// Whether droppable frames are rejected.
     pub(crate) is_full: AtomicBool,
 }
 
@@ -87,7 +87,6 @@ impl Connection for Line {
     fn close(&self, _: CloseCode) {}
 }
 
-/// See the module.
 pub(crate) struct Device {
     pub(crate) caller: Caller,
     pub(crate) line: Arc<Line>,

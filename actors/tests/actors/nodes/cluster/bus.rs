@@ -1,4 +1,4 @@
-//! What one node of the test's cluster sends to the others.
+//! The test cluster's implementation of the peer bus.
 
 use std::{collections::HashMap, sync::Arc, time::Duration};
 
@@ -15,7 +15,7 @@ use super::Shared;
 /// The last kind of message between actors that the previous release knows.
 const OLDER_KIND_MAX: u16 = 134;
 
-/// What is on its way, and when it arrives.
+/// Messages in flight, with their arrival times.
 type Queue = tokio::sync::mpsc::UnboundedSender<(Instant, Envelope)>;
 
 #[derive(Debug)]
@@ -60,7 +60,7 @@ impl PeerBus for Bus {
             tokio::spawn(async move {
                 while let Some((arrives, envelope)) = waiting.recv().await {
                     tokio::time::sleep_until(arrives).await;
-                    // What was on its way is lost with its link.
+                    // Messages in flight are lost with their link.
                     let heard = !shared.dumb.read().contains(&to);
                     if heard && (shared.lag.get().is_none() || shared.reaches(from, to)) {
                         inbox.handle_message(from, stream, envelope).await;

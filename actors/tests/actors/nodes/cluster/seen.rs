@@ -38,7 +38,7 @@ impl Placement for Seen {
     }
     fn fresh_epoch(&self, shard: ShardId, stored: Epoch) -> BoxFuture<Option<Epoch>> {
         if self.shared.frozen.read().contains_key(&self.me) {
-            // Nobody is there who could say.
+            // An isolated node cannot get a new epoch.
             return Box::pin(async {
                 tokio::time::sleep(NOBODY_SAYS).await;
                 None

@@ -1,4 +1,4 @@
-//! What goes wrong: links, nodes, streams and the store; shards that move; and somebody who is thrown out.
+//! Fault injection for links, nodes, streams and the store, plus shard moves and kicks.
 
 use std::{sync::Arc, time::Duration};
 
@@ -8,7 +8,6 @@ use tokio::time::{Instant, sleep, timeout};
 use super::{Phase, Trial, VICTIM, oracle::Kicked};
 use crate::nodes::dice::Dice;
 
-/// What an append may meet.
 const APPEND_FAULTS: [AppendFault; 5] = [
     AppendFault::FailBefore,
     AppendFault::FailAfter,
@@ -16,10 +15,10 @@ const APPEND_FAULTS: [AppendFault; 5] = [
     AppendFault::AmbiguousAfter,
     AppendFault::TakenOver,
 ];
-/// How long the owner of the community waits for a removal, or the one who was removed for being let in.
+/// Timeout for a kick or a rejoin.
 const MEMBERSHIP: Duration = Duration::from_secs(20);
 
-/// Strikes again and again, one or two faults at a time, and mends what it broke.
+/// Repeatedly injects and clears one or two faults.
 pub(super) async fn strike(trial: Arc<Trial>, mut dice: Dice) {
     while trial.phase() == Phase::Broken {
         trial.something_is_broken(true);
@@ -68,7 +67,7 @@ async fn one_fault(trial: &Trial, mut dice: Dice) {
             nodes.slow_store(by);
             sleep(dice.ms(50, 4_000)).await;
             nodes.slow_store(Duration::ZERO);
-            // What it was asked before.
+            // Let the operations that were already delayed finish.
             sleep(by).await;
             trial.note(|| "the store answers in time".into());
         }
@@ -92,7 +91,7 @@ async fn one_fault(trial: &Trial, mut dice: Dice) {
     }
 }
 
-/// A node is cut off from the others; after a while they go on without it, and it finds out itself unless it is back before.
+/// Partitions a node. Its shards fail over after a while, and it detects the partition unless that heals first.
 async fn isolate(trial: &Trial, mut dice: Dice) {
     let node = 1 + dice.below(trial.count);
     if !trial.isolates(node) {
@@ -103,7 +102,7 @@ async fn isolate(trial: &Trial, mut dice: Dice) {
     sleep(dice.ms(300, 2_000)).await;
     if !dice.one_in(4) {
         trial.note(|| format!("the shards of {node} are given away"));
-        // How many there are depends on what has happened, and nothing after this may.
+        // Fork, so that the varying number of shards does not affect later random draws.
         let mut heirs = dice.fork();
         trial.nodes.fail_over(node, || trial.any_node(&mut heirs));
     }
@@ -113,14 +112,14 @@ async fn isolate(trial: &Trial, mut dice: Dice) {
         trial.nodes.notices(node);
         sleep(dice.ms(100, 5_000)).await;
     }
-    // A new link takes the place of the old one: whoever did not know that it was broken finds out now.
+    // A new link replaces the old one, so the node notices the break now at the latest.
     trial.nodes.notices(node);
     trial.nodes.rejoin(node);
     trial.rejoins(node);
     trial.note(|| format!("{node} is back"));
 }
 
-/// Moves rooms, mostly as planned.
+/// Moves rooms, mostly gracefully.
 pub(super) async fn move_rooms(trial: Arc<Trial>, mut dice: Dice) {
     while trial.phase() == Phase::Broken {
         sleep(dice.ms(100, 2_500)).await;
@@ -138,7 +137,7 @@ pub(super) async fn move_rooms(trial: Arc<Trial>, mut dice: Dice) {
     }
 }
 
-/// Throws somebody out again and again, and lets them in again.
+/// Repeatedly kicks and readmits a user.
 pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
     let (ada, victim, community) = (trial.people[0], trial.people[VICTIM], trial.community);
     while trial.phase() == Phase::Broken {

@@ -1,4 +1,4 @@
-//! What was promised, held against what happened, while it happens.
+//! Checks the invariants while the simulation runs.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -11,17 +11,17 @@ use hubbub_storage::MemStore;
 use serde_json::Value;
 use tokio::time::Instant;
 
-/// While something is broken, a right may outlive its end by this.
+/// How long a revocation may take to apply during a fault.
 pub(super) const KICK_BOUND: Duration = Duration::from_secs(6);
 
-/// Somebody who was removed from the community, as far as the promise goes.
+/// A kick that the oracle enforces.
 #[derive(Debug)]
 pub(super) struct Kicked {
     pub(super) who: usize,
     /// The newest seq of each room when the removal was answered.
     pub(super) heads: BTreeMap<RoomId, u64>,
     pub(super) at: Instant,
-    /// Nothing was broken meanwhile, so nothing that came after the answer may be told.
+    /// No fault was active, so no event after the response may be delivered.
     pub(super) clean: bool,
 }
 
@@ -29,7 +29,7 @@ pub(super) struct Kicked {
 #[derive(Debug)]
 pub(super) struct Oracle {
     begun: Instant,
-    /// Broken promises.
+    /// Invariant violations.
     pub(super) broken: Vec<String>,
     pub(super) acked: BTreeMap<String, (RoomId, u64)>,
     pub(super) delivered: u64,
@@ -79,7 +79,7 @@ impl Oracle {
         self.tried.insert(text.to_owned());
     }
 
-    /// A send was acknowledged: it is in the log now, and in no other place.
+    /// Checks that an acknowledged send is in the log exactly once.
     pub(super) fn acknowledged(&mut self, store: &MemStore, room: RoomId, seq: u64, text: &str) {
         self.note(&format!("{text} is {room}/{seq}"));
         if let Some(first) = self.acked.insert(text.to_owned(), (room, seq))
@@ -93,7 +93,7 @@ impl Oracle {
         }
     }
 
-    /// Somebody was told of an event: it follows what they have, it is in the log as told, and they may see it.
+    /// Checks that a delivered event is in sequence, matches the log, and is visible to its recipient.
     pub(super) fn told(&mut self, store: &MemStore, who: usize, (room, seq): (RoomId, u64), had: u64, push: &[u8]) {
         self.delivered += 1;
         if seq != had + 1 {
@@ -118,7 +118,7 @@ impl Oracle {
         self.logs.get(&room).and_then(BTreeMap::last_key_value).map_or(0, |(seq, _)| *seq)
     }
 
-    /// Reads a log's new events and returns its head. It has no hole, each key once, and nothing that nobody sent.
+    /// Reads a log's new events and returns its head. It has no gap, each key once, and nothing that nobody sent.
     pub(super) fn catch_up(&mut self, store: &MemStore, room: RoomId) -> u64 {
         let head = self.head(room);
         for (at, (seq, push)) in (head + 1..).zip(read(store, room, head)) {

@@ -1,4 +1,4 @@
-//! Somebody with one device: sends and tries again under the same key, reacts, follows every room, changes nodes.
+//! A simulated client that follows every room, sends with retries, reacts and switches nodes.
 
 use std::{sync::Arc, time::Duration};
 
@@ -16,15 +16,15 @@ use super::{
 };
 use crate::nodes::dice::Dice;
 
-/// How long an answer is waited for: what waits for a new owner is held for 8 s.
+/// Response timeout, longer than the 8 s that a request may wait for a new owner.
 const ANSWER: Duration = Duration::from_secs(10);
-/// Before anything is tried again.
+/// The pause before a retry.
 const AGAIN: Duration = Duration::from_millis(250);
 
 /// A connection that follows every room.
 struct Line {
     node: u64,
-    /// How often its owner had been thrown out before.
+    /// The user's kick count when the connection was opened.
     removals: u64,
     handle: SessionHandle,
     tap: Arc<Tap>,
@@ -42,7 +42,7 @@ pub(super) struct Person {
     trial: Arc<Trial>,
     who: usize,
     dice: Dice,
-    /// Stays with a node that is cut off, since it can be reached from here.
+    /// Whether the client stays connected to a partitioned node.
     stubborn: bool,
     cursors: Cursors,
     token: Option<String>,
@@ -81,7 +81,7 @@ impl Person {
             }
             tokio::time::sleep(self.dice.ms(5, 400)).await;
         }
-        // What had no answer has one by now; from here on it only listens.
+        // All requests have been answered; from here on the client only listens.
         while !self.connected().await {
             tokio::time::sleep(AGAIN).await;
         }
@@ -102,7 +102,7 @@ impl Person {
         }
     }
 
-    /// Connects if need be; false for who may not, or could not this time.
+    /// Connects if necessary; returns `false` if that is refused or fails.
     async fn connected(&mut self) -> bool {
         if self.trial.is_barred(self.who) {
             self.hang_up_once_let_in().await;
@@ -135,7 +135,7 @@ impl Person {
         true
     }
 
-    /// Listens on, as somebody would who was thrown out and hopes to be told all the same.
+    /// Keeps listening after a kick, to detect leaked events.
     async fn hang_up_once_let_in(&mut self) {
         while self.trial.is_barred(self.who) {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -160,7 +160,7 @@ impl Person {
         Some(handle)
     }
 
-    /// Goes on with the session at a node, from what was seen last.
+    /// Resumes the session on a node from the current cursors.
     async fn resume(&mut self, node: u64, tap: &Arc<Tap>, token: &str) -> Option<SessionHandle> {
         let (connection, caller): (Arc<dyn Connection>, _) = (tap.clone(), self.trial.people[self.who]);
         let id = self.next_request();
@@ -181,7 +181,7 @@ impl Person {
         self.requests
     }
 
-    /// Sends some messages at once, and tries on until each has an answer.
+    /// Pipelines several messages, and retries until each is answered.
     async fn send(&mut self, count: u64) {
         let room = self.dice.pick(&self.trial.rooms.clone());
         let mut pending = Vec::new();
@@ -202,7 +202,7 @@ impl Person {
         }
     }
 
-    /// Sends all that is pending, and gives back what has no answer yet.
+    /// Sends all pending messages, and returns the unanswered ones.
     async fn attempt(&mut self, pending: Vec<Pending>) -> Vec<Pending> {
         let (first_id, store) = (self.requests + 1, self.trial.nodes.store.clone());
         let Some(Line { handle, tap, .. }) = &self.line else { return pending };
@@ -227,7 +227,7 @@ impl Person {
             };
             let mut oracle = self.trial.oracle.lock();
             oracle.acknowledged(&store, message.room, seq, &message.text);
-            // Those that were never tried before were committed in the order in which they were sent.
+            // First attempts must commit in the order in which they were sent.
             if !message.tried && seq <= newest {
                 oracle.broken(format!("{} was sent after {newest} and is {seq}", message.text));
             }

@@ -1,6 +1,6 @@
-//! The tests: a range of seeds keeps the promises, and a seed reproduces its run.
+//! Tests that the invariants hold for a range of seeds, and that a seed reproduces its run.
 //!
-//! `HUBBUB_SIM_SEED=7` runs one seed and prints its trace; with `HUBBUB_SIM_SEEDS=1000` it is the first of so many.
+//! `HUBBUB_SIM_SEED=7` runs one seed and prints its trace; adding `HUBBUB_SIM_SEEDS=1000` runs 1,000 seeds from there.
 
 use std::{
     hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher},

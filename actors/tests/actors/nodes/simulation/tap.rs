@@ -1,4 +1,4 @@
-//! A client's connection: hands events to the oracle, and keeps answers for who waits for them.
+//! A simulated connection that passes events to the oracle and stores responses.
 
 use std::{
     collections::BTreeMap,
@@ -114,7 +114,7 @@ impl Connection for Tap {
         self.trace("push", &frame);
         let value: Value = serde_json::from_slice(frame.payload()).expect("frames are JSON");
         if value["ev"] == "gap" && self.read.load(Ordering::SeqCst) {
-            // Nothing here is slow enough to be left out.
+            // No client here is slow enough to justify a gap.
             self.trial.oracle.lock().broken(format!("person {} was told of a gap: {value}", self.who));
         }
     }
