@@ -67,7 +67,9 @@ impl CompiledPolicy {
         let settings = self.policy.automod.iter().map(|rule| &rule.settings);
         let compile = |settings: &AutomodSettings| {
             let compiled = settings.enabled.then(|| CompiledRule::new(settings))?;
-            compiled.inspect_err(|refusal| tracing::error!(%refusal, "a stored automod rule is ignored")).ok()
+            compiled
+                .inspect_err(|refusal| tracing::error!(%refusal, "ignoring an invalid stored automod rule"))
+                .ok()
         };
         let compiled = self.rules.get_or_init(|| settings.clone().map(compile).collect());
         settings.zip(compiled).filter_map(|(settings, compiled)| Some((settings, compiled.as_ref()?)))

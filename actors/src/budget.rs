@@ -74,7 +74,10 @@ impl Budget {
         let gone = away.len() + rooms;
         Counters::add(&self.env.counters.passivated, gone as u64);
         if gone == 0 {
-            tracing::warn!(actors = active, "{active} actors of {actors_max} are in memory, and all are needed");
+            tracing::warn!(
+                actors = active,
+                "{active} of {actors_max} actors are in memory, and none can be evicted"
+            );
         }
         Some(gone)
     }
@@ -105,7 +108,7 @@ async fn end_settled(room: RoomId, actor: ActorRef<RoomMessage>) {
             Observed::Silent => break,
         }
     }
-    tracing::debug!(room.id = %room, "room {room} leaves memory to make place");
+    tracing::debug!(room.id = %room, "evicting room {room}");
     // This fails only if the actor is already stopping.
     let _ = actor.drain();
 }

@@ -175,7 +175,7 @@ mod tests {
         }
         assert_eq!(counts(&hot, Measure::Deliveries, begun), [(2, 35), (3, 20), (1, 10)]);
         assert_eq!(counts(&hot, Measure::Bytes, begun), [(2, 1_965), (1, 990), (3, 980)]);
-        assert_eq!(counts(&hot, Measure::Cpu, begun), [], "nobody was at work");
+        assert_eq!(counts(&hot, Measure::Cpu, begun), [], "no CPU time was recorded");
     }
 
     #[test]

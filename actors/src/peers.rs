@@ -86,7 +86,7 @@ impl Peers {
     /// Encodes `message`. Logs an error and returns `None` if it is too large.
     pub(crate) fn pack(&self, message: &impl PeerMessage) -> Option<Envelope> {
         Envelope::pack(self.placement.map_version(), message)
-            .inspect_err(|error| tracing::error!(%error, "a message to another node could not be packed"))
+            .inspect_err(|error| tracing::error!(%error, "could not encode a peer message"))
             .ok()
     }
 
@@ -99,7 +99,7 @@ impl Peers {
         let Some(envelope) = self.pack(message) else { return };
         for node in others.iter() {
             if let Err(error) = self.bus.send(*node, CONTROL, envelope.clone()) {
-                tracing::debug!(node.id = %node, %error, "could not tell a node");
+                tracing::debug!(node.id = %node, %error, "could not send to a node");
             }
         }
     }
@@ -140,7 +140,7 @@ impl Peers {
                     Err(RequestError::Rejected(Rejection::UnknownKind)) => Some(Either::Right(node)),
                     // The loss of the link was already logged.
                     Err(error @ RequestError::Send(_)) => {
-                        tracing::debug!(node.id = %node, %error, "a node could not be asked");
+                        tracing::debug!(node.id = %node, %error, "could not send a request to a node");
                         None
                     }
                     Err(error) => {

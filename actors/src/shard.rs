@@ -137,7 +137,7 @@ impl Actor for ShardActor {
 impl ShardState {
     fn failed(&mut self, room: RoomId, error: &ActorProcessingErr) {
         Counters::add(&self.deps.env.counters.actors_failed, 1);
-        tracing::error!(room.id = %room, %error, "an actor of room {room} failed and is started anew");
+        tracing::error!(room.id = %room, %error, "an actor of room {room} failed; restarting it");
         if !is_of_the_store(error) {
             self.count(room);
         }
@@ -153,7 +153,7 @@ impl ShardState {
         let failures = self.failures.entry(room).or_default();
         failures.push_back(now);
         if failures.len() >= FAILURES_MAX {
-            tracing::error!(room.id = %room, "room {room} failed {FAILURES_MAX} times and is left alone for a minute");
+            tracing::error!(room.id = %room, "room {room} failed {FAILURES_MAX} times; quarantined for a minute");
             self.deps.supervisors.quarantine(room, now);
             failures.clear();
         }

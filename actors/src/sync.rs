@@ -79,7 +79,7 @@ impl Syncer {
             let tasks = async { tokio::join!(self.0.push_badges(), self.0.refresh_lists(), self.0.look_up()) };
             let _ = AssertUnwindSafe(tasks).catch_unwind().await;
             Counters::add(&self.0.env.counters.actors_failed, 1);
-            tracing::error!("the task that pushes badges failed and is started anew; its clients reconnect");
+            tracing::error!("badge push task failed and is restarting; its clients reconnect");
             let followers = std::mem::take(&mut self.0.state.lock().followers);
             followers.slots.iter().flatten().for_each(|one| one.client.connection.close(CloseCode::GoingAway));
         }

@@ -32,13 +32,13 @@ impl Default for ManualClock {
 impl ManualClock {
     /// Moves it forward.
     pub fn advance(&self, by: Duration) {
-        let ms = i64::try_from(by.as_millis()).expect("a test is short");
+        let ms = i64::try_from(by.as_millis()).expect("the duration fits into i64");
         self.0.fetch_add(ms, Ordering::SeqCst);
     }
 
     /// Sets it back, as when a clock that ran fast is corrected.
     pub fn set_back(&self, by: Duration) {
-        let ms = i64::try_from(by.as_millis()).expect("a test is short");
+        let ms = i64::try_from(by.as_millis()).expect("the duration fits into i64");
         self.0.fetch_sub(ms, Ordering::SeqCst);
     }
 }

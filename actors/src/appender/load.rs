@@ -74,12 +74,12 @@ mod tests {
         let worked_ms = Arc::new(AtomicU64::new(5_000));
         let source = worked_ms.clone();
         let mut load = Load::new(move || Duration::from_millis(source.load(Ordering::Relaxed)));
-        assert!(load.share().abs() < f64::EPSILON, "what was before it began counts");
+        assert!(load.share().abs() < f64::EPSILON, "work before the first sample was counted");
         assert!((pass(&mut load, &worked_ms, 3_000, 20).await - 0.2).abs() < 0.01);
         assert!(pass(&mut load, &worked_ms, 100, 100).await < 0.5, "a tenth of a second is a burst");
         assert!(pass(&mut load, &worked_ms, 1_500, 100).await > 0.95);
         tokio::time::advance(Duration::from_secs(1)).await;
-        assert!(load.share() < 0.05, "a pause is no work");
+        assert!(load.share() < 0.05, "idle time is not load");
     }
 
     #[tokio::test(start_paused = true)]
@@ -106,7 +106,7 @@ mod tests {
                     tokio::task::yield_now().await;
                 }
             });
-            working.await.expect("it ends");
+            working.await.expect("the task finishes");
             load.share()
         });
         assert!(share > 0.5, "{share}");

@@ -96,7 +96,7 @@ mod tests {
 
     /// Simulates a wait whose last append arrives after `after_ms`.
     async fn wait(pace: &mut Pace, after_ms: u64) {
-        let linger = pace.linger(1.0).expect("it waits");
+        let linger = pace.linger(1.0).expect("the batch lingers");
         let after = Duration::from_millis(after_ms);
         tokio::time::advance(after).await;
         let last = tokio::time::Instant::now();
@@ -116,7 +116,7 @@ mod tests {
                 .collect();
             assert!(waits.is_sorted(), "{waits:?}");
             let jump = waits.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
-            assert!(jump <= 2.0, "a step of {jump} ms makes a node swing to and fro");
+            assert!(jump <= 2.0, "a step of {jump} ms would cause oscillation");
             assert!((waits[100] - f64::from(full_ms)).abs() < 1.0, "{waits:?}");
         }
     }
@@ -185,6 +185,6 @@ mod tests {
         assert!(pace.linger(1.0).is_some());
         tokio::time::advance(Duration::from_secs(2)).await;
         pace.note(1);
-        assert_eq!(pace.linger(1.0), None, "what was before a pause still counts");
+        assert_eq!(pace.linger(1.0), None, "a pause did not reset the rate");
     }
 }

@@ -133,7 +133,7 @@ impl Task {
         let wanted: Vec<ShardId> = after.iter().filter_map(BetweenBatches::activates).collect();
         let activated = if wanted.is_empty() { Ok(()) } else { self.activate(wanted).await };
         if let Err(error) = &activated {
-            error!(error = %ErrorChain(error), "could not take shards over; their rooms cannot be loaded");
+            error!(error = %ErrorChain(error), "could not activate shards; their rooms cannot be loaded");
         }
         for done in after {
             // The receiver may be gone.
@@ -219,7 +219,7 @@ impl Task {
         let tried = std::panic::AssertUnwindSafe(store.append(batch)).catch_unwind().await;
         match tried {
             Ok(Ok(outcomes)) if !outcomes.contains(&AppendOutcome::Ambiguous) => return outcomes,
-            Ok(Ok(_)) => warn!("the store cannot say what became of a batch"),
+            Ok(Ok(_)) => warn!("batch outcome is unknown"),
             Ok(Err(error)) => error!(error = %ErrorChain(&error), "an append failed"),
             Err(_) => error!("the store panicked in an append"),
         }
@@ -232,15 +232,15 @@ impl Task {
                 {
                     match store.append(batch).await {
                         Ok(outcomes) if !outcomes.contains(&AppendOutcome::Ambiguous) => return outcomes,
-                        Ok(_) => warn!("the store cannot say what became of a batch sent once more"),
-                        Err(error) => warn!(error = %ErrorChain(&error), "a batch sent once more failed"),
+                        Ok(_) => warn!("outcome of a retried batch is unknown"),
+                        Err(error) => warn!(error = %ErrorChain(&error), "batch retry failed"),
                     }
                 }
                 Ok(Ok(outcomes)) => return outcomes,
                 Ok(Err(error)) => {
-                    warn!(error = %ErrorChain(&error), "cannot learn yet what became of a batch")
+                    warn!(error = %ErrorChain(&error), "could not resolve a batch's outcome yet")
                 }
-                Err(_) => warn!("the store does not say in time what became of a batch"),
+                Err(_) => warn!("timed out resolving a batch's outcome"),
             }
             if begun.elapsed() + RESOLVE_PAUSE >= ANSWER_WITHIN {
                 return vec![AppendOutcome::Ambiguous; batch.shards.len()];
@@ -264,7 +264,7 @@ impl Task {
             }
             AppendOutcome::Conflict { head } if head == part.old_head => {}
             AppendOutcome::Conflict { head } => {
-                error!(shard = %part.shard, stored = %head, ours = %part.old_head, "another head than ours in the fence");
+                error!(shard = %part.shard, stored = %head, ours = %part.old_head, "fence has an unexpected head");
                 self.fences.remove(&part.shard);
             }
             AppendOutcome::Fenced { epoch } => {

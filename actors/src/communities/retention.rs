@@ -170,7 +170,7 @@ impl Retention {
     pub(super) async fn apply_soon(&self, community: CommunityId) {
         let jobs = &self.shared.env.jobs;
         if let Err(error) = jobs.enqueue(vec![jobs.job(&Apply { community })]).await {
-            tracing::warn!(error = %ErrorChain(&error), "a new retention is applied within the hour, not now");
+            tracing::warn!(error = %ErrorChain(&error), "could not schedule retention; it applies within the hour");
         }
     }
 

@@ -204,7 +204,7 @@ impl RoomManager {
                 .metadata_changed(vec![MetadataChange::RoomMember { room: room.id, user: caller.user }])
                 .await;
             if let Err(refusal) = self.shared.put_room_member(caller.user, &room, caller.user).await {
-                tracing::warn!(room.id = %room.id, %refusal, "a room's log does not tell of its first member");
+                tracing::warn!(room.id = %room.id, %refusal, "could not record a room's first member in its log");
             }
         } else {
             self.shared.push_room_change(id, room.id, Map::new(), false).await;
@@ -318,7 +318,7 @@ impl RoomManager {
         changed.entry("category").and_modify(|typed| *typed = after.category.clone().into());
         let told = EventBody::RoomUpdated { changed: changed.clone() };
         if let Err(refusal) = self.shared.rooms.record(room, caller.user, told, Vec::new()).await {
-            tracing::warn!(room.id = %room, %refusal, "a room's log does not tell that its settings changed");
+            tracing::warn!(room.id = %room, %refusal, "could not record a settings change in the room's log");
         }
         self.shared.push_room_change(community, room, changed, after.private && !before.private).await;
         Ok(after)

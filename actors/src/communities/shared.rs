@@ -123,7 +123,7 @@ impl Shared {
     /// repeat the change.
     pub(crate) async fn record_or_warn(&self, log: RoomId, by: UserId, body: EventBody) {
         if let Err(refusal) = self.rooms.record(log, by, body, Vec::new()).await {
-            tracing::warn!(room.id = %log, %refusal, "a log does not tell of something that was done");
+            tracing::warn!(room.id = %log, %refusal, "could not record a completed change in the log");
         }
     }
 

@@ -85,7 +85,7 @@ mod tests {
         let commit = Commit::new(RoomId::from_raw(1), (Seq(0), Seq(1)), NewestMessage::default(), false);
         let shape = |commits: Commits| (commits.from, commits.commits.len());
         let (mut journal, node) = (Journal::new(7), NodeId(2));
-        assert!(!journal.push(commit), "nobody has asked");
+        assert!(!journal.push(commit), "no node has subscribed");
         assert_eq!(shape(journal.answer(node, None)), (0, 0));
         assert!(journal.push(commit) && journal.push(commit));
         assert_eq!(shape(journal.answer(node, Some((7, 1)))), (1, 1));

@@ -103,11 +103,11 @@ mod tests {
     fn first_cost_is_reported_immediately_and_later_costs_batched() {
         let hot = Arc::new(HotRooms::new(Instant::now(), Arc::default()));
         let mut counter = CostCounter::new(&hot, ROOM);
-        assert_eq!(counter.report(), None, "there is nothing to tell");
+        assert_eq!(counter.report(), None, "there is nothing to report");
         counter.delivered(2, 300, 10);
         assert_eq!((counter.report(), told(&hot)), (None, 20));
         counter.delivered(1, 100, 10);
-        let wait = counter.report().expect("it waits");
+        let wait = counter.report().expect("the batch lingers");
         assert!(wait <= REPORT_EVERY && wait > REPORT_EVERY / 2, "{wait:?}");
         counter.delivered(1, 100, 10);
         assert_eq!((counter.report(), told(&hot)), (None, 20), "one timer is enough");
@@ -129,6 +129,6 @@ mod tests {
         drop(counter);
         let total = hot.report(Measure::Cpu, Instant::now()).total;
         assert_eq!((total.deliveries, total.events), (5, 3));
-        assert!(total.cpu_ns > 0, "it was at work");
+        assert!(total.cpu_ns > 0, "CPU time was recorded");
     }
 }

@@ -288,7 +288,7 @@ impl Batch<'_> {
                 return Err(refusal);
             }
             Err(refusal) => {
-                tracing::info!(room.id = %parent.room, %refusal, "a reply's copy in its room is missing or outdated")
+                tracing::info!(room.id = %parent.room, %refusal, "could not mirror a reply to its parent room")
             }
             Ok(()) => {}
         }

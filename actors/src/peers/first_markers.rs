@@ -63,7 +63,7 @@ impl FirstMarkers {
     /// Sets a new member's markers: to the join event `seq` in a room, or to the heads of all rooms in a community.
     pub(crate) async fn joined(&self, user: UserId, log: RoomId, seq: Seq) {
         if let Err(error) = self.batches.get((user, log, seq)).await {
-            tracing::warn!(user.id = %user, %error, "rooms look unread to a new member");
+            tracing::warn!(user.id = %user, %error, "could not mark rooms as read for a new member");
         }
     }
 
@@ -77,7 +77,7 @@ impl Parts {
     async fn set(self: Arc<Self>, joins: Vec<Join>) {
         let users: Vec<UserId> = joins.iter().map(|(user, ..)| *user).collect();
         let states = self.store.read_states(&users).await.unwrap_or_else(|error| {
-            tracing::warn!(error = %ErrorChain(&error), "old mentions in threads count for new members");
+            tracing::warn!(error = %ErrorChain(&error), "could not clear old thread mentions for new members");
             HashMap::new()
         });
         let mut of_log: BTreeMap<RoomId, Vec<(UserId, Seq)>> = BTreeMap::new();

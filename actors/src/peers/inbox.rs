@@ -241,7 +241,7 @@ fn snapshot(outcome: Option<TakeOverOutcome>) -> Option<Bytes> {
 }
 
 fn unreadable(from: NodeId, envelope: &Envelope, error: Rejection) {
-    tracing::warn!(node.id = %from, kind = envelope.kind, %error, "could not take what node {from} sent");
+    tracing::warn!(node.id = %from, kind = envelope.kind, %error, "could not handle a message from node {from}");
 }
 
 impl PeerInbox for HubInbox {

@@ -154,7 +154,8 @@ impl Notifier {
     fn send(&self, node: NodeId, message: &impl PeerMessage) -> bool {
         let Some(envelope) = self.peers.pack(message) else { return true };
         let sent = self.peers.bus().send(node, USERS, envelope);
-        sent.inspect_err(|error| tracing::debug!(node.id = %node, %error, "could not tell a node of users")).is_ok()
+        sent.inspect_err(|error| tracing::debug!(node.id = %node, %error, "could not send a user update to a node"))
+            .is_ok()
     }
 
     /// Delivers another node's push to local devices. A `read` push also moves markers.

@@ -58,7 +58,7 @@ impl RequestQueues {
     }
 
     fn start(&self, room: RoomId) {
-        self.start.get().expect("the hub says who empties the queues")(room);
+        self.start.get().expect("the hub has set the drain callback")(room);
     }
 
     /// Whether requests to `room` must go through its queue.

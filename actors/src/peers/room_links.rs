@@ -102,7 +102,7 @@ impl RoomLinks {
     /// Drops the subscriptions of `node` after its link breaks. Events that it should have forwarded may be lost.
     pub(super) fn node_lost(&self, node: NodeId) {
         for (room, actor) in self.slots.forget_node(node) {
-            tracing::debug!(room.id = %room, node.id = %node, "a node that followed is gone");
+            tracing::debug!(room.id = %room, node.id = %node, "lost a subscriber node");
             let _ = actor.cast(RoomMessage::UnsubscribeNode { node });
             let others = self.slots.subscriber_nodes(room);
             if others.len() + 1 >= tree::FLAT_MAX {

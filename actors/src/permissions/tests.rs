@@ -89,7 +89,10 @@ fn decide_send(grant: &str, marks: [&str; 4], circumstances: &str) -> (bool, Rig
     room.overwrites.sort_by_key(|overwrite| overwrite.id);
     let kind = if is("thread") { RoomKind::Thread } else { room.kind };
     let explained = context.explain_room(kind, &room, is("listed")).into_iter().find(|one| one.right == "send");
-    (context.in_room(kind, &room, is("listed")).has(Permissions::SEND), explained.expect("every right"))
+    (
+        context.in_room(kind, &room, is("listed")).has(Permissions::SEND),
+        explained.expect("every permission is explained"),
+    )
 }
 
 #[test]

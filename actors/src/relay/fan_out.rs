@@ -166,7 +166,7 @@ impl RelayState {
                 events.len() == HEAL_EVENTS
             }
             Err(error) => {
-                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not fill a hole from the log");
+                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not fill a gap from the log");
                 true
             }
         };

@@ -102,7 +102,7 @@ impl RelayState {
                 }
             }
             Err(error) => {
-                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read how far a room has got");
+                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read a room's head");
                 // Dropping the follower responds with `unavailable`, and the client retries.
                 self.early.remove(&session);
                 self.end_if_unused();
@@ -149,7 +149,7 @@ impl RelayState {
                 Some(seen.map(Delivery::stored).collect::<Vec<_>>())
             }
             Err(error) => {
-                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read what a follower missed");
+                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not read events to replay");
                 None
             }
         };

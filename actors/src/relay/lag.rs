@@ -40,7 +40,7 @@ impl RelayState {
     /// The owner answers a subscription with its head, up to which the relay then reads the log.
     pub(super) fn check_lag(&self, head: Seq) {
         if self.head < Some(head) {
-            tracing::debug!(room.id = %self.room, "a relay is behind, and subscribes again");
+            tracing::debug!(room.id = %self.room, "relay is lagging; resubscribing");
             self.deps.rooms.subscribe(self.room, &self.me);
         }
     }

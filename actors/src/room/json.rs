@@ -75,7 +75,7 @@ macro_rules! by_serde {
     ($($of:ty),*) => {
         $(impl AsJson for $of {
             fn into_json(self) -> Bytes {
-                Bytes::from(serde_json::to_vec(&self).expect("facts have string keys and no failing parts"))
+                Bytes::from(serde_json::to_vec(&self).expect("metadata always serialises to JSON"))
             }
             fn from_json(json: &[u8]) -> Option<Self> {
                 serde_json::from_slice(json).ok()

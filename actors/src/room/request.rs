@@ -141,7 +141,7 @@ pub struct NewThread {
 
 impl AsJson for Box<NewThread> {
     fn into_json(self) -> Bytes {
-        Bytes::from(serde_json::to_vec(&self).expect("facts have string keys and no failing parts"))
+        Bytes::from(serde_json::to_vec(&self).expect("metadata always serialises to JSON"))
     }
 
     fn from_json(json: &[u8]) -> Option<Self> {

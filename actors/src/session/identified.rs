@@ -43,7 +43,7 @@ impl Text {
     }
 
     fn value(&mut self, value: &impl Serialize) -> &mut Self {
-        serde_json::to_writer(&mut self.0, value).expect("wire types have string keys and no failing parts");
+        serde_json::to_writer(&mut self.0, value).expect("wire types always serialise to JSON");
         self
     }
 

@@ -71,7 +71,7 @@ fn preferences(user: &User, stored: StoredPreferences) -> Preferences {
 }
 
 fn with_cursor(unnamed: Preferences) -> Preferences {
-    let json = serde_json::to_string(&unnamed).expect("wire types have string keys and no failing parts");
+    let json = serde_json::to_string(&unnamed).expect("wire types always serialise to JSON");
     Preferences { cursor: cursor_of([json.as_str()]), ..unnamed }
 }
 

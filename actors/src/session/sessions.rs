@@ -273,6 +273,6 @@ mod tests {
         assert_eq!(sessions.count(), 1, "there is one session");
         sessions.sign_out(ada.device);
         until_nobody_is_here(&world).await;
-        assert!(!hub.markers().has_session(ada.user), "its markers left with it");
+        assert!(!hub.markers().has_session(ada.user), "the session released its markers");
     }
 }

@@ -21,7 +21,7 @@ const CURSOR_BYTES: usize = 16;
 pub(super) type Json = Arc<RawValue>;
 
 pub(super) fn json(value: &impl Serialize) -> Json {
-    to_raw_value(value).expect("wire types have string keys and no failing parts").into()
+    to_raw_value(value).expect("wire types always serialise to JSON").into()
 }
 
 /// The cursor that names the contents made of these parts.

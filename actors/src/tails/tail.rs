@@ -239,11 +239,11 @@ mod tests {
 
     #[test]
     fn diverged_or_outdated_tail_is_rejected() {
-        assert_eq!(tail(3..=9).confirmed(Vec::new()), None, "the log went back");
+        assert_eq!(tail(3..=9).confirmed(Vec::new()), None, "the log was rolled back");
         assert_eq!(tail(3..=9).confirmed(stored(10..=12)), None);
         let mut forked = tail(3..=8);
         forked.push(Seq(9), "another event 9".into());
-        assert_eq!(forked.confirmed(stored(9..=12)), None, "the log went another way");
+        assert_eq!(forked.confirmed(stored(9..=12)), None, "the log diverged");
         assert_eq!(tail(3..=9).confirmed(stored(9..=8 + REST_MAX as u64)), None, "there may be more");
         let mut holed = stored(9..=12);
         holed.remove(2);

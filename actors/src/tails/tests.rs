@@ -14,7 +14,6 @@ use proptest::prelude::*;
 use super::{tail::Tail, *};
 use crate::{Caller, HubConfig, support::World};
 
-/// A node whose actors stay in memory for the whole test.
 async fn node(store: &Arc<MemStore>, cache: &Arc<MemCache>) -> World {
     World::with_cache(HubConfig::default(), store.clone(), cache.clone()).await
 }
@@ -25,7 +24,7 @@ async fn puts(world: &World, cache: &MemCache, room: RoomId) -> Tail {
 }
 
 async fn newest(world: &World, caller: Caller, room: RoomId, limit: usize) -> History {
-    world.hub.rooms().history(caller, room, Page::Newest, limit).await.expect("a member may")
+    world.hub.rooms().history(caller, room, Page::Newest, limit).await.expect("members have permission")
 }
 
 /// The newest page as a node without a cache gives it.
@@ -304,7 +303,7 @@ mod folding {
         if let Some(page) = page::newest(&events[from..], limit) {
             assert_eq!(page, store.messages(ROOM, Window::Newest, limit).await.expect("a read"));
         } else {
-            assert!(said.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough to tell");
+            assert!(said.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough events for a page");
         }
     }
 

@@ -44,7 +44,7 @@ async fn least_recently_used_rooms_are_evicted_and_reload() {
     let post = NewPost { key, text: "once".into(), reply_to: None, files: vec![], retry: false, extras: None };
     let once = world.hub.rooms().post(ada, rooms[0], post.clone()).await.expect("stored");
 
-    let gone = world.hub.sweep().expect("there are too many");
+    let gone = world.hub.sweep().expect("the budget is exceeded");
     assert!(gone > 0, "{gone}");
     let stayed = in_memory(&world, &rooms).await;
     let wanted: Vec<RoomId> = [rooms[0]].into_iter().chain(rooms[rooms.len() - 7..].iter().copied()).collect();
@@ -57,7 +57,7 @@ async fn least_recently_used_rooms_are_evicted_and_reload() {
     let _ = world.hub.sweep();
     assert!(!in_memory(&world, &rooms).await.contains(&rooms[0]));
     let repeat = world.hub.rooms().post(ada, rooms[0], post).await.expect("known");
-    assert_eq!((repeat.seq, repeat.repeat), (once.seq, true), "a repeat is known after the room was away");
+    assert_eq!((repeat.seq, repeat.repeat), (once.seq, true), "a duplicate is detected after eviction");
     assert_eq!(world.hub.observe().actors_failed, 0);
 }
 
@@ -107,7 +107,7 @@ async fn longest_disconnected_sessions_are_evicted_and_resume_losslessly() {
         }
     };
     tokio::time::timeout(std::time::Duration::from_secs(5), gone).await.expect("one session ends");
-    assert_eq!(world.hub.observe_user(bob.user).await.sessions, [], "who went first is let go first");
+    assert_eq!(world.hub.observe_user(bob.user).await.sessions, [], "the first to disconnect is evicted first");
     assert_eq!(world.hub.observe_user(eve.user).await.sessions.len(), 1);
     third.settle(9).await;
 

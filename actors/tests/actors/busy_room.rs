@@ -39,7 +39,7 @@ async fn burst(world: &World, room: RoomId, authors: &[Author], first: usize) ->
         .zip(authors.iter().cycle())
         .map(|(number, author)| rooms.post(author.caller, room, author.post(world, number)));
     for sent in join_all(sends).await {
-        assert!(!sent.expect("a member may talk").repeat);
+        assert!(!sent.expect("members may post").repeat);
     }
     world.store.faults().reads() - before
 }

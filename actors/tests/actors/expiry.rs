@@ -29,7 +29,7 @@ async fn resume_racing_expiry_is_closed_and_retry_succeeds() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(5), gone).await.expect("nobody is left waiting");
+    tokio::time::timeout(std::time::Duration::from_secs(5), gone).await.expect("the late connection is closed");
     assert_eq!((late.closed(), late.frames()), (Some(CloseCode::GoingAway), vec![]));
 
     let back = world.recorder();

@@ -24,7 +24,7 @@ struct Answered(mpsc::Sender<RequestOutcome>);
 
 impl Connection for Answered {
     fn reply(&self, frame: Frame) {
-        let answers = frame.answers().expect("a reply answers something");
+        let answers = frame.answers().expect("a reply has an outcome");
         self.0.try_send(answers).expect("a client reads its answers");
     }
     fn control(&self, _: Frame) {}

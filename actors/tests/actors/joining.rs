@@ -34,7 +34,7 @@ async fn invite_use_limit_holds_under_concurrency() {
     let ada = world.user("ada").await;
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(3), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(3), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     for n in 0..12 {
         let caller = world.user(&format!("user{n}")).await;
@@ -53,7 +53,7 @@ async fn repeated_accept_consumes_no_invite_use() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     world.store.faults().hold_appends();
     for _ in 0..8 {
@@ -62,7 +62,7 @@ async fn repeated_accept_consumes_no_invite_use() {
     }
     world.release_slowly().await;
     for tried in trying.join_all().await {
-        let joined = tried.expect("bob is in, or comes in");
+        let joined = tried.expect("bob joins or is already a member");
         assert_eq!(joined.rooms.len(), 1);
     }
     assert_eq!(log(&world, ada, community).await.iter().filter(|kind| *kind == "member.joined").count(), 2);
@@ -78,7 +78,7 @@ async fn failed_join_refunds_invite_use() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().next_append(AppendFault::TakenOver);
     let refused = members.accept_invite(bob, "door").await.expect_err("nothing was stored");
     assert_eq!(refused.code, ErrorCode::Unavailable);
@@ -93,7 +93,7 @@ async fn successful_join_with_lost_response_keeps_use_consumed() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().hold_appends();
     let waiting = tokio::spawn({
         let members = members.clone();
@@ -115,11 +115,14 @@ async fn expired_or_revoked_invite_is_rejected() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(None, Some(60)), "short".into()).await.expect("ada may");
-    members.create_invite(ada, community, invite(None, None), "gone".into()).await.expect("ada may");
+    members
+        .create_invite(ada, community, invite(None, Some(60)), "short".into())
+        .await
+        .expect("ada has permission");
+    members.create_invite(ada, community, invite(None, None), "gone".into()).await.expect("ada has permission");
     assert_eq!(members.preview_invite("short").await.expect("open").community.id, community);
     world.advance(61_000);
-    members.revoke_invite(ada, community, "gone").await.expect("ada may");
+    members.revoke_invite(ada, community, "gone").await.expect("ada has permission");
     for code in ["short", "gone", "never"] {
         let refused = members.accept_invite(bob, code).await.expect_err(code);
         assert_eq!(refused.code, ErrorCode::NotFound, "{code}");
@@ -166,7 +169,7 @@ async fn group_is_limited_to_ten_members() {
     let refused = hub.members().add_room_member(ada, group, users[9]).await;
     assert_eq!(refused.expect_err("the eleventh").code, ErrorCode::Conflict);
     hub.members().remove_room_member(others[0], group, users[0]).await.expect("anyone may leave");
-    hub.members().add_room_member(ada, group, users[9]).await.expect("there is a place now");
+    hub.members().add_room_member(ada, group, users[9]).await.expect("the group is no longer full");
 }
 
 #[tokio::test]

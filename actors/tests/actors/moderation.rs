@@ -80,14 +80,14 @@ async fn kick_needs_permission_and_cannot_target_owner() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
     let members = world.hub.members();
-    let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no right").code;
+    let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no permission").code;
     assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     promote(&world, community, bob).await;
     promote(&world, community, eve).await;
     assert_eq!(code(members.remove_member(bob, community, ada.user, None).await), ErrorCode::Forbidden);
     assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     assert_eq!(code(members.remove_member(ada, community, ada.user, None).await), ErrorCode::Forbidden);
-    members.remove_member(ada, community, eve.user, None).await.expect("the owner may");
+    members.remove_member(ada, community, eve.user, None).await.expect("the owner has permission");
     assert_eq!(code(members.remove_member(ada, community, eve.user, None).await), ErrorCode::NotFound);
     assert_eq!(code(members.remove_member(eve, community, bob.user, None).await), ErrorCode::Forbidden);
     members.remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
@@ -145,9 +145,9 @@ async fn making_room_private_unsubscribes_others_before_response() {
     }
     phone.until("told it is gone", |frame| frame["ev"] == "community" && frame["private"] == true).await;
     let pushes = phone.frames().into_iter().filter(|frame| frame["ev"] == "community");
-    assert!(pushes.into_iter().all(|push| push["name"] != "hidden"), "the new name is none of bob's business");
+    assert!(pushes.into_iter().all(|push| push["name"] != "hidden"), "bob must not see the new name");
     for room in [general, thread] {
-        let refused = world.hub.rooms().message(bob, room, seq).await.expect_err("no right");
+        let refused = world.hub.rooms().message(bob, room, seq).await.expect_err("no permission");
         assert_eq!(refused.code, ErrorCode::NotFound);
     }
 }
@@ -159,7 +159,7 @@ async fn making_room_private_again_resets_members() {
     let (community, _) = world.community(ada, &[bob]).await;
     let room = world.private_room(ada, community).await.id;
     let hub = world.hub.clone();
-    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
     world.hub.metadata_cache().access(bob.user, room).await.expect("a member now");
     hub.room_manager().update_room(ada, room, private(false)).await.expect("ada owns it");
     hub.room_manager().update_room(ada, room, private(true)).await.expect("ada owns it");
@@ -192,7 +192,7 @@ async fn removal_is_last_event_sent_to_removed_member() {
     let (community, _) = world.community(ada, &[bob]).await;
     let room: RoomId = world.private_room(ada, community).await.id;
     for round in 0..10 {
-        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
         let phone = world.connect(bob).await;
         assert!(phone.follow(2, room).await["ok"].is_object());
         let tablet = world.connect(bob).await;

@@ -213,7 +213,7 @@ async fn kick_applies_on_partitioned_node_within_bound() {
     assert!(phone.follow(2, elsewhere).await["ok"].is_object());
     nodes.cut(1, 2, true);
     one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
-    // Stay within the 6 s bound for a revocation during a partition.
+    // The partitioned node must revoke by itself, within the 6 s bound.
     tokio::time::sleep(Duration::from_secs(4)).await;
     for _ in 0..5 {
         two.say(ada, elsewhere, "after").await;

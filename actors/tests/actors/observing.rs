@@ -227,5 +227,5 @@ async fn write_time_is_attributed_to_room() {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), measured).await.expect("so much was measured");
+    tokio::time::timeout(Duration::from_secs(10), measured).await.expect("the write time is reported");
 }

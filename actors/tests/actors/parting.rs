@@ -120,7 +120,7 @@ async fn member_list_watcher_sees_joins_and_leaves() {
     hub.members().remove_member(eve, community, eve.user, None).await.expect("anyone may leave");
     let told = json!({"ev": "members", "room": general, "joined": [], "left": [eve.user]});
     of_ada.until("told that eve went", |frame| *frame == told).await;
-    assert_eq!(news(&of_bob), seen, "bob is none of them any more");
+    assert_eq!(news(&of_bob), seen, "bob is no longer a member");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -134,7 +134,7 @@ async fn private_room_and_its_threads_use_own_member_list() {
     let (in_room, in_thread) = (world.connect(ada).await, world.connect(ada).await);
     assert_eq!(look_at(&in_room, 2, cellar).await, [ada.user.to_string()]);
     assert_eq!(look_at(&in_thread, 2, thread).await, [ada.user.to_string()], "not the whole community");
-    world.hub.members().add_room_member(ada, cellar, bob.user).await.expect("bob is of the community");
+    world.hub.members().add_room_member(ada, cellar, bob.user).await.expect("bob is a community member");
     for (client, room) in [(&in_room, cellar), (&in_thread, thread)] {
         let told = client.until("told that bob came", |frame| frame["ev"] == "members").await;
         assert_eq!(told, json!({"ev": "members", "room": room, "joined": [bob.user], "left": []}));
@@ -156,7 +156,7 @@ async fn member_list_watch_follows_room_turning_private() {
     };
     hub.room_manager().update_room(ada, general, turn(true)).await.expect("ada owns it");
     hub.members().join(eve, community).await.expect("it is public");
-    hub.members().add_room_member(ada, general, bob.user).await.expect("bob is of the community");
+    hub.members().add_room_member(ada, general, bob.user).await.expect("bob is a community member");
     of_ada.until("told that bob came", |frame| names(frame, "joined", bob)).await;
     // Changes are published in batches. Once the room is open again, eve is a member of it and may be announced.
     tokio::time::sleep(Duration::from_secs(5)).await;

@@ -170,7 +170,7 @@ async fn until_devices(world: &World, user: UserId, devices: usize) {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), here).await.expect("so many devices are here");
+    tokio::time::timeout(Duration::from_secs(10), here).await.expect("the expected devices are attached");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

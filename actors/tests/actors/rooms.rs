@@ -38,13 +38,13 @@ async fn equivalent_room_names_conflict_within_community() {
         assert_eq!(code(create(same).await), ErrorCode::Conflict, "{same:?}");
     }
     assert_eq!(code(room_manager.update_room(ada, general, renamed("café talk")).await), ErrorCode::Conflict);
-    room_manager.update_room(ada, general, renamed("GENERAL")).await.expect("its own name in other letters");
+    room_manager.update_room(ada, general, renamed("GENERAL")).await.expect("a variant of its own name is allowed");
     let private = world.private_room(ada, community).await;
     assert_eq!(code(create(&private.name).await), ErrorCode::Conflict);
     room_manager.delete_room(ada, cafe).await.expect("ada owns it");
     create("CAFÉ talk").await.expect("the name is free again");
     let (other, _) = world.community(ada, &[]).await;
-    room_manager.create_room(ada, other, called("café talk")).await.expect("names are those of one community");
+    room_manager.create_room(ada, other, called("café talk")).await.expect("names are unique per community");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -78,8 +78,7 @@ async fn existing_duplicate_room_names_remain_usable() {
     let room_manager = world.hub.room_manager();
     for room in [general, other] {
         let change = rest::UpdateRoom { topic: Some("t".into()), ..renamed("General") };
-        let changed =
-            room_manager.update_room(ada, room, change).await.expect("nothing that matters of its name changes");
+        let changed = room_manager.update_room(ada, room, change).await.expect("the folded name is unchanged");
         assert_eq!((changed.name.as_str(), changed.topic.as_str()), ("General", "t"));
         world.say(ada, room, "hi").await;
     }

@@ -122,7 +122,7 @@ async fn resume_sends_response_then_replay_then_resumed() {
         .sessions()
         .resume(connection, world.hub.now(), 7, bob, &client.session().0, cursors)
         .await
-        .expect("it waits");
+        .expect("the batch lingers");
     back.until("resumed", |frame| frame["ev"] == "resumed").await;
     let frames = back.frames();
     let rooms = &frames[0]["ok"]["rooms"];

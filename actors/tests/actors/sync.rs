@@ -43,7 +43,7 @@ pub(crate) async fn room_for_a_role(world: &World, owner: Caller, community: Com
     let (view, none) = (Permissions::VIEW, Permissions::NONE);
     for (subject, allow, deny) in [(role, view, none), (community.everyone(), none, view)] {
         let set = roles.set_overwrite(owner, room, subject.into(), SetOverwrite { allow, deny }, None);
-        set.await.expect("the owner may");
+        set.await.expect("the owner has permission");
     }
     (room, role)
 }
@@ -55,7 +55,7 @@ impl Stage {
 
     async fn rename(&self, room: RoomId, name: &str) {
         let change = UpdateRoom { name: Some(name.to_owned()), ..UpdateRoom::default() };
-        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner may");
+        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner has permission");
     }
 }
 
@@ -136,11 +136,11 @@ async fn pushes_and_resume_carry_only_changed_contents() {
     let unchanged = device.resume(world, false).await;
     assert_eq!(fields(&unchanged["lists"][0]), ["community", "cursor", "member_count"]);
     device.disconnect();
-    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner may");
+    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner has permission");
     let changed = device.resume(world, false).await;
     assert_eq!((&changed["lists"][0]["removed"], &changed["lists"][0]["rooms"]), (&json!([other]), &Value::Null));
     device.disconnect();
-    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner may");
+    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner has permission");
     assert_eq!(device.resume(world, false).await["left"], json!([community]));
 }
 
@@ -159,15 +159,19 @@ async fn hidden_room_is_never_synced() {
     assert_eq!(device.settled().await, [] as [Value; 0], "not even the cursor changes");
 
     let roles = world.hub.roles();
-    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     device.settled().await;
-    assert_eq!((device.badge(room), device.badge(thread)), ((false, 0), (false, 0)), "that was before his time");
+    assert_eq!(
+        (device.badge(room), device.badge(thread)),
+        ((false, 0), (false, 0)),
+        "the mention predates his join"
+    );
     world.say(*ada, room, "@everyone").await;
     world.say(*ada, thread, "@everyone").await;
     device.settled().await;
     assert_eq!((device.badge(room), device.badge(thread)), ((true, 1), (true, 1)));
 
-    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner has permission");
     world.say(*ada, room, "@everyone").await;
     world.say(*ada, thread, "@everyone").await;
     let frames = device.settled().await;
@@ -182,11 +186,11 @@ async fn revoked_room_gets_no_badge_while_list_is_pending() {
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
     let roles = world.hub.roles();
-    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     let device = Device::open(world, *bob, false).await;
     device.settled().await;
     device.line.is_full.store(true, Ordering::SeqCst);
-    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner has permission");
     tokio::time::sleep(Duration::from_millis(50)).await;
     device.line.is_full.store(false, Ordering::SeqCst);
     world.say(*ada, room, &format!("<@{}>", bob.user)).await;
@@ -213,7 +217,13 @@ async fn timeout_expiry_is_pushed() {
     let stage = stage().await;
     let device = Device::open(&stage.world, stage.bob, false).await;
     let may_send = || device.lists().room(stage.general).map(|room| room.permissions.has(Permissions::SEND));
-    stage.world.hub.moderation().time_out(&stage.action(), stage.bob.user, 600).await.expect("the owner may");
+    stage
+        .world
+        .hub
+        .moderation()
+        .time_out(&stage.action(), stage.bob.user, 600)
+        .await
+        .expect("the owner has permission");
     device.settled().await;
     assert_eq!(may_send(), Some(false));
     stage.world.advance(600_000);
@@ -230,7 +240,7 @@ async fn new_conversation_includes_participants_and_badge() {
     device.settled().await;
     let listed = || device.lists().room(room).cloned().expect("it is listed");
     assert_eq!((listed().people, device.badge(room)), (vec![ada.user, bob.user], (true, 0)));
-    world.hub.conversations().set_block(ada, bob.user, true).await.expect("anyone may");
+    world.hub.conversations().set_block(ada, bob.user, true).await.expect("no permission is needed");
     device.settled().await;
     assert!(!listed().permissions.has(Permissions::SEND));
 }

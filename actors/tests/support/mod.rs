@@ -199,7 +199,7 @@ impl World {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, waited).await.unwrap_or_else(|_| panic!("not so: {what}"));
+        tokio::time::timeout(PATIENCE, waited).await.unwrap_or_else(|_| panic!("timed out waiting until: {what}"));
     }
 
     /// Sends a text.
@@ -207,7 +207,7 @@ impl World {
         let key = MessageKey(uuid::Uuid::now_v7());
         let post =
             NewPost { key, text: text.to_owned(), reply_to: None, files: vec![], retry: false, extras: None };
-        self.hub.rooms().post(by, room, post).await.expect("a member may talk").seq
+        self.hub.rooms().post(by, room, post).await.expect("members may post").seq
     }
 
     /// A connection without a session.

@@ -211,7 +211,7 @@ impl Members {
             tracing::warn!(
                 community.id = %invite.community,
                 error = %ErrorChain(&error),
-                "could not give the use of an invite back; it stays used"
+                "could not refund an invite use"
             );
         }
     }

@@ -142,7 +142,7 @@ impl Members {
         if metadata.is_request_to(user)
             && let Err(refusal) = self.shared.rooms.set_request(user, room, None).await
         {
-            tracing::warn!(room.id = %room, %refusal, "a group keeps the message request of somebody who has left");
+            tracing::warn!(room.id = %room, %refusal, "could not remove a former member's message request");
         }
         if !own {
             self.audit_room_member(caller.user, &metadata, user, "room.member_removed").await;
@@ -157,7 +157,7 @@ impl Members {
         let entry = self.shared.env.audit_entry(Some(by), action, None).about_user(user);
         let effect = ModerationEffect::AddAuditEntry(entry.with_values(&json!({"room": room.id}))).of(community);
         if let Err(error) = self.shared.env.store.apply(&[effect]).await {
-            tracing::warn!(room.id = %room.id, error = %ErrorChain(&error), "the audit log lacks a change of members");
+            tracing::warn!(room.id = %room.id, error = %ErrorChain(&error), "could not audit a membership change");
         }
     }
 }

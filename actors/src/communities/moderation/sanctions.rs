@@ -212,7 +212,7 @@ impl Moderation {
     /// A permanent ban closes the user's direct conversations with members whom they know from nowhere else.
     async fn recheck_conversations(&self, user: UserId) {
         let own = self.shared.metadata_cache.own_rooms(user).await.unwrap_or_else(|refusal| {
-            tracing::warn!(user.id = %user, %refusal, "a ban does not yet apply to the user's conversations");
+            tracing::warn!(user.id = %user, %refusal, "could not apply a ban to the user's conversations yet");
             Vec::new()
         });
         let direct = own.iter().filter(|room| room.kind == RoomKind::Dm);

@@ -49,7 +49,7 @@ impl RoomManager {
                 Err(refusal) => Err(refusal),
             };
             if let Err(refusal) = changed {
-                tracing::warn!(room.id = %room.id, %refusal, "a room of a closed community is still marked as published");
+                tracing::warn!(room.id = %room.id, %refusal, "could not unpublish a room of a private community");
             }
         }
     }

@@ -187,7 +187,7 @@ impl Shared {
     /// Marks newly visible rooms as read, so that their earlier messages do not show as unread.
     pub(crate) async fn start_markers(&self, before: &MemberContext, rooms: &[Arc<Room>]) {
         if let Err(refusal) = self.try_start_markers(before, rooms).await {
-            tracing::warn!(user.id = %before.user, %refusal, "rooms that a member has gained look unread");
+            tracing::warn!(user.id = %before.user, %refusal, "could not mark newly visible rooms as read");
         }
     }
 

@@ -56,7 +56,7 @@ impl Invalidator {
             }
             tokio::time::sleep(PAUSE).await;
         }
-        tracing::error!("nodes of an earlier release were not told of lost permissions: upgrade them now");
+        tracing::error!("could not revoke permissions on nodes of an earlier release: upgrade them now");
         None
     }
 

@@ -56,7 +56,7 @@ impl Notifier {
                     reasons.insert(answered.by, NotifyReason::Reply);
                 }
                 Ok(None) => {}
-                Err(error) => tracing::warn!(error = %ErrorChain(&error), "could not notify an answered author"),
+                Err(error) => tracing::warn!(error = %ErrorChain(&error), "could not notify an author of a reply"),
             }
         }
         if conversation {

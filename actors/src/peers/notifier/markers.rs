@@ -77,7 +77,7 @@ impl Notifier {
         };
         let effect = Effect::StartMarkers { community, room, seq };
         if let Err(error) = self.env.store.apply(&[effect]).await {
-            tracing::warn!(room.id = %room, %error, "a room that was opened to all looks unread");
+            tracing::warn!(room.id = %room, %error, "could not mark a newly opened room as read");
             return;
         }
         self.markers.start(room, seq);
@@ -93,8 +93,9 @@ impl Notifier {
         let home = self.homes.home_of(user);
         let Some(question) = self.peers.pack(&GetMovedMarkers { user }) else { return Vec::new() };
         let reply = self.peers.bus().request(home, USERS, question, REPLY_TIMEOUT).await;
-        let reply =
-            reply.inspect_err(|error| tracing::debug!(node.id = %home, %error, "could not ask a home")).ok();
+        let reply = reply
+            .inspect_err(|error| tracing::debug!(node.id = %home, %error, "request to a home node failed"))
+            .ok();
         reply.and_then(|reply| reply.open().ok()).map(|MovedMarkers { markers, .. }| markers).unwrap_or_default()
     }
 

@@ -51,7 +51,7 @@ impl RoomState {
         let jobs = self.deps.env.jobs.clone();
         tokio::spawn(async move {
             if let Err(error) = jobs.enqueue(vec![*job]).await {
-                tracing::warn!(error = %ErrorChain(&error), "a text that automod refused causes no timeout");
+                tracing::warn!(error = %ErrorChain(&error), "could not queue automod enforcement for a blocked text");
             }
             pending.refuse(refusal);
             drop(permit);

@@ -86,7 +86,7 @@ fn refused_post_leaves_state_unchanged() {
     assert_eq!(decide(&room, ADA, &post(1, " "), NOW), Err(ErrorCode::Empty));
     assert_eq!(decide(&room, ADA, &post(1, &"a".repeat(8_001)), NOW), Err(ErrorCode::TooLong));
     let nobody = room.decide_post(BOB, Permissions::VIEW, &post(1, "hi"), NOW, false);
-    assert_eq!(nobody.expect_err("no right").code, ErrorCode::Forbidden);
+    assert_eq!(nobody.expect_err("no permission").code, ErrorCode::Forbidden);
     let answer = NewPost { reply_to: Some(Seq(1)), ..post(1, "hi") };
     assert_eq!(decide(&room, ADA, &answer, NOW), Err(ErrorCode::NotFound));
     assert_eq!(accept(&mut room, ADA, &post(1, "hi"), NOW), Seq(1));

@@ -66,7 +66,7 @@ impl Crowd {
     async fn invite(&self, max_uses: Option<u32>) {
         let wanted = rest::CreateInvite { max_uses, expires_in_s: None, roles: vec![] };
         let members = self.nodes.node(1).hub.members();
-        members.create_invite(self.ada, self.community, wanted, "door".into()).await.expect("ada may");
+        members.create_invite(self.ada, self.community, wanted, "door".into()).await.expect("ada has permission");
     }
 
     fn action(&self) -> Action {
@@ -117,7 +117,10 @@ async fn ban_during_concurrent_joins_rejects_only_banned_user() {
         let (banned, hub) = (crowd.people[4], crowd.nodes.node(3).hub.clone());
         let ban = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            hub.moderation().ban(&crowd.action(), banned.user, &rest::CreateBan::default()).await.expect("ada may");
+            hub.moderation()
+                .ban(&crowd.action(), banned.user, &rest::CreateBan::default())
+                .await
+                .expect("ada has permission");
         };
         let late = tokio::time::sleep(Duration::from_millis(20));
         let (mut joined, ()) = tokio::join!(late.then(|()| crowd.join(None)), ban);
@@ -137,7 +140,7 @@ async fn no_join_commits_after_invite_revocation() {
         let hub = &crowd.nodes.node(2).hub;
         let revoke = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            hub.members().revoke_invite(crowd.ada, crowd.community, "door").await.expect("ada may");
+            hub.members().revoke_invite(crowd.ada, crowd.community, "door").await.expect("ada has permission");
         };
         tokio::join!(crowd.join(Some("door")), revoke);
         let (events, _) = hub.rooms().events(crowd.ada, crowd.community.log(), Seq(0), 100).await.expect("hers");

@@ -24,13 +24,13 @@ async fn nickname_propagates_without_extra_history_reads() {
     of_eve.ask(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room: elsewhere })).await;
     let history = async || {
         let before = there.store.faults().reads();
-        let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she may");
+        let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she has permission");
         (json!(page.users[0].nicknames), there.store.faults().reads() - before)
     };
     let (_, reads) = history().await;
 
     let own = Action { by: bob.user, community, reason: None };
-    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("a member may");
+    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("members have permission");
     let nicknames = json!({community.to_string(): "Skipper"});
     assert_eq!(history().await.0, nicknames);
     of_bob.until("told", |frame| frame["ev"] == "user" && frame["nicknames"] == nicknames).await;
@@ -50,9 +50,13 @@ async fn raid_mode_notifies_moderators_and_warning_notifies_member() {
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);
     let owner = Action { by: ada.user, community: here.community(ada, &[bob]).await.0, reason: None };
     let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
-    here.hub.moderation().set_raid_mode(&owner, Some(&StartRaidMode::default())).await.expect("the owner may");
+    here.hub
+        .moderation()
+        .set_raid_mode(&owner, Some(&StartRaidMode::default()))
+        .await
+        .expect("the owner has permission");
     of_ada.until("told", |frame| frame["raid_mode_changed"] == true).await;
-    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner may");
+    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner has permission");
     of_bob.until("told", |frame| frame["warnings_changed"] == true).await;
     assert!(of_bob.frames().iter().all(|frame| frame["raid_mode_changed"].is_null()));
 }

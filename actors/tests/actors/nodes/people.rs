@@ -148,7 +148,7 @@ async fn watch_survives_home_move_or_failure() {
     nodes.hand_over(home(bob), 1).await;
     nodes.kill(1);
     tokio::time::sleep(Duration::from_millis(50)).await;
-    assert_eq!(watch(&of_ada, 4, bob).await, "idle", "what was known last");
+    assert_eq!(watch(&of_ada, 4, bob).await, "idle", "the last known presence is shown");
     nodes.give(home(bob), 2);
     let _ = of_bob.ask(5, Op::Presence { status: Status::Online, text: None, emoji: None }).await;
     until_pushed(&of_ada, bob, "online").await;
@@ -180,7 +180,7 @@ async fn presence_survives_partition_and_catches_up() {
     nodes.cut(1, 2, true);
     let _ = of_bob.ask(2, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
     let asked = tokio::time::Instant::now();
-    assert_eq!(watch(&of_ada, 3, bob).await, "online", "what was known");
+    assert_eq!(watch(&of_ada, 3, bob).await, "online", "the known presence is kept");
     assert!(asked.elapsed() < Duration::from_millis(900), "nobody waits for a home that is known to be cut off");
     nodes.cut(1, 2, false);
     until_pushed(&of_ada, bob, "idle").await;
@@ -292,7 +292,7 @@ async fn unused_user_is_dropped_on_every_node() {
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
-    assert!(!knows_nobody(nodes.node(1), bob).await, "bob lives there");
+    assert!(!knows_nobody(nodes.node(1), bob).await, "that node is bob's home");
     leave(nodes.node(3), &of_bob).await;
     of_ada.settle(3).await;
     until_nobody_knows(&nodes, bob).await;

@@ -58,7 +58,7 @@ impl Stage {
         hub.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
         hub.members().join(user, owner.community).await.expect("a member");
         let view = UpdateRole { permissions: Some(Permissions::VIEW), ..UpdateRole::default() };
-        hub.roles().update_role(owner, role, view).await.expect("a right");
+        hub.roles().update_role(owner, role, view).await.expect("a role update");
         hub.roles().set_member_role(owner, user.user, role, true).await.expect("a role");
         let roles = hub.roles();
         let neutral =

@@ -14,7 +14,13 @@ async fn removal_during_node_stall_applies_when_it_continues() {
     nodes.node(1).say(ada, general, "before").await;
     client.until("told", |frame| frame["data"]["text"] == "before").await;
     nodes.hold_up(2, true);
-    nodes.node(1).hub.members().remove_member(ada, community, bob.user, None).await.expect("an owner may");
+    nodes
+        .node(1)
+        .hub
+        .members()
+        .remove_member(ada, community, bob.user, None)
+        .await
+        .expect("the owner has permission");
     nodes.hold_up(2, false);
     // For a node that was stopped, time has jumped.
     tokio::time::advance(Duration::from_secs(3)).await;

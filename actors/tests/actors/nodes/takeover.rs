@@ -89,7 +89,7 @@ async fn large_clock_skew_does_not_block_resume() {
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     handle.expect("the session is known");
     let (behind, handle) = stage.resume(3, LAST_MS - 61_000).await;
-    let handle = handle.expect("it is taken up");
+    let handle = handle.expect("the session resumes");
     behind.until("resumed", |frame| frame["ev"] == "resumed").await;
     assert_eq!(phone.closed(), Some(CloseCode::TakenUp));
     stage.assert_served(&behind, &handle).await;
@@ -104,7 +104,7 @@ async fn closed_connection_does_not_block_takeover() {
     let gone: Arc<dyn Connection> = phone.clone();
     handle.disconnected(&gone);
     let (again, handle) = stage.resume(3, LAST_MS - 2_000).await;
-    let handle = handle.expect("it is taken up");
+    let handle = handle.expect("the session resumes");
     again.until("resumed", |frame| frame["ev"] == "resumed").await;
     stage.assert_served(&again, &handle).await;
 }

@@ -87,7 +87,7 @@ async fn forwarder_failure_loses_and_duplicates_nothing() {
     assert_eq!(first.len(), 1);
     crowd.all_told(1, &[]).await;
     let sends = crowd.sends();
-    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("somebody sends on");
+    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     assert!(behind.len() >= 3, "{sends:?}");
     // The node goes silent while its links stay up.
     crowd.nodes.swallow(*inner);
@@ -109,7 +109,7 @@ async fn owner_catches_up_node_unreachable_by_forwarder() {
     talk_on(&crowd, 0..1).await;
     crowd.all_told(1, &[]).await;
     let sends = crowd.sends();
-    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("somebody sends on");
+    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     crowd.nodes.cut(*inner, behind[0], true);
     talk_on(&crowd, 1..4).await;
     crowd.all_told(4, &[]).await;

@@ -23,7 +23,12 @@ pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] 
 /// The answer to resuming the session of `client`.
 pub(crate) async fn resumed(world: &World, whom: Caller, client: &Client) -> Value {
     let (back, token) = (world.recorder(), client.session().0);
-    world.hub.sessions().resume(back.clone(), world.hub.now(), 7, whom, &token, vec![]).await.expect("it waits");
+    world
+        .hub
+        .sessions()
+        .resume(back.clone(), world.hub.now(), 7, whom, &token, vec![])
+        .await
+        .expect("the batch lingers");
     back.until("resumed", |frame| frame["re"] == 7).await["ok"].clone()
 }
 
@@ -46,14 +51,14 @@ async fn only_messages_from_others_make_room_unread() {
     rooms.pin(ada, room, first).await.expect("a pin");
     assert_eq!(told(&world, bob, room).await, [5, 5, 0], "nothing was said");
     let device = world.connect(bob).await;
-    assert_eq!(device.follow(2, room).await["ok"]["read"], 5, "nor is there news for who opens it");
+    assert_eq!(device.follow(2, room).await["ok"]["read"], 5, "opening the room shows nothing unread");
     world.say(bob, room, "hello").await;
     assert_eq!(told(&world, bob, room).await, [6, 6, 0], "one's own");
     let gone = world.say(ada, room, "never mind").await;
     assert_eq!(told(&world, bob, room).await[1], 1);
     assert_eq!(device.follow(3, room).await["ok"]["read"], 1, "there is");
     rooms.delete(ada, room, gone, None).await.expect("her own");
-    assert_eq!(told(&world, bob, room).await, [8, 8, 0], "what is deleted is no news");
+    assert_eq!(told(&world, bob, room).await, [8, 8, 0], "deleted messages are not unread");
 }
 
 #[tokio::test]
@@ -111,7 +116,7 @@ async fn unread_follower_is_notified_of_messages_from_others() {
     world.say(bob, room, "from another device").await;
     let news = world.say(ada, room, "news").await;
     let unread = client.until("told", |frame| frame["ev"] == "unread").await;
-    assert_eq!(unread["head"], news.0, "of the first thing that is news");
+    assert_eq!(unread["head"], news.0, "the push is for the first unread message");
 }
 
 #[tokio::test]
@@ -132,7 +137,7 @@ async fn resume_reports_unread_rooms() {
 
     let back = world.recorder();
     let (token, sessions) = (phone.session().0, world.hub.sessions());
-    sessions.resume(back.clone(), world.hub.now(), 7, bob, &token, vec![]).await.expect("it waits");
+    sessions.resume(back.clone(), world.hub.now(), 7, bob, &token, vec![]).await.expect("the batch lingers");
     back.until("resumed", |frame| frame["ev"] == "resumed").await;
     let of = |room: RoomId| {
         let frames = back.frames();
