@@ -68,7 +68,7 @@ impl Appender {
     }
 
     /// Submits `append`, or returns it if the queue is full.
-    pub fn hand_in(&self, append: Box<Append>) -> Result<(), Box<Append>> {
+    pub fn submit(&self, append: Box<Append>) -> Result<(), Box<Append>> {
         let is_urgent = !append.may_linger;
         self.jobs.try_send(Job::Append(append)).map_err(|refused| match refused.into_inner() {
             Job::Append(append) => append,

@@ -16,7 +16,7 @@ use hubbub_storage::{Store, StoredEvent, feed};
 use crate::{answer::OrUnavailable as _, env::Env};
 
 /// Events scanned per statement; few enough to stay far below any timeout.
-const STRETCH: u64 = 20_000;
+const CHUNK: u64 = 20_000;
 /// Events read to estimate the time at a position in a feed.
 const PROBE: u8 = 16;
 
@@ -84,7 +84,7 @@ impl AuthorScan {
             if after >= head {
                 continue;
             }
-            let until = head.min(ShardSeq(after.0 + STRETCH));
+            let until = head.min(ShardSeq(after.0 + CHUNK));
             self.unread.push((shard, until, head));
             let found = self.store.written_by(shard, self.user, after, until, self.with_references).await;
             let found = found.or_unavailable()?;

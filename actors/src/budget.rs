@@ -25,20 +25,20 @@ use crate::{
 };
 
 /// How often the budget is checked.
-pub const SWEEP_EVERY: Duration = Duration::from_secs(1);
+pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// Pause after a sweep that evicted nothing. A sweep scans every actor, about 10 ms for 100,000.
-pub const PAUSE_AFTER_NOTHING: Duration = Duration::from_secs(10);
+pub const EMPTY_SWEEP_BACKOFF: Duration = Duration::from_secs(10);
 /// Evictions per sweep, so that a burst of disconnects is spread over several seconds.
-const SWEPT_MAX: usize = 1_000;
+const EVICTIONS_MAX: usize = 1_000;
 /// How often an evicted room is polled for pending appends.
-const SETTLED_CHECK: Duration = Duration::from_millis(50);
+const SETTLE_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Polls after which the room is stopped anyway: 10 s, twice the appender's time limit for a batch.
-const SETTLED_CHECKS_MAX: u32 = 200;
+const SETTLE_POLLS_MAX: u32 = 200;
 
 /// How many of `active` actors to evict under a budget of `actors_max`.
 const fn surplus(active: usize, actors_max: usize) -> usize {
     let surplus = active.saturating_sub(actors_max - actors_max / 5);
-    if surplus < SWEPT_MAX { surplus } else { SWEPT_MAX }
+    if surplus < EVICTIONS_MAX { surplus } else { EVICTIONS_MAX }
 }
 
 /// Keeps the actors in memory within the budget.
@@ -87,23 +87,23 @@ impl Budget {
         let mut pause = Duration::ZERO;
         loop {
             if pause.is_zero() && self.sweep() == Some(0) {
-                pause = PAUSE_AFTER_NOTHING;
+                pause = EMPTY_SWEEP_BACKOFF;
             }
             self.sessions.rest_quiet();
             self.users.rest_quiet();
-            tokio::time::sleep(SWEEP_EVERY).await;
-            pause = pause.saturating_sub(SWEEP_EVERY);
+            tokio::time::sleep(SWEEP_INTERVAL).await;
+            pause = pause.saturating_sub(SWEEP_INTERVAL);
         }
     }
 }
 
 /// Stops an evicted room once its appends have settled and been acknowledged.
 async fn end_settled(room: RoomId, actor: ActorRef<RoomMessage>) {
-    for _ in 0..SETTLED_CHECKS_MAX {
+    for _ in 0..SETTLE_POLLS_MAX {
         match ask(Some(actor.clone()), RoomMessage::Observe).await {
             Observed::NotHere => return,
             Observed::Here(status) if status.in_flight == 0 => break,
-            Observed::Here(_) => tokio::time::sleep(SETTLED_CHECK).await,
+            Observed::Here(_) => tokio::time::sleep(SETTLE_POLL_INTERVAL).await,
             // Draining still handles its queued messages first.
             Observed::Silent => break,
         }
@@ -121,6 +121,6 @@ mod tests {
     fn sweep_is_capped_and_keeps_four_fifths_of_budget() {
         assert_eq!([surplus(0, 10), surplus(8, 10), surplus(9, 10), surplus(15, 10)], [0, 0, 1, 7]);
         assert_eq!([surplus(1, 0), surplus(0, 0)], [1, 0]);
-        assert_eq!(surplus(1_000_000, 10), SWEPT_MAX);
+        assert_eq!(surplus(1_000_000, 10), EVICTIONS_MAX);
     }
 }

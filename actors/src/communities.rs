@@ -85,13 +85,13 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `unavailable`.
-    pub async fn create(&self, caller: Caller, wanted: rest::CreateCommunity) -> Result<rest::Community, Refusal> {
-        let name = names::checked("name", wanted.name)?;
-        let description = optional_line("description", wanted.description, TOPIC_CHARS_MAX)?;
+    pub async fn create(&self, caller: Caller, request: rest::CreateCommunity) -> Result<rest::Community, Refusal> {
+        let name = names::checked("name", request.name)?;
+        let description = optional_line("description", request.description, TOPIC_CHARS_MAX)?;
         let now = self.shared.env.now();
         let community = metadata::Community {
             description,
-            public: wanted.public,
+            public: request.public,
             ..metadata::Community::new(CommunityId::from_raw(self.shared.env.next_id()), name, caller.user, now)
         };
         let general = new_room(&self.shared.env, community.id, "general".to_owned(), RoomKind::Text);

@@ -55,7 +55,7 @@ impl Heads {
             changes,
             caught_up: BatchLoader::new(move |nodes| {
                 let exchange = asking.clone();
-                async move { Ok(exchange.ask_all(nodes).await) }.boxed()
+                async move { Ok(exchange.request_all(nodes).await) }.boxed()
             }),
             stored_heads: BatchLoader::new(move |rooms: Vec<RoomId>| {
                 let store = of_heads.clone();

@@ -2,7 +2,7 @@
 //!
 //! # Invariants
 //!
-//! * A change is published immediately; further changes within [`publishing::TOGETHER`] are batched.
+//! * A change is published immediately; further changes within [`publishing::PUBLISH_INTERVAL`] are batched.
 //! * A session that loses access to a list gets no further updates: it is removed before the revocation is
 //!   acknowledged, under the same lock that publishing holds.
 

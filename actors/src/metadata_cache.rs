@@ -48,7 +48,7 @@ pub use self::{
 };
 
 /// Limit on cached rooms, communities and users: about 500 bytes each, 50 MB in total.
-const CHANGES_MAX: u64 = 100_000;
+const ENTRIES_MAX: u64 = 100_000;
 /// A member count is read again after this, in case a change was stored and never announced.
 const COUNT_AGE_MAX: Duration = Duration::from_secs(600);
 
@@ -91,15 +91,15 @@ impl MetadataCache {
             clock,
             version: AtomicU64::new(0),
             shared_version: AtomicU64::new(0),
-            rooms: CountedCache::with_capacity(CHANGES_MAX),
-            communities: CountedCache::with_capacity(CHANGES_MAX),
-            policies: CountedCache::with_capacity(CHANGES_MAX / 10),
-            blocks: CountedCache::with_capacity(CHANGES_MAX),
-            users: CountedCache::with_capacity(CHANGES_MAX),
-            lists: CountedCache::with_capacity(CHANGES_MAX / 10),
-            memberships: CountedCache::with_capacity(CHANGES_MAX),
-            counts: BoundedCache::new(CHANGES_MAX).expiring_after(COUNT_AGE_MAX).into(),
-            participants: CountedCache::with_capacity(CHANGES_MAX),
+            rooms: CountedCache::with_capacity(ENTRIES_MAX),
+            communities: CountedCache::with_capacity(ENTRIES_MAX),
+            policies: CountedCache::with_capacity(ENTRIES_MAX / 10),
+            blocks: CountedCache::with_capacity(ENTRIES_MAX),
+            users: CountedCache::with_capacity(ENTRIES_MAX),
+            lists: CountedCache::with_capacity(ENTRIES_MAX / 10),
+            memberships: CountedCache::with_capacity(ENTRIES_MAX),
+            counts: BoundedCache::new(ENTRIES_MAX).expiring_after(COUNT_AGE_MAX).into(),
+            participants: CountedCache::with_capacity(ENTRIES_MAX),
             heads,
         }
     }

@@ -30,7 +30,7 @@ use crate::{
 };
 
 /// How often the store is polled for due items.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The batch size and lease duration for due reminders and scheduled messages.
 const DUE_MAX: usize = 500;
 const LEASE_MS: i64 = 10_000;
@@ -118,5 +118,5 @@ impl Personal {
 }
 
 const fn pause_after(handled: usize) -> Duration {
-    if handled < DUE_MAX { CHECK_EVERY } else { Duration::ZERO }
+    if handled < DUE_MAX { POLL_INTERVAL } else { Duration::ZERO }
 }

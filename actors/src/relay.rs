@@ -60,18 +60,18 @@ pub use self::{
 /// Events kept for replay and gap filling: a few minutes of a busy room, about 100 KB.
 const RING_MAX: usize = 256;
 /// Longest time between two `unread` pushes of a room to one session.
-const UNREAD_EVERY: Duration = Duration::from_secs(5);
+const UNREAD_INTERVAL: Duration = Duration::from_secs(5);
 /// Minimum interval between `typing` pushes of a room.
-const TYPING_PUSH_EVERY: Duration = Duration::from_millis(500);
+const TYPING_PUSH_INTERVAL: Duration = Duration::from_millis(500);
 /// The typing interval grows by its base value for each such number of followers, up to its maximum.
 const TYPING_FOLLOWERS_STEP: usize = 25;
-const TYPING_PUSH_EVERY_MAX: Duration = Duration::from_secs(3);
+const TYPING_PUSH_INTERVAL_MAX: Duration = Duration::from_secs(3);
 /// How long a typing notice lasts.
 const TYPING_FOR_MS: u64 = 6_000;
 /// Typing is not pushed in rooms with more followers than this.
 const TYPING_FOLLOWERS_MAX: usize = 1_000;
 /// How long a relay without followers stays alive.
-const EMPTY_FOR: Duration = Duration::from_secs(10);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Events per read when filling a gap from the log.
 const HEAL_EVENTS: usize = 1_000;
 /// Deliveries between yields to other tasks: about 1 ms of writes.

@@ -41,7 +41,7 @@ pub const FAILURES_WITHIN_MS: u64 = 60_000;
 const ORPHANS_AFTER: Duration = Duration::from_millis(50);
 
 /// Whether a store failure caused the actor to stop.
-fn is_of_the_store(error: &ActorProcessingErr) -> bool {
+fn is_store_error(error: &ActorProcessingErr) -> bool {
     let read = error.downcast_ref::<StoreError>().or_else(|| match error.downcast_ref() {
         Some(BatchLoadError::Store(error)) => Some(error),
         _ => None,
@@ -138,7 +138,7 @@ impl ShardState {
     fn failed(&mut self, room: RoomId, error: &ActorProcessingErr) {
         Counters::add(&self.deps.env.counters.actors_failed, 1);
         tracing::error!(room.id = %room, %error, "an actor of room {room} failed; restarting it");
-        if !is_of_the_store(error) {
+        if !is_store_error(error) {
             self.count(room);
         }
         self.me.send_after(ORPHANS_AFTER, move || ShardMessage::TakeOver(room));

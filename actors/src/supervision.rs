@@ -13,7 +13,7 @@ use ractor::ActorCell;
 use crate::relay::Follower;
 
 /// How long a room stays quarantined, in milliseconds.
-const LEFT_ALONE_MS: u64 = 60_000;
+const QUARANTINE_MS: u64 = 60_000;
 
 /// The followers of a failed relay, and their position.
 #[derive(Debug)]
@@ -62,7 +62,7 @@ impl Supervisors {
         self.shards().iter().chain(self.people.get())
     }
 
-    /// Quarantines a room for [`LEFT_ALONE_MS`].
+    /// Quarantines a room for [`QUARANTINE_MS`].
     pub(crate) fn quarantine(&self, room: RoomId, now: Timestamp) {
         self.quarantine.lock().insert(room, now);
     }
@@ -73,7 +73,7 @@ impl Supervisors {
             return false;
         }
         let now = now();
-        quarantine.retain(|_, since| since.age_at(now) < LEFT_ALONE_MS);
+        quarantine.retain(|_, since| since.age_at(now) < QUARANTINE_MS);
         quarantine.contains_key(&room)
     }
 

@@ -36,7 +36,7 @@ use crate::relay::Delivery;
 /// Limit on tails in memory: at most 64 KiB each, 64 MiB in all.
 const ROOMS_MAX: usize = 1_000;
 /// How often changed tails are written to the cache.
-pub(crate) const PUT_EVERY: Duration = Duration::from_secs(1);
+pub(crate) const PUT_INTERVAL: Duration = Duration::from_secs(1);
 /// Cache writes per round, 4 MiB in all. Further rooms wait for the next round, oldest change first.
 const PUTS_MAX: usize = 16;
 

@@ -42,7 +42,7 @@ pub use self::{
 };
 
 /// Timeout for registering a device with the user's home, normally one round trip.
-const KNOWN_WITHIN: Duration = Duration::from_millis(250);
+const REGISTER_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// The users on this node.
 #[derive(Debug, Clone)]
@@ -96,6 +96,6 @@ impl Users {
         let (known, wait) = oneshot::channel();
         self.send(user, UserMessage::Expect { session, known });
         // An unreachable or slow home gets the report later.
-        let _ = tokio::time::timeout(KNOWN_WITHIN, wait).await;
+        let _ = tokio::time::timeout(REGISTER_TIMEOUT, wait).await;
     }
 }

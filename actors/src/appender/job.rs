@@ -32,7 +32,7 @@ pub struct Append {
     /// Whether their batch may linger for more appends.
     pub may_linger: bool,
     /// When they were handed in.
-    pub handed_in: Instant,
+    pub submitted_at: Instant,
 }
 
 /// An entry in an appender's queue.

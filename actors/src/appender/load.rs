@@ -8,9 +8,9 @@ use std::time::Duration;
 use tokio::{runtime::Handle, time::Instant};
 
 /// Minimum time between samples; each reads one counter per thread.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(100);
 /// The averaging window, long enough to smooth out a burst.
-const AVERAGED_S: f64 = 0.5;
+const WINDOW_S: f64 = 0.5;
 
 /// Moving average of the worker threads' utilization.
 pub(super) struct Load {
@@ -39,10 +39,10 @@ impl Load {
     /// Utilization, from 0 (idle) to 1 (always busy).
     pub(super) fn share(&mut self) -> f64 {
         let passed = self.at.elapsed();
-        if passed >= LOOK_EVERY {
+        if passed >= SAMPLE_INTERVAL {
             let worked = (self.worked)();
             let lately = worked.saturating_sub(self.seen).div_duration_f64(passed).min(1.0);
-            let weight = (passed.as_secs_f64() / AVERAGED_S).min(1.0);
+            let weight = (passed.as_secs_f64() / WINDOW_S).min(1.0);
             self.share += (lately - self.share) * weight;
             (self.seen, self.at) = (worked, Instant::now());
         }
@@ -100,7 +100,7 @@ mod tests {
             let working = tokio::spawn(async {
                 for _ in 0..50 {
                     let begun = std::time::Instant::now();
-                    while begun.elapsed() < LOOK_EVERY / 10 {
+                    while begun.elapsed() < SAMPLE_INTERVAL / 10 {
                         std::hint::spin_loop();
                     }
                     tokio::task::yield_now().await;

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 /// Utilization at which batches start to linger. Below it there is no need to save CPU.
-const BUSY_FROM: f64 = 0.5;
+const LOAD_LOW: f64 = 0.5;
 /// Utilization at which batches linger for the full time.
-const BUSY_FULLY: f64 = 0.85;
+const LOAD_HIGH: f64 = 0.85;
 /// Event rate at which batches start to linger. Below it, one commit per event costs under 1 % of a core.
 const LINGER_ABOVE_PER_S: f64 = 30.0;
 /// The batch size that lingering aims for.
-const EVENTS_WANTED: f64 = 20.0;
+const TARGET_EVENTS: f64 = 20.0;
 /// Linger time on a fully busy node at 4,000 events a second or more.
 const LINGER_MIN: Duration = Duration::from_millis(5);
 /// Linger time on a fully busy node at up to 500 events a second.
@@ -19,9 +19,9 @@ const RESOLUTION: Duration = Duration::from_millis(1);
 /// Lingering is suspended after this many consecutive waits without a late arrival. Closed-loop senders arrive
 /// immediately or not at all, so it only slows them down. With 50 independent sends a second, the chance of six such
 /// waits in a row is 1 in 10,000.
-const FRUITLESS_MAX: u32 = 6;
+const EMPTY_WAITS_MAX: u32 = 6;
 /// How long lingering stays suspended.
-const NO_WAIT_FOR: Duration = Duration::from_secs(2);
+const SUSPEND_FOR: Duration = Duration::from_secs(2);
 
 /// An appender's recent event rate.
 #[derive(Debug)]
@@ -29,19 +29,19 @@ pub(super) struct Pace {
     per_s: f64,
     at: tokio::time::Instant,
     /// Consecutive waits without a late arrival.
-    fruitless: u32,
+    empty_waits: u32,
     no_wait_until: tokio::time::Instant,
 }
 
 impl Pace {
     pub(super) fn new() -> Self {
         let now = tokio::time::Instant::now();
-        Self { per_s: 0.0, at: now, fruitless: 0, no_wait_until: now }
+        Self { per_s: 0.0, at: now, empty_waits: 0, no_wait_until: now }
     }
 
-    /// How long a batch lingers, if at all, at the utilization `at_work`.
-    pub(super) fn linger(&self, at_work: f64) -> Option<Duration> {
-        let busy = ((at_work - BUSY_FROM) / (BUSY_FULLY - BUSY_FROM)).clamp(0.0, 1.0);
+    /// How long a batch lingers, if at all, at the utilization `utilization`.
+    pub(super) fn linger(&self, utilization: f64) -> Option<Duration> {
+        let busy = ((utilization - LOAD_LOW) / (LOAD_HIGH - LOAD_LOW)).clamp(0.0, 1.0);
         let linger = self.longest().mul_f64(busy);
         let gathers = self.per_s > LINGER_ABOVE_PER_S && self.no_wait_until <= tokio::time::Instant::now();
         (gathers && linger >= RESOLUTION).then_some(linger)
@@ -50,16 +50,16 @@ impl Pace {
     /// Records a wait of `linger` that ends now, whose last append arrived at `last`.
     pub(super) fn waited(&mut self, linger: Duration, last: tokio::time::Instant) {
         let came_late = last.elapsed() < linger.mul_f32(0.75);
-        self.fruitless = if came_late { 0 } else { self.fruitless + 1 };
-        if self.fruitless >= FRUITLESS_MAX {
-            self.fruitless = 0;
-            self.no_wait_until = tokio::time::Instant::now() + NO_WAIT_FOR;
+        self.empty_waits = if came_late { 0 } else { self.empty_waits + 1 };
+        if self.empty_waits >= EMPTY_WAITS_MAX {
+            self.empty_waits = 0;
+            self.no_wait_until = tokio::time::Instant::now() + SUSPEND_FOR;
         }
     }
 
     /// The linger time on a fully busy node.
     fn longest(&self) -> Duration {
-        Duration::from_secs_f64(EVENTS_WANTED / self.per_s.max(1.0)).clamp(LINGER_MIN, LINGER_MAX)
+        Duration::from_secs_f64(TARGET_EVENTS / self.per_s.max(1.0)).clamp(LINGER_MIN, LINGER_MAX)
     }
 
     /// Records a batch of `events`. A pause of a second or more resets the rate.
@@ -108,7 +108,7 @@ mod tests {
     async fn linger_grows_with_cpu_utilization() {
         for (every_ms, full_ms) in [(5, 40), (1, 20)] {
             let pace = pace_of(Duration::from_millis(every_ms), 1, 2_000).await;
-            for idle in [0.0, 0.1, 0.3, BUSY_FROM] {
+            for idle in [0.0, 0.1, 0.3, LOAD_LOW] {
                 assert_eq!(pace.linger(idle), None, "at {idle}");
             }
             let waits: Vec<f64> = (0..=100)
@@ -121,9 +121,9 @@ mod tests {
         }
     }
 
-    /// The shortest and longest steady-state wait, given one event per `every`, a background load of `else_percent` and
+    /// The shortest and longest steady-state wait, given one event per `every`, a background load of `background_percent` and
     /// 0.4 ms of work per commit.
-    async fn waits_of(every: Duration, else_percent: u32) -> (Duration, Duration) {
+    async fn waits_of(every: Duration, background_percent: u32) -> (Duration, Duration) {
         let worked_us = Arc::new(AtomicU64::new(0));
         let source = worked_us.clone();
         let mut load = Load::new(move || Duration::from_micros(source.load(Ordering::Relaxed)));
@@ -137,7 +137,7 @@ mod tests {
             let passed = every + linger;
             tokio::time::advance(passed).await;
             pace.note((passed.as_micros() / every.as_micros()) as usize);
-            let worked = (passed * else_percent / 100 + Duration::from_micros(400)).min(passed);
+            let worked = (passed * background_percent / 100 + Duration::from_micros(400)).min(passed);
             worked_us.fetch_add(worked.as_micros() as u64, Ordering::Relaxed);
         }
         (shortest, longest)
@@ -147,12 +147,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn steady_load_gives_stable_linger() {
         for every_us in [2_000, 1_000, 400] {
-            for else_percent in [20, 35, 50, 65] {
-                let (shortest, longest) = waits_of(Duration::from_micros(every_us), else_percent).await;
+            for background_percent in [20, 35, 50, 65] {
+                let (shortest, longest) = waits_of(Duration::from_micros(every_us), background_percent).await;
                 let swing = longest - shortest;
                 assert!(
                     swing <= Duration::from_millis(4),
-                    "every {every_us} µs beside {else_percent} %: {shortest:?} to {longest:?}"
+                    "every {every_us} µs beside {background_percent} %: {shortest:?} to {longest:?}"
                 );
             }
         }
@@ -162,7 +162,7 @@ mod tests {
     async fn sequential_sender_suspends_lingering() {
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
         // Closed-loop senders arrive right after their responses, singly or in groups.
-        for at_once in 0..FRUITLESS_MAX {
+        for at_once in 0..EMPTY_WAITS_MAX {
             wait(&mut pace, (at_once % 2).into()).await;
         }
         assert_eq!(pace.linger(1.0), None, "nobody else sends");

@@ -34,7 +34,7 @@ use crate::{env::Env, meter::Meters};
 const RESOLVE_PAUSE: Duration = Duration::from_millis(100);
 /// How long a batch is tried before its authors get `unavailable`. This limits time rather than attempts, because an
 /// attempt on an unavailable database may connect twice or hang.
-const ANSWER_WITHIN: Duration = Duration::from_secs(5);
+const BATCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Minimum timeout for one attempt to resolve a batch, even past the deadline.
 const RESOLVE_MIN: Duration = Duration::from_secs(1);
 
@@ -77,7 +77,7 @@ impl Task {
             let events = appends.iter().map(|append| append.events.len()).sum();
             pace.note(events);
             if let (Some(linger), Some(last)) = (linger.filter(|_| waited), appends.last()) {
-                pace.waited(linger, last.handed_in);
+                pace.waited(linger, last.submitted_at);
             }
             if !appends.is_empty() {
                 self.commit(appends).await;
@@ -224,7 +224,7 @@ impl Task {
             Err(_) => error!("the store panicked in an append"),
         }
         loop {
-            let left = ANSWER_WITHIN.saturating_sub(begun.elapsed());
+            let left = BATCH_TIMEOUT.saturating_sub(begun.elapsed());
             match tokio::time::timeout(left.max(RESOLVE_MIN), store.resolve(batch)).await {
                 // Nothing was stored, and this node still owns the shards.
                 Ok(Ok(outcomes))
@@ -242,7 +242,7 @@ impl Task {
                 }
                 Err(_) => warn!("timed out resolving a batch's outcome"),
             }
-            if begun.elapsed() + RESOLVE_PAUSE >= ANSWER_WITHIN {
+            if begun.elapsed() + RESOLVE_PAUSE >= BATCH_TIMEOUT {
                 return vec![AppendOutcome::Ambiguous; batch.shards.len()];
             }
             tokio::time::sleep(RESOLVE_PAUSE).await;

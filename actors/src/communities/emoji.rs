@@ -65,8 +65,8 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn create_emoji(&self, action: &Action, wanted: CreateEmoji) -> Result<CustomEmoji, Refusal> {
-        let CreateEmoji { name, image } = wanted;
+    pub async fn create_emoji(&self, action: &Action, request: CreateEmoji) -> Result<CustomEmoji, Refusal> {
+        let CreateEmoji { name, image } = request;
         let added = CustomEmoji { name, image, by: action.by, created_at: self.shared.env.now() };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_EMOJI, "manage emoji")?;

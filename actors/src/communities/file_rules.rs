@@ -34,10 +34,10 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn set_file_rules(&self, action: &Action, wanted: &FileRules) -> Result<FileRules, Refusal> {
+    pub async fn set_file_rules(&self, action: &Action, request: &FileRules) -> Result<FileRules, Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_COMMUNITY, "change the community")?;
-            let (before, file_rules) = (&state.policy().file_rules, wanted.checked()?);
+            let (before, file_rules) = (&state.policy().file_rules, request.checked()?);
             if *before == file_rules {
                 return Ok(None);
             }
@@ -51,6 +51,6 @@ impl Communities {
             }))
         };
         self.shared.audited_change(action, action.by, &decide).await?;
-        wanted.checked()
+        request.checked()
     }
 }

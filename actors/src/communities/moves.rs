@@ -70,9 +70,9 @@ impl MessageMoves {
         &self,
         caller: Caller,
         from: RoomId,
-        wanted: MoveMessages,
+        request: MoveMessages,
     ) -> Result<Moves, Refusal> {
-        let (MoveMessages { seqs, to, confirm }, env) = (wanted, &self.shared.env);
+        let (MoveMessages { seqs, to, confirm }, env) = (request, &self.shared.env);
         let (source, permissions) = self.shared.room_metadata(caller, from).await?;
         let may_move = permissions.has(Permissions::MOVE_MESSAGES | Permissions::HISTORY);
         let community =
@@ -149,14 +149,14 @@ impl MessageMoves {
     }
 
     /// Stores the move as its room's job, after finishing any that is there, and runs it.
-    async fn run_in_turn(&self, wanted: Move) -> Result<Moves, Refusal> {
+    async fn run_in_turn(&self, request: Move) -> Result<Moves, Refusal> {
         let (jobs, store) = (&self.shared.env.jobs, &self.shared.env.store);
         for _ in 0..TURNS_MAX {
-            let job = Job { key: wanted.from.to_string(), ..jobs.leased_job(&wanted) };
+            let job = Job { key: request.from.to_string(), ..jobs.leased_job(&request) };
             jobs.enqueue(vec![job.clone()]).await.or_unavailable()?;
             let Some(stored) = store.job_by_key(&job.kind, &job.key).await.or_unavailable()? else { continue };
             if stored.id == job.id {
-                return Ok(jobs.run_now::<Move, _>(job, self.clone().run(wanted)).await?);
+                return Ok(jobs.run_now::<Move, _>(job, self.clone().run(request)).await?);
             }
             self.clone().run(serde_json::from_str(&stored.payload).map_err(|_| busy())?).await?;
             store.delete_job(stored.id, stored.version).await.or_unavailable()?;

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// Time for requests accepted before an erasure to commit.
-const SETTLE: Duration = Duration::from_millis(250);
+const SETTLE_DELAY: Duration = Duration::from_millis(250);
 /// Limit on rescans for concurrent writes. The person is signed out, so the first finds nearly all.
 const ROUNDS_MAX: usize = 20;
 /// Limits on events rewritten per transaction, and on pending rewrites.
@@ -85,7 +85,7 @@ impl Removal {
             if self.reach != Reach::Everything || round > 0 && self.removed.messages == before {
                 break;
             }
-            tokio::time::sleep(SETTLE).await;
+            tokio::time::sleep(SETTLE_DELAY).await;
             scan.extend().await?;
         }
         self.rewrite().await?;

@@ -33,8 +33,8 @@ use crate::{answer::OrUnavailable as _, caller::Caller, peers::MetadataChange, r
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// The interval between passes over all communities, and the delay before the first.
-const EVERY: Duration = Duration::from_hours(1);
-const FIRST_AFTER: Duration = Duration::from_secs(5);
+const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
+const INITIAL_DELAY: Duration = Duration::from_secs(5);
 const COMMUNITIES_AT_ONCE: usize = 500;
 /// Time for log followers to read a cut before the events at their positions are deleted.
 const REMOVE_AFTER_MS: i64 = 2_000;
@@ -42,7 +42,7 @@ const REMOVE_AFTER_MS: i64 = 2_000;
 const REMOVED_AT_ONCE: usize = 500;
 const REMOVE_PAUSE: Duration = Duration::from_millis(20);
 /// Time limit for a preview's count.
-const PREVIEW_WITHIN: Duration = Duration::from_secs(5);
+const PREVIEW_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Applies a community's settings after they have changed.
 #[derive(Debug, Serialize, Deserialize)]
@@ -96,7 +96,7 @@ impl Retention {
     }
 
     pub(crate) fn register_jobs(&self, runner: &mut Runner) {
-        let periodic = Periodic { first: FIRST_AFTER, ..Periodic::new("retention", EVERY) };
+        let periodic = Periodic { first: INITIAL_DELAY, ..Periodic::new("retention", SWEEP_INTERVAL) };
         runner.periodic(periodic, self, |this| async move { this.apply_to_all().await.map(|()| None) });
         runner.queue(self, |this, Apply { community }| async move {
             let Some(community) = this.shared.env.store.community(community).await? else { return Ok(()) };
@@ -150,7 +150,7 @@ impl Retention {
         is_meant: impl Fn(&Room) -> bool + Send,
     ) -> Result<RetentionPreview, Refusal> {
         checked_retention("days", Some(days))?;
-        let (store, deadline) = (&*self.shared.env.store, Instant::now() + PREVIEW_WITHIN);
+        let (store, deadline) = (&*self.shared.env.store, Instant::now() + PREVIEW_TIMEOUT);
         let all = store.rooms_of(community, true).await.or_unavailable()?;
         let before = self.before(days);
         let mut preview = RetentionPreview { before, messages: 0, files: 0, file_bytes: 0, complete: true };

@@ -30,7 +30,7 @@ use crate::{caller::Caller, look_alike::look_alike, permissions::MemberContext};
 /// The highest position that can be requested.
 const POSITION_MAX: u32 = 100_000;
 /// The permissions whose loss can hide a room or the community's log.
-const SHOWING: Permissions =
+const VISIBILITY_PERMISSIONS: Permissions =
     Permissions(Permissions::VIEW.0 | Permissions::VIEW_AUDIT.0 | Permissions::ADMINISTRATOR.0);
 
 /// Roles, overwrites and personal permissions.
@@ -68,7 +68,7 @@ impl Roles {
     ///
     /// # Errors
     /// `bad_request`, `conflict`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn create_role(&self, action: &Action, wanted: rest::CreateRole) -> Result<Role, Refusal> {
+    pub async fn create_role(&self, action: &Action, request: rest::CreateRole) -> Result<Role, Refusal> {
         let id = RoleId::from_raw(self.shared.env.next_id());
         let rest::CreateRole {
             name,
@@ -78,7 +78,7 @@ impl Roles {
             listed_separately,
             mentionable,
             self_assignable,
-        } = wanted;
+        } = request;
         let change = rest::UpdateRole {
             name: Some(name),
             permissions: Some(permissions),
@@ -145,7 +145,8 @@ impl Roles {
             }
             let audit =
                 state.audit("role.updated").about(&id, &after.name).with_changes(&json!(before), &json!(after));
-            let may_hide = before.permissions.without(after.permissions).within(SHOWING) != Permissions::NONE;
+            let may_hide =
+                before.permissions.without(after.permissions).within(VISIBILITY_PERMISSIONS) != Permissions::NONE;
             let may_hide = may_hide || after.needs_second_factor && !before.needs_second_factor;
             let may_hide = may_hide || after.self_assignable != before.self_assignable;
             let effect = if id == state.id().everyone() {

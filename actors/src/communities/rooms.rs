@@ -157,17 +157,17 @@ impl RoomManager {
         &self,
         caller: Caller,
         id: CommunityId,
-        wanted: rest::CreateRoom,
+        request: rest::CreateRoom,
     ) -> Result<Room, Refusal> {
         self.shared.require(caller, id, Permissions::MANAGE_ROOM, "make rooms").await?;
-        let kind = wanted.kind.unwrap_or(RoomKind::Text);
+        let kind = request.kind.unwrap_or(RoomKind::Text);
         if !matches!(kind, RoomKind::Text | RoomKind::Announcement | RoomKind::Forum) {
             return Err(Refusal::field("kind", "`kind` is `text`, `announcement` or `forum`"));
         }
-        let mut room = new_room(&self.shared.env, id, names::checked("name", wanted.name)?, kind);
-        room.topic = optional_line("topic", wanted.topic, TOPIC_CHARS_MAX)?;
-        room.private = wanted.private;
-        room.category = wanted.category.map(|text| names::checked("category", text)).transpose()?;
+        let mut room = new_room(&self.shared.env, id, names::checked("name", request.name)?, kind);
+        room.topic = optional_line("topic", request.topic, TOPIC_CHARS_MAX)?;
+        room.private = request.private;
+        room.category = request.category.map(|text| names::checked("category", text)).transpose()?;
         let first = room.private.then_some(Effect::PutRoomMember { room: room.id, user: caller.user });
         let room = self
             .shared

@@ -96,16 +96,16 @@ impl Shared {
         Ok(self.context(caller.user, id).await?.in_community())
     }
 
-    /// Checks that the caller is a member with `right`; [`Permissions::NONE`] asks only for membership.
+    /// Checks that the caller is a member with `permission`; [`Permissions::NONE`] asks only for membership.
     pub(crate) async fn require(
         &self,
         caller: Caller,
         id: CommunityId,
-        right: Permissions,
+        permission: Permissions,
         what: &str,
     ) -> Result<MemberContext, Refusal> {
         let context = self.context(caller.user, id).await?;
-        context.require(right, what).map(|()| context)
+        context.require(permission, what).map(|()| context)
     }
 
     pub(crate) async fn rest_community(&self, community: &metadata::Community) -> Result<rest::Community, Refusal> {

@@ -38,15 +38,15 @@ use crate::{
 
 const STREAM: Stream = Class::Deliver.stream_for(0);
 /// Minimum interval between batches of commits.
-const SEND_EVERY: Duration = Duration::from_millis(50);
+const SEND_INTERVAL: Duration = Duration::from_millis(50);
 /// How long an owner may take to answer, before the store is read instead.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
 /// Backoff range for reaching an owner. The maximum also bounds how stale the heads of its rooms get.
 const RETRY_MIN: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
 /// Rate limit for requests to owners: the sustained interval and the burst size.
-const ASK_EVERY: Duration = Duration::from_millis(25);
-const ASK_BURST: u32 = 20;
+const REQUEST_INTERVAL: Duration = Duration::from_millis(25);
+const REQUEST_BURST: u32 = 20;
 
 #[derive(Debug)]
 pub(super) struct Exchange {
@@ -171,12 +171,12 @@ impl Exchange {
     }
 
     /// [`Exchange::ask`] for several nodes, at a limited rate.
-    pub(super) async fn ask_all(&self, nodes: Vec<NodeId>) -> Vec<(NodeId, bool)> {
+    pub(super) async fn request_all(&self, nodes: Vec<NodeId>) -> Vec<(NodeId, bool)> {
         let now = Instant::now();
-        let next = self.next_round.lock().map_or(now, |next| next.max(now)) + ASK_EVERY;
+        let next = self.next_round.lock().map_or(now, |next| next.max(now)) + REQUEST_INTERVAL;
         *self.next_round.lock() = Some(next);
         let answers = join_all(nodes.into_iter().map(|node| async move { (node, self.ask(node).await) })).await;
-        if let Some(due) = next.checked_sub(ASK_EVERY * ASK_BURST).filter(|due| *due > now) {
+        if let Some(due) = next.checked_sub(REQUEST_INTERVAL * REQUEST_BURST).filter(|due| *due > now) {
             // Wait after the responses rather than before the requests, so that callers arriving meanwhile share one
             // round.
             sleep_until(due).await;
@@ -197,7 +197,7 @@ impl Exchange {
                     _ => self.journal.lock().sent(node, &commits),
                 }
             }
-            sleep(SEND_EVERY).await;
+            sleep(SEND_INTERVAL).await;
         }
     }
 

@@ -1,6 +1,6 @@
 //! Accumulates one actor's cost between reports, without a lock.
 //!
-//! An actor whose last report is [`REPORT_EVERY`] ago reports at once, so a quiet room needs no timer; a busy one has
+//! An actor whose last report is [`REPORT_INTERVAL`] ago reports at once, so a quiet room needs no timer; a busy one has
 //! one timer a second. What is left is reported when the actor ends.
 
 use std::{
@@ -13,7 +13,7 @@ use hubbub_protocol::ids::RoomId;
 use super::{HotRooms, cost::Cost};
 
 /// Minimum interval between reports of one actor: 10,000 busy rooms make 20,000 a second, 0.2 µs each.
-const REPORT_EVERY: Duration = Duration::from_secs(1);
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct CostCounter {
@@ -59,7 +59,7 @@ impl CostCounter {
         }
         let now = Instant::now();
         let since = self.reported_at.map(|at| now.saturating_duration_since(at));
-        match since.and_then(|since| REPORT_EVERY.checked_sub(since)).filter(|wait| !wait.is_zero()) {
+        match since.and_then(|since| REPORT_INTERVAL.checked_sub(since)).filter(|wait| !wait.is_zero()) {
             Some(wait) => {
                 self.timer = true;
                 Some(wait)
@@ -108,7 +108,7 @@ mod tests {
         assert_eq!((counter.report(), told(&hot)), (None, 20));
         counter.delivered(1, 100, 10);
         let wait = counter.report().expect("the batch lingers");
-        assert!(wait <= REPORT_EVERY && wait > REPORT_EVERY / 2, "{wait:?}");
+        assert!(wait <= REPORT_INTERVAL && wait > REPORT_INTERVAL / 2, "{wait:?}");
         counter.delivered(1, 100, 10);
         assert_eq!((counter.report(), told(&hot)), (None, 20), "one timer is enough");
         counter.timer_fired();

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
 /// Mentions kept per room, which caps how many a user accumulates after being loaded.
-const OF_ROOM_MAX: usize = 100;
+const PER_ROOM_MAX: usize = 100;
 /// Rooms with such messages: at about 100 bytes each, 5 MB. Past it those of some room are forgotten.
 const ROOMS_MAX: usize = 50_000;
 
@@ -33,7 +33,7 @@ impl EveryoneMentions {
             self.added += 1;
             mentions.insert(at, (seq, vec![by], self.added + 1));
         }
-        if mentions.len() > OF_ROOM_MAX {
+        if mentions.len() > PER_ROOM_MAX {
             mentions.remove(0);
         }
     }

@@ -16,7 +16,7 @@ use hubbub_protocol::{
 use super::{MemberList, MemberLists, Watcher};
 
 /// The batching interval: a burst of joins costs a watcher one frame a second.
-pub(super) const TOGETHER: Duration = Duration::from_secs(1);
+pub(super) const PUBLISH_INTERVAL: Duration = Duration::from_secs(1);
 
 impl MemberLists {
     /// The loop that publishes changes to watchers.
@@ -34,7 +34,7 @@ impl MemberLists {
             for (list, users) in renamed {
                 Vec::from_iter(users).chunks(WATCH_USERS_MAX).for_each(|users| self.publish_renamed(list, users));
             }
-            tokio::time::sleep(TOGETHER).await;
+            tokio::time::sleep(PUBLISH_INTERVAL).await;
         }
     }
 

@@ -11,19 +11,21 @@ use super::{FOLLOWER, Notifications, batch::Batch, dependencies::Dependencies};
 use crate::answer::{OrUnavailable, busy};
 
 /// How long notifications are kept.
-const KEPT: Duration = Duration::from_hours(30 * 24);
+const RETENTION: Duration = Duration::from_hours(30 * 24);
 /// The polling interval for deferred events that an earlier round left unfinished.
-const DEFERRED_EVERY: Duration = Duration::from_secs(5);
+const DEFERRED_INTERVAL: Duration = Duration::from_secs(5);
 
 impl Notifications {
     pub(crate) fn register_jobs(&self, runner: &mut Runner) {
         runner.repeat(FOLLOWER, self, |this| async move { this.feed.round(&*this.deps).await });
         runner.repeat("notify_crowds", self, |this| async move {
             Box::pin(this.decide_deferred()).await?;
-            let _ = tokio::time::timeout(DEFERRED_EVERY, this.deps.backlog.added()).await;
+            let _ = tokio::time::timeout(DEFERRED_INTERVAL, this.deps.backlog.added()).await;
             Ok(Duration::ZERO)
         });
-        runner.prune("prune_notifications", KEPT, |store, before, limit| store.prune_notifications(before, limit));
+        runner.prune("prune_notifications", RETENTION, |store, before, limit| {
+            store.prune_notifications(before, limit)
+        });
     }
 
     /// Decides every event that has been committed on this node's shards, and those that doing so adds.

@@ -47,7 +47,7 @@ impl Run {
 }
 
 /// Whether a text may have an unbounded audience, which is slow even to list.
-fn calls_a_crowd(about: &About, mentions: &Mentions) -> bool {
+fn has_large_audience(about: &About, mentions: &Mentions) -> bool {
     about.room.community.is_some() && (mentions.everyone || !mentions.roles.is_empty())
 }
 
@@ -123,7 +123,7 @@ impl Batch<'_> {
             }
         }
         let message = (about.seq, about.seq);
-        if self.defer(&about, message, calls_a_crowd(&about, mentions)) {
+        if self.defer(&about, message, has_large_audience(&about, mentions)) {
             return Ok(());
         }
         let mut found = self.of_text(&about, text, mentions).await?;
@@ -211,7 +211,7 @@ impl Batch<'_> {
         if message.also_to_room {
             self.mirror(&about, false).await?;
         }
-        let is_large = calls_a_crowd(&about, mentions) || calls_a_crowd(&about, &mentions_before);
+        let is_large = has_large_audience(&about, mentions) || has_large_audience(&about, &mentions_before);
         if self.defer(&about, (about.seq, about.seq), is_large) {
             return Ok(());
         }

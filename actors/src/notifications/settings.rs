@@ -45,12 +45,12 @@ impl Notifications {
         &self,
         user: UserId,
         room: RoomId,
-        wanted: SetNotificationLevel,
+        request: SetNotificationLevel,
     ) -> Result<(), Refusal> {
         if self.deps.metadata_cache.access(user, room).await?.room.kind == RoomKind::Community {
             return Err(Refusal::not_found("room"));
         }
-        self.set_level(user, room, wanted).await
+        self.set_level(user, room, request).await
     }
 
     /// Sets the level for those rooms of a community that have none of their own.
@@ -61,7 +61,7 @@ impl Notifications {
         &self,
         user: UserId,
         id: CommunityId,
-        wanted: SetNotificationLevel,
+        request: SetNotificationLevel,
     ) -> Result<(), Refusal> {
         let context = self
             .deps
@@ -72,7 +72,7 @@ impl Notifications {
         context
             .ok_or_else(|| Refusal::not_found("community"))?
             .require(Permissions::NONE, "be notified of this community")?;
-        self.set_level(user, id.log(), wanted).await
+        self.set_level(user, id.log(), request).await
     }
 
     async fn set_level(

@@ -40,7 +40,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(6);
 /// Pause before sending again, unless the map changes sooner.
 const PAUSE: Duration = Duration::from_millis(50);
 /// Polling interval while an actor hands back its unstarted requests, which takes one message.
-const GIVEN_BACK_CHECK: Duration = Duration::from_millis(2);
+const HANDBACK_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// Arranges for each queue to be drained by its own task.
 pub(crate) fn empty_queues(rooms: &Rooms) {
@@ -99,7 +99,7 @@ async fn settle(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) {
         // Requests already sent to a local actor go first: they may come from the same sessions.
         let is_given_back = if is_here { !shared.deps.slots.is_leaving(room) } else { rooms.release(room) };
         if !is_given_back && Instant::now() < until {
-            sleep(GIVEN_BACK_CHECK).await;
+            sleep(HANDBACK_POLL_INTERVAL).await;
             continue;
         }
         let mut all = shared.deps.queues.take_given_back(room);
@@ -116,7 +116,7 @@ async fn settle(rooms: &Rooms, room: RoomId, mut batch: Vec<Queued>) {
         } else if !is_here {
             send(rooms, room, owner, requests, spans).await
         } else if shared.shards.is_local(room) {
-            Tried::Replied(rooms.carry_out(room, requests, spans).await)
+            Tried::Replied(rooms.execute(room, requests, spans).await)
         } else {
             Tried::NotTaken
         };

@@ -225,8 +225,8 @@ impl Homes {
     }
 
     /// Signals `known` once `home` acknowledges the user's reports; drops it if `home` is unreachable.
-    pub(crate) fn tell_when_taken(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
-        self.outbox.tell_when_taken(home, user, known);
+    pub(crate) fn notify_when_acked(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
+        self.outbox.notify_when_acked(home, user, known);
     }
 }
 

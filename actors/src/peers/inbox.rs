@@ -76,7 +76,7 @@ impl HubInbox {
         }
         let inbox = self.clone();
         Box::pin(async move {
-            let replies = inbox.deps.rooms.carry_out(room, requests, spans).await;
+            let replies = inbox.deps.rooms.execute(room, requests, spans).await;
             let replies = Some(replies.into_iter().map(RoomReply::to_send).collect());
             inbox.packed(&RoomReplies { replies })
         })
@@ -129,9 +129,9 @@ impl HubInbox {
                 })
             }
             GetAudience::KIND => {
-                let wanted: GetAudience = envelope.open()?;
+                let request: GetAudience = envelope.open()?;
                 Box::pin(async move {
-                    let users = inbox.deps.notifier.audience_here(&wanted).await;
+                    let users = inbox.deps.notifier.audience_here(&request).await;
                     inbox.packed(&ConnectedUsers { users: users.into_iter().map(|user| user.raw()).collect() })
                 })
             }

@@ -1,7 +1,7 @@
 //! Invalidates changed metadata and enforces lost permissions on every node, before the change is acknowledged.
 //!
 //! A node that misses an invalidation is dead or partitioned. A partitioned node detects its broken links within 4 s.
-//! It then clears its cache and rechecks its followers every [`DISTRUST_EVERY`], until two rounds after all links are
+//! It then clears its cache and rechecks its followers every [`DISTRUST_INTERVAL`], until two rounds after all links are
 //! restored. A revoked permission therefore lasts at most 6 s.
 //!
 //! A briefly suspended process keeps its links but may have been marked down. It does the same as soon as it continues.
@@ -44,9 +44,9 @@ use crate::{
 };
 
 /// The cache lifetime during a partition. With the 4 s link timeout, a revoked permission lasts at most 6 s.
-const DISTRUST_EVERY: Duration = Duration::from_secs(2);
+const DISTRUST_INTERVAL: Duration = Duration::from_secs(2);
 /// How often a node checks whether its process was suspended.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The shortest suspension that counts; a node is marked down after 1.5 s.
 const STOPPED_MIN: Duration = Duration::from_secs(1);
 /// Rooms whose heads are read in one query.
@@ -185,7 +185,7 @@ impl Invalidator {
             self.forget_everything();
             let relays = self.slots.relays();
             // Read the heads first, so that a user removed before a head was committed is revoked before its delivery.
-            let heads = self.heads_of_the_unreachable(&relays).await;
+            let heads = self.unreachable_heads(&relays).await;
             for (room, relay) in relays {
                 let _ = relay.cast(RelayMessage::CheckFollowers { then: heads.get(&room).copied() });
             }
@@ -194,7 +194,7 @@ impl Invalidator {
 
     /// Reads the heads of locally relayed rooms whose owners are unreachable, so that followers still get their events.
     /// Failed reads are retried in the next round.
-    async fn heads_of_the_unreachable(&self, relays: &[(RoomId, ActorRef<RelayMessage>)]) -> HashMap<RoomId, Seq> {
+    async fn unreachable_heads(&self, relays: &[(RoomId, ActorRef<RelayMessage>)]) -> HashMap<RoomId, Seq> {
         let nodes = self.reachability.unreachable();
         let unreachable = |room: &RoomId| nodes.contains(&self.env.ownership_of(*room).owner);
         let rooms: Vec<RoomId> = relays.iter().map(|(room, _)| *room).filter(unreachable).collect();
@@ -210,10 +210,10 @@ impl Invalidator {
 /// Waits for the next round or the end of a suspension; returns whether the process was suspended.
 async fn next_round() -> bool {
     let begun = Instant::now();
-    while begun.elapsed() < DISTRUST_EVERY {
+    while begun.elapsed() < DISTRUST_INTERVAL {
         let looked = Instant::now();
-        sleep(LOOK_EVERY).await;
-        if looked.elapsed() >= LOOK_EVERY + STOPPED_MIN {
+        sleep(POLL_INTERVAL).await;
+        if looked.elapsed() >= POLL_INTERVAL + STOPPED_MIN {
             return true;
         }
     }

@@ -43,7 +43,7 @@ impl Outbox {
 
     /// Signals `known` once `home` acknowledges the user's reports, or immediately if none are pending. Drops it if
     /// `home` is unreachable.
-    pub(crate) fn tell_when_taken(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
+    pub(crate) fn notify_when_acked(&self, home: NodeId, user: UserId, known: oneshot::Sender<()>) {
         match self.0.lock().get_mut(&home) {
             Some(waiting) => waiting.waiters.push((user, known)),
             // The receiver may be gone.

@@ -26,7 +26,7 @@ pub const FLAT_MAX: usize = 64;
 /// The tree's branching factor. Three hops reach 16 + 16² + 16³ nodes, far more than a cell has.
 pub const FAN_OUT: usize = 16;
 /// Forwarded rooms remembered per downstream node, at 16 bytes each.
-const SENT_ON_MAX: usize = 16_384;
+const FORWARDED_MAX: usize = 16_384;
 
 /// A receiver and the nodes that it forwards to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl ForwardedRooms {
     pub(super) fn note(&self, to: NodeId, room: RoomId) -> bool {
         let mut sent = self.0.lock();
         let rooms = sent.entry(to).or_default();
-        rooms.contains(&room) || (rooms.len() < SENT_ON_MAX && rooms.insert(room))
+        rooms.contains(&room) || (rooms.len() < FORWARDED_MAX && rooms.insert(room))
     }
 
     pub(super) fn forget(&self, to: NodeId) -> HashSet<RoomId> {

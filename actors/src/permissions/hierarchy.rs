@@ -32,14 +32,14 @@ impl MemberContext {
     ///
     /// # Errors
     /// `not_found` for an outsider of a private community, else `forbidden`.
-    pub fn require(&self, right: Permissions, what: &str) -> Result<(), Refusal> {
+    pub fn require(&self, permission: Permissions, what: &str) -> Result<(), Refusal> {
         if !self.is_member() && !self.community.public {
             return Err(Refusal::not_found("community"));
         }
-        if self.is_member() && self.in_community().has(right) {
+        if self.is_member() && self.in_community().has(permission) {
             return Ok(());
         }
-        match self.roles().find(|role| self.is_suspended(role) && role.permissions.has(right)) {
+        match self.roles().find(|role| self.is_suspended(role) && role.permissions.has(permission)) {
             Some(role) => {
                 forbidden(&format!("your role {} needs a second factor: add one in your settings", role.name))
             }
@@ -47,17 +47,17 @@ impl MemberContext {
         }
     }
 
-    /// Checks that the user may use `right` against `other`: kick, ban or time out. Among members without roles, only
+    /// Checks that the user may use `permission` against `other`: kick, ban or time out. Among members without roles, only
     /// those who lack that permission themselves can be its target.
     ///
     /// # Errors
     /// `forbidden`.
-    pub fn check_outranks(&self, other: &Self, right: Permissions) -> Result<(), Refusal> {
+    pub fn check_outranks(&self, other: &Self, permission: Permissions) -> Result<(), Refusal> {
         if self.user == other.user {
             return forbidden("you cannot do this to yourself");
         }
         let (own, theirs) = (self.rank(), other.rank());
-        if own > theirs || theirs == 0 && !other.granted().has(right) {
+        if own > theirs || theirs == 0 && !other.granted().has(permission) {
             return Ok(());
         }
         forbidden("this member's highest role is not below yours")

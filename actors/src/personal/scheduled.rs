@@ -20,7 +20,7 @@ const RETRY_MS: u64 = 5_000;
 /// How far back the log is searched for a message that went out while its author was editing it.
 const EDITED_WITHIN_MS: i64 = 3_600_000;
 /// How much earlier than its time another node may have dated a message.
-const CLOCKS_DIFFER_MS: i64 = 120_000;
+const CLOCK_SKEW_MS: i64 = 120_000;
 
 fn already_sent() -> Refusal {
     Refusal::new(
@@ -65,9 +65,9 @@ impl Personal {
         &self,
         user: UserId,
         key: MessageKey,
-        wanted: ScheduleMessage,
+        request: ScheduleMessage,
     ) -> Result<ScheduledMessage, Refusal> {
-        let ScheduleMessage { room, text, send_at } = wanted;
+        let ScheduleMessage { room, text, send_at } = request;
         if !self.access(user, room).await?.permissions.has(Permissions::SEND) {
             return Err(Refusal::forbidden("send here"));
         }
@@ -125,7 +125,7 @@ impl Personal {
                 let post = NewPost { retry: true, ..NewPost::of(message.key, message.text.clone()) };
                 let sent = self.rooms.post(Caller::without_device(*user), message.room, post).await;
                 // A duplicate dated before the scheduled time is an earlier version, not an earlier attempt.
-                let is_earlier = |sent: &Sent| sent.repeat && sent.ts < message.send_at.plus_ms(-CLOCKS_DIFFER_MS);
+                let is_earlier = |sent: &Sent| sent.repeat && sent.ts < message.send_at.plus_ms(-CLOCK_SKEW_MS);
                 sent.and_then(|sent| if is_earlier(&sent) { Err(already_sent()) } else { Ok(sent) })
             } else {
                 Err(Refusal::new(ErrorCode::Forbidden, "the account was disabled"))

@@ -6,7 +6,7 @@ use hubbub_protocol::{frame::Frame, ids::UserId, limits::TYPING_EVERY_MS, op::In
 
 use super::{
     Follower, RelayMessage, RelayState, TYPING_FOLLOWERS_MAX, TYPING_FOLLOWERS_STEP, TYPING_FOR_MS,
-    TYPING_PUSH_EVERY, TYPING_PUSH_EVERY_MAX,
+    TYPING_PUSH_INTERVAL, TYPING_PUSH_INTERVAL_MAX,
 };
 
 impl RelayState {
@@ -27,7 +27,7 @@ impl RelayState {
     /// The interval between typing pushes, which grows with the number of followers.
     fn typing_pause(&self) -> Duration {
         let steps = u32::try_from(self.live.len() / TYPING_FOLLOWERS_STEP).unwrap_or(u32::MAX);
-        TYPING_PUSH_EVERY.saturating_mul(steps.saturating_add(1)).min(TYPING_PUSH_EVERY_MAX)
+        TYPING_PUSH_INTERVAL.saturating_mul(steps.saturating_add(1)).min(TYPING_PUSH_INTERVAL_MAX)
     }
 
     pub(super) fn flush_typing(&mut self) {

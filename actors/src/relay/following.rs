@@ -17,7 +17,7 @@ use ractor::ActorRef;
 use tokio::sync::oneshot;
 
 use super::{
-    Delivery, EMPTY_FOR, Follower, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
+    Delivery, Follower, IDLE_TIMEOUT, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
     UnreadFollower,
     delivery::{drop_outdated_titles, redact_deleted},
     wants,
@@ -206,7 +206,7 @@ impl RelayState {
             }
             Mode::Unread => {
                 let (_, mentions) = self.deps.markers.of(follower.user, self.room);
-                let unread = UnreadFollower { follower, head_told: head, read_told: Seq(0), mentions };
+                let unread = UnreadFollower { follower, pushed_head: head, pushed_read: Seq(0), mentions };
                 self.unread.insert(unread.follower.session, unread);
             }
         }
@@ -249,7 +249,7 @@ impl RelayState {
     pub(super) fn end_if_unused(&mut self) {
         if self.is_empty() && !self.empty_timer {
             self.empty_timer = true;
-            self.me.send_after(EMPTY_FOR, || RelayMessage::EmptyCheck);
+            self.me.send_after(IDLE_TIMEOUT, || RelayMessage::EmptyCheck);
         }
     }
 

@@ -16,9 +16,9 @@ use super::message::Follower;
 pub(super) struct UnreadFollower {
     pub(super) follower: Box<Follower>,
     /// The last head pushed.
-    pub(super) head_told: Seq,
+    pub(super) pushed_head: Seq,
     /// The last read position pushed.
-    pub(super) read_told: Seq,
+    pub(super) pushed_read: Seq,
     /// The last mention count pushed.
     pub(super) mentions: u64,
 }

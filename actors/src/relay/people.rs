@@ -1,7 +1,7 @@
 //! Counts a room's online users across nodes.
 //!
 //! Each relay reports its own count to the room's owner, which sends each relay the sum of the others. This costs each
-//! node one message per [`REPORT_EVERY`], regardless of churn. Only counts are sent, so a user on two nodes counts
+//! node one message per [`REPORT_INTERVAL`], regardless of churn. Only counts are sent, so a user on two nodes counts
 //! twice. Invisible users are not counted.
 
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::{RelayMessage, RelayState};
 use crate::{env::Counters, room::RoomMessage};
 
 /// Minimum interval between reports of a relay.
-const REPORT_EVERY: Duration = Duration::from_secs(2);
+const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 impl RelayState {
     fn people_here(&self) -> u64 {
@@ -90,7 +90,7 @@ impl RelayState {
             self.reported = people;
         }
         self.people_timer = true;
-        self.me.send_after(REPORT_EVERY, || RelayMessage::ReportPeople);
+        self.me.send_after(REPORT_INTERVAL, || RelayMessage::ReportPeople);
     }
 
     /// Records the online count on other nodes.

@@ -13,7 +13,7 @@ use super::{Delivery, RING_MAX, RelayMessage, RelayState, delivery::drop_outdate
 use crate::tails;
 
 /// How long followers wait for the ring: the cache answers within 50 ms, and the store in a few more.
-const FILLED_WITHIN: Duration = Duration::from_millis(500);
+const FILL_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl RelayState {
     /// Starts filling the ring if there is a cache and a follower's cursor is before `head`. Returns whether the relay
@@ -33,7 +33,7 @@ impl RelayState {
         let (deps, room, me) = (self.deps.clone(), self.room, self.me.clone());
         tokio::spawn(async move {
             let read =
-                tokio::time::timeout(FILLED_WITHIN, tails::read(&*deps.env.store, &*deps.env.ports.cache, room))
+                tokio::time::timeout(FILL_TIMEOUT, tails::read(&*deps.env.store, &*deps.env.ports.cache, room))
                     .await;
             let _ = me.cast(RelayMessage::RingFilled(read.ok().flatten()));
         });

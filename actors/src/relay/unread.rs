@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use hubbub_protocol::{frame::Frame, ids::Seq, push::Push};
 use hubbub_storage::NewestMessage;
 
-use super::{RelayMessage, RelayState, UNREAD_EVERY, news::News};
+use super::{RelayMessage, RelayState, UNREAD_INTERVAL, news::News};
 
 impl RelayState {
     pub(super) fn unread_soon(&mut self) {
@@ -16,7 +16,7 @@ impl RelayState {
             return;
         }
         let since_ms = self.deps.env.now().ms_since(self.unread_sent_at);
-        let wait = UNREAD_EVERY.saturating_sub(Duration::from_millis(since_ms));
+        let wait = UNREAD_INTERVAL.saturating_sub(Duration::from_millis(since_ms));
         if wait.is_zero() {
             self.flush_unread();
         } else {
@@ -77,15 +77,15 @@ impl RelayState {
         for unread in self.unread.values_mut() {
             let user = unread.follower.user;
             let (read, mentions) = self.deps.markers.of(user, self.room);
-            let is_said = self.news.newest.for_reader(user) > unread.head_told.max(read);
+            let is_said = self.news.newest.for_reader(user) > unread.pushed_head.max(read);
             // Mentions cleared by reading need no push.
-            let has_other_mentions = mentions != unread.mentions && (mentions > 0 || unread.head_told > read);
+            let has_other_mentions = mentions != unread.mentions && (mentions > 0 || unread.pushed_head > read);
             unread.mentions = mentions;
             if has_other_mentions && mentions == 0 {
                 self.news.discount(head);
             }
             if is_said || has_other_mentions {
-                unread.head_told = head;
+                unread.pushed_head = head;
                 let push = Push::Unread { room: self.room, head, mentions };
                 unread.send(frames.entry(mentions).or_insert_with(|| Arc::new(Frame::of(&push))));
             }
@@ -100,16 +100,16 @@ impl RelayState {
     fn push_all_read(&mut self) {
         let News { newest, is_complete: true, discounted, reading: None } = self.news else { return };
         let Some(head) = self.head else { return };
-        for unread in self.unread.values_mut().filter(|unread| unread.read_told < discounted) {
+        for unread in self.unread.values_mut().filter(|unread| unread.pushed_read < discounted) {
             let user = unread.follower.user;
             let (read, mentions) = self.deps.markers.of(user, self.room);
             if read >= discounted {
-                unread.read_told = read;
+                unread.pushed_read = read;
             } else if mentions == 0 && newest.for_reader(user) <= read {
                 if std::mem::take(&mut unread.mentions) > 0 {
                     unread.push(&Push::Unread { room: self.room, head, mentions: 0 });
                 }
-                (unread.head_told, unread.read_told) = (head, head);
+                (unread.pushed_head, unread.pushed_read) = (head, head);
                 unread.push(&Push::Read { room: self.room, seq: head });
             }
         }

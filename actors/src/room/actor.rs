@@ -77,7 +77,7 @@ struct InFlight {
     reply: PendingReply,
     /// Retries of the same post that arrived in the meantime.
     repeats: Vec<Answer<RoomReply>>,
-    handed_in: Stamp,
+    submitted_at: Stamp,
     /// Lasts until the event is on disk.
     commit: Span,
 }
@@ -200,8 +200,8 @@ impl Actor for RoomActor {
         state: &mut RoomState,
     ) -> Result<(), ActorProcessingErr> {
         match message {
-            RoomMessage::Request(permit, pending) => state.at_work(|state| state.request((permit, pending))),
-            RoomMessage::Committed { events, at } => state.at_work(|state| state.committed(events, at)),
+            RoomMessage::Request(permit, pending) => state.timed(|state| state.request((permit, pending))),
+            RoomMessage::Committed { events, at } => state.timed(|state| state.committed(events, at)),
             RoomMessage::AppendFailed => {
                 state.deps.slots.remove_room(state.room, me.get_id());
                 return Err(AppendFailed.into());
@@ -267,7 +267,7 @@ impl RoomState {
     }
 
     /// Runs `work` and attributes its duration to the room.
-    fn at_work(&mut self, work: impl FnOnce(&mut Self)) {
+    fn timed(&mut self, work: impl FnOnce(&mut Self)) {
         let begun = Instant::now();
         work(self);
         self.cost.ordered(begun);

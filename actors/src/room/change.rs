@@ -38,7 +38,7 @@ pub fn decide(
     }
     let (target, is_author) = (message.seq, message.by == user);
     let may = || match needed_permission(change, is_author) {
-        Some((right, what)) if !permissions.has(right) => Err(Refusal::forbidden(what)),
+        Some((permission, what)) if !permissions.has(permission) => Err(Refusal::forbidden(what)),
         _ => Ok(()),
     };
     Ok(Verdict::Store(match change {

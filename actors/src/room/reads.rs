@@ -57,7 +57,7 @@ impl Rooms {
             Page::After(seq) => Window::After(seq),
             Page::Around(seq) => Window::Around(seq),
         };
-        let hot = if window == Window::Newest { self.newest_by_the_tail(room, limit).await } else { None };
+        let hot = if window == Window::Newest { self.newest_from_tail(room, limit).await } else { None };
         let (head, page) = match hot {
             Some(page) => page,
             None => self.page_at_a_head(room, window, limit).await?,
@@ -78,7 +78,7 @@ impl Rooms {
     }
 
     /// Builds the newest page from the room's hot tail, at the store's head; `None` if the tail is unusable.
-    async fn newest_by_the_tail(&self, room: RoomId, limit: usize) -> Option<(Seq, MessagePage)> {
+    async fn newest_from_tail(&self, room: RoomId, limit: usize) -> Option<(Seq, MessagePage)> {
         let events = tails::read(self.store(), &*self.env().ports.cache, room).await?;
         let (head, _) = events.last()?;
         Some((*head, tails::page::newest(&events, limit)?))

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use tokio::time::Instant;
 
 use super::{
-    follower::{Follower, Thread, ToldMentions, Urgency},
+    follower::{Follower, PushedMentions, Thread, Urgency},
     followers::Followers,
     slot_set::Slot,
 };
@@ -168,7 +168,7 @@ impl Followers {
     pub(super) fn told(&mut self, slot: Slot, badges: &[Checked]) {
         let Some(follower) = self.slots[slot].as_mut() else { return };
         for &Checked { room, listed, badge } in badges {
-            follower.tell_mentions(ToldMentions { room, listed, head: badge.head, mentions: badge.mentions });
+            follower.tell_mentions(PushedMentions { room, listed, head: badge.head, mentions: badge.mentions });
             if let Some(audience) = self.audiences.get_mut(&room) {
                 let Follower { client, .. } = &*follower;
                 audience.unread.set(slot, badge.is_unread() || !client.wants_badges || client.live.contains(&room));

@@ -12,10 +12,10 @@ use super::{slot_set::Slot, view::View};
 use crate::{connection::Connection, heads::table::Activity};
 
 /// Minimum interval between pushes to a visible client, unless it is mentioned by name.
-const VISIBLE_EVERY: Duration = Duration::from_millis(250);
+const VISIBLE_INTERVAL: Duration = Duration::from_millis(250);
 /// Batching intervals for a hidden client: for newly unread rooms, and for mentions of everyone.
-const HIDDEN_EVERY: Duration = Duration::from_secs(5);
-const HIDDEN_EVERYONE_EVERY: Duration = Duration::from_secs(1);
+const HIDDEN_INTERVAL: Duration = Duration::from_secs(5);
+const HIDDEN_EVERYONE_INTERVAL: Duration = Duration::from_secs(1);
 /// Hidden clients are staggered over this many phases of the interval, to avoid bursts of pushes.
 const PHASES: u32 = 50;
 
@@ -41,7 +41,7 @@ pub(super) struct Thread {
 
 /// A badge with mentions that a client has.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct ToldMentions {
+pub(super) struct PushedMentions {
     pub(super) room: RoomId,
     /// The room itself or, for a thread, its parent.
     pub(super) listed: RoomId,
@@ -70,7 +70,7 @@ pub(super) struct Follower {
     /// Whether metadata has changed since `views` were built. It then gets no badge, as it may have lost the room.
     pub(super) is_stale: bool,
     pub(super) expires_at: Option<Timestamp>,
-    pub(super) mentions: Vec<ToldMentions>,
+    pub(super) mentions: Vec<PushedMentions>,
     /// The rooms and threads whose badges are to be checked.
     pub(super) due: Vec<RoomId>,
     pub(super) due_threads: Vec<Thread>,
@@ -101,7 +101,7 @@ impl Follower {
         self.mentions.iter().find(|told| told.room == room).map_or(0, |told| told.mentions)
     }
 
-    pub(super) fn tell_mentions(&mut self, told: ToldMentions) {
+    pub(super) fn tell_mentions(&mut self, told: PushedMentions) {
         self.mentions.retain(|other| other.room != told.room);
         self.mentions.extend((told.mentions > 0).then_some(told));
     }
@@ -110,9 +110,9 @@ impl Follower {
     pub(super) fn push_time(&self, slot: Slot, urgency: Urgency, origin: Instant, now: Instant) -> Instant {
         let period = match urgency {
             Urgency::Personal => return now,
-            _ if !self.client.is_hidden => return self.pushed_at.map_or(now, |at| now.max(at + VISIBLE_EVERY)),
-            Urgency::Everyone => HIDDEN_EVERYONE_EVERY,
-            Urgency::Ordinary => HIDDEN_EVERY,
+            _ if !self.client.is_hidden => return self.pushed_at.map_or(now, |at| now.max(at + VISIBLE_INTERVAL)),
+            Urgency::Everyone => HIDDEN_EVERYONE_INTERVAL,
+            Urgency::Ordinary => HIDDEN_INTERVAL,
         };
         let phase = period / PHASES * u32::try_from(slot % PHASES as usize).unwrap_or(0);
         let into_period = (now - origin + phase).as_nanos() % period.as_nanos();

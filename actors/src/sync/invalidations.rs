@@ -1,7 +1,7 @@
 //! Tells whether metadata has changed while views were being built from it.
 
 /// Hash buckets for ids: 64 KiB. A collision costs one needless retry.
-const PLACES: usize = 8_192;
+const BUCKETS: usize = 8_192;
 
 /// Ids of users, communities and rooms are all different, so one table serves them all.
 #[derive(Debug)]
@@ -13,13 +13,13 @@ pub(super) struct Invalidations {
 
 impl Default for Invalidations {
     fn default() -> Self {
-        Self { clock: 0, everything_at: 0, changed_at: vec![0; PLACES] }
+        Self { clock: 0, everything_at: 0, changed_at: vec![0; BUCKETS] }
     }
 }
 
 /// Ids of one millisecond differ in their low bits, and others in their high ones; multiplying mixes both.
 fn place(id: u64) -> usize {
-    usize::try_from(id.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48).unwrap_or(0) % PLACES
+    usize::try_from(id.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 48).unwrap_or(0) % BUCKETS
 }
 
 impl Invalidations {

@@ -50,13 +50,13 @@ impl UserState {
         } else {
             // The node may have lost its copy of the presence.
             self.nodes.insert(node, RemoteNode { has, told: None, absence: None, epoch });
-            self.tell_node(node);
+            self.notify_node(node);
         }
         self.publish();
     }
 
     /// Sends the presence to a node that needs it; returns whether it did.
-    fn tell_node(&mut self, node: NodeId) -> bool {
+    fn notify_node(&mut self, node: NodeId) -> bool {
         let presence = self.presence();
         let Some(remote) = self.nodes.get_mut(&node).filter(|remote| remote.is_told()) else { return false };
         if remote.told.as_ref() == Some(&presence) {
@@ -68,12 +68,12 @@ impl UserState {
     }
 
     /// Sends the presence to all outdated nodes; returns whether there were any.
-    pub(super) fn tell_nodes(&mut self) -> bool {
+    pub(super) fn notify_nodes(&mut self) -> bool {
         if self.nodes.is_empty() || !self.is_home() {
             return false;
         }
         let nodes: Vec<NodeId> = self.nodes.keys().copied().collect();
-        nodes.into_iter().filter(|node| self.tell_node(*node)).count() > 0
+        nodes.into_iter().filter(|node| self.notify_node(*node)).count() > 0
     }
 
     /// Drops the nodes that did not report under the current epoch in time.

@@ -29,7 +29,7 @@ impl UserState {
     }
 
     /// Requests the presence by reporting a watcher to the home.
-    pub(super) fn ask_home(&mut self, answer: Answer<Presence>) {
+    pub(super) fn request_presence(&mut self, answer: Answer<Presence>) {
         self.report();
         self.waiting.push(answer);
         if self.deps.reachability.is_unreachable(self.deps.homes.home_of(self.user)) {
@@ -66,13 +66,13 @@ impl UserState {
     }
 
     /// Signals `known` once the home acknowledges the report.
-    pub(super) fn tell_when_known(&self, known: oneshot::Sender<()>) {
+    pub(super) fn notify_when_registered(&self, known: oneshot::Sender<()>) {
         let home = self.deps.homes.home_of(self.user);
         if self.is_home() {
             // The receiver may be gone.
             let _: Result<(), ()> = known.send(());
         } else if !self.deps.reachability.is_unreachable(home) {
-            self.deps.homes.tell_when_taken(home, self.user, known);
+            self.deps.homes.notify_when_acked(home, self.user, known);
         }
     }
 

@@ -34,7 +34,7 @@ use crate::{
 };
 
 /// Presence changes within this interval are batched.
-const PUBLISH_EVERY: Duration = Duration::from_secs(2);
+const PUBLISH_INTERVAL: Duration = Duration::from_secs(2);
 
 pub type UserActor = StateActor<UserState>;
 
@@ -210,7 +210,7 @@ impl UserState {
         self.stay_invisible();
         self.absence = None;
         self.report();
-        self.tell_when_known(known);
+        self.notify_when_registered(known);
         self.publish();
     }
 
@@ -275,7 +275,7 @@ impl UserState {
             self.answer(answer);
             self.report();
         } else {
-            self.ask_home(answer);
+            self.request_presence(answer);
         }
     }
 
@@ -335,9 +335,9 @@ impl UserState {
             self.published = Some(presence);
         }
         let told_here = changed && !self.watchers.is_empty();
-        if self.tell_nodes() || told_here {
+        if self.notify_nodes() || told_here {
             self.publish_timer = true;
-            self.send_later(PUBLISH_EVERY, || UserMessage::PublishChanges);
+            self.send_later(PUBLISH_INTERVAL, || UserMessage::PublishChanges);
         }
     }
 }

@@ -10,8 +10,8 @@ use hubbub_protocol::{
 use hubbub_storage::{InviteStore as _, MemberStore as _, mem::AppendFault};
 
 async fn closed_community(world: &World, owner: Caller) -> CommunityId {
-    let wanted = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };
-    world.hub.communities().create(owner, wanted).await.expect("a community").id
+    let request = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };
+    world.hub.communities().create(owner, request).await.expect("a community").id
 }
 
 fn invite(max_uses: Option<u32>, expires_in_s: Option<u64>) -> rest::CreateInvite {

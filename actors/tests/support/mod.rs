@@ -28,7 +28,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 
 /// How long to wait for a condition.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A clock that advances each time it is read.
 #[derive(Debug)]
@@ -158,8 +158,8 @@ impl World {
 
     /// A public community of `owner` that `others` have joined, and its room `general`.
     pub(crate) async fn community(&self, owner: Caller, others: &[Caller]) -> (CommunityId, RoomId) {
-        let wanted = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
-        let made = self.hub.communities().create(owner, wanted).await.expect("a community");
+        let request = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
+        let made = self.hub.communities().create(owner, request).await.expect("a community");
         for other in others {
             self.hub.members().join(*other, made.id).await.expect("it is public");
         }
@@ -170,26 +170,26 @@ impl World {
 
     /// A private room of `owner`.
     pub(crate) async fn private_room(&self, owner: Caller, community: CommunityId) -> Room {
-        let wanted = rest::CreateRoom {
+        let request = rest::CreateRoom {
             name: "cellar".into(),
             kind: None,
             topic: "secret topic".into(),
             private: true,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room")
+        self.hub.room_manager().create_room(owner, community, request).await.expect("a room")
     }
 
     /// A room that every member of the community sees.
     pub(crate) async fn public_room(&self, owner: Caller, community: CommunityId, name: &str) -> RoomId {
-        let wanted = rest::CreateRoom {
+        let request = rest::CreateRoom {
             name: name.into(),
             kind: None,
             topic: String::new(),
             private: false,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room").id
+        self.hub.room_manager().create_room(owner, community, request).await.expect("a room").id
     }
 
     /// Waits for a condition.
@@ -199,7 +199,7 @@ impl World {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, waited).await.unwrap_or_else(|_| panic!("timed out waiting until: {what}"));
+        tokio::time::timeout(TIMEOUT, waited).await.unwrap_or_else(|_| panic!("timed out waiting until: {what}"));
     }
 
     /// Sends a text.
@@ -255,7 +255,7 @@ impl Recorder {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        let waited = tokio::time::timeout(PATIENCE, waited).await;
+        let waited = tokio::time::timeout(TIMEOUT, waited).await;
         waited.unwrap_or_else(|_| panic!("not {what}; sent was {:#?}", self.frames()))
     }
 

@@ -169,11 +169,11 @@ impl ImportedPeople {
         &self,
         caller: Caller,
         id: CommunityId,
-        wanted: rest::NewClaimRequest,
+        body: rest::NewClaimRequest,
     ) -> Result<rest::ClaimRequest, Refusal> {
-        let (env, user, person) = (&self.shared.env, caller.user, wanted.person);
+        let (env, user, person) = (&self.shared.env, caller.user, body.person);
         let context = self.shared.require(caller, id, Permissions::NONE, "claim a person here").await?;
-        let note = optional_line("note", wanted.note, REASON_CHARS_MAX)?;
+        let note = optional_line("note", body.note, REASON_CHARS_MAX)?;
         if self.imported_person(id, person).await?.1.claimed_by.is_some() {
             return Err(Refusal::new(
                 ErrorCode::Conflict,

@@ -74,9 +74,9 @@ impl Integrations {
     pub async fn create_bot(
         &self,
         action: &Action,
-        wanted: rest::CreateBot,
+        request: rest::CreateBot,
     ) -> Result<(rest::Bot, String), Refusal> {
-        let (permissions, secret) = (wanted.permissions.within(Permissions::ALL), secrets::signing_key());
+        let (permissions, secret) = (request.permissions.within(Permissions::ALL), secrets::signing_key());
         let equip = |state: &State, one: &Integration| {
             if permissions != Permissions::NONE {
                 state.actor.require(Permissions::MANAGE_ROLES, "give permissions")?;
@@ -89,7 +89,7 @@ impl Integrations {
             Ok(vec![Effect::PutUser(Box::new(account(one))), Effect::PutMember(membership(one, permissions))])
         };
         let kind = IntegrationKind::Bot { secret: secret.clone(), commands: BTreeMap::new() };
-        Ok((self.rest_bot(&self.create_integration(action, wanted.name, kind, &equip).await?).await?, secret))
+        Ok((self.rest_bot(&self.create_integration(action, request.name, kind, &equip).await?).await?, secret))
     }
 
     /// A bot that the actor may control: whoever holds its token has its permissions and sees its rooms.
@@ -157,7 +157,7 @@ impl Integrations {
         &self,
         action: &Action,
         name: &str,
-        wanted: Option<rest::PutCommand>,
+        request: Option<rest::PutCommand>,
     ) -> Result<(), Refusal> {
         self.shared.context(action.by, action.community).await?.require(Permissions::NONE, "set commands")?;
         let id = EntryId::from_raw(action.by.raw());
@@ -165,12 +165,12 @@ impl Integrations {
             return Err(Refusal::new(ErrorCode::Forbidden, "a bot sets its own commands: use its token"));
         }
         check_command_name(name)?;
-        wanted.iter().try_for_each(|wanted| {
-            optional_line("description", wanted.description.clone(), NAME_CHARS_MAX).map(drop)
+        request.iter().try_for_each(|request| {
+            optional_line("description", request.description.clone(), NAME_CHARS_MAX).map(drop)
         })?;
         let edit = |one: &mut Integration, all: &[Integration]| {
             let IntegrationKind::Bot { commands, .. } = &mut one.kind else { return Ok(()) };
-            let Some(wanted) = wanted.clone() else {
+            let Some(request) = request.clone() else {
                 return commands.remove(name).map(drop).ok_or_else(|| Refusal::not_found("command"));
             };
             if all.iter().flat_map(commands_of).any(|other| other.name == name && other.bot != action.by) {
@@ -179,7 +179,7 @@ impl Integrations {
                     format!("another bot has `/{name}`: choose another name"),
                 ));
             }
-            commands.insert(name.to_owned(), wanted);
+            commands.insert(name.to_owned(), request);
             if commands.len() > COMMANDS_MAX {
                 return Err(Refusal::new(
                     ErrorCode::Conflict,

@@ -131,9 +131,9 @@ impl Integrations {
     pub async fn create_webhook(
         &self,
         action: &Action,
-        wanted: rest::CreateWebhook,
+        request: rest::CreateWebhook,
     ) -> Result<rest::MadeWebhook, Refusal> {
-        let rest::CreateWebhook { name, room, url, filter } = wanted;
+        let rest::CreateWebhook { name, room, url, filter } = request;
         self.managed(action).await?;
         check_filter(&filter)?;
         let (one, secret) = match (room, url) {

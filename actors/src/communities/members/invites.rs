@@ -49,19 +49,19 @@ impl Members {
         &self,
         caller: Caller,
         community: CommunityId,
-        wanted: rest::CreateInvite,
+        request: rest::CreateInvite,
         code: String,
     ) -> Result<rest::Invite, Refusal> {
         let context = self.shared.require(caller, community, Permissions::INVITE, "make invites").await?;
-        if wanted.max_uses == Some(0) {
+        if request.max_uses == Some(0) {
             return Err(Refusal::field("max_uses", "`max_uses` must be at least 1"));
         }
-        if wanted.expires_in_s.is_some_and(|life| life == 0 || life > EXPIRES_IN_S_MAX) {
+        if request.expires_in_s.is_some_and(|life| life == 0 || life > EXPIRES_IN_S_MAX) {
             let message = format!("`expires_in_s` must be from 1 to {EXPIRES_IN_S_MAX}");
             return Err(Refusal::field("expires_in_s", message));
         }
         let mut roles = BTreeSet::new();
-        for id in &wanted.roles {
+        for id in &request.roles {
             let role = id.parse().ok().and_then(|id| context.policy.role(id));
             let role = role
                 .ok_or_else(|| Refusal::field("roles", "`roles` names a role that this community does not have"))?;
@@ -71,9 +71,9 @@ impl Members {
         let now = self.shared.env.now();
         let life_ms = |life: u64| i64::try_from(life * 1_000).unwrap_or(i64::MAX);
         let invite = metadata::Invite {
-            max_uses: wanted.max_uses,
+            max_uses: request.max_uses,
             roles: roles.into_iter().collect(),
-            expires_at: wanted.expires_in_s.map(|life| now.plus_ms(life_ms(life))),
+            expires_at: request.expires_in_s.map(|life| now.plus_ms(life_ms(life))),
             ..metadata::Invite::new(code, community, caller.user, now)
         };
         let decide = |state: &State| {
@@ -191,14 +191,14 @@ impl Members {
     async fn add_by_invite(&self, caller: Caller, invite: &metadata::Invite) -> Result<rest::Joined, Refusal> {
         let joined = self.add_member(caller, invite.community, Admission::Invite(invite)).await;
         if joined.is_err() {
-            self.give_back(caller, invite).await;
+            self.refund_use(caller, invite).await;
         }
         joined
     }
 
     /// Refunds a use, unless the caller became a member despite the error. If that cannot be determined, the use
     /// stays consumed, so that no invite exceeds its limit.
-    async fn give_back(&self, caller: Caller, invite: &metadata::Invite) {
+    async fn refund_use(&self, caller: Caller, invite: &metadata::Invite) {
         let deps = &self.shared;
         // After this, everything the community's log has accepted is either on disk or never will be.
         deps.appenders.of(deps.env.shard_of(invite.community.log())).barrier().await;

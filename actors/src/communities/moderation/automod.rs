@@ -30,8 +30,8 @@ use crate::{
 };
 
 /// The permission to read, test and change the rules, and its description for refusals.
-pub(crate) const RIGHT: Permissions = Permissions::MANAGE_COMMUNITY;
-pub(crate) const WHAT: &str = "manage automod";
+pub(crate) const PERMISSION: Permissions = Permissions::MANAGE_COMMUNITY;
+pub(crate) const PERMISSION_TEXT: &str = "manage automod";
 
 impl Moderation {
     /// The rules, by id.
@@ -39,7 +39,7 @@ impl Moderation {
     /// # Errors
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn automod_rules(&self, caller: Caller, id: CommunityId) -> Result<Vec<AutomodRule>, Refusal> {
-        Ok(self.shared.require(caller, id, RIGHT, WHAT).await?.policy.automod.clone())
+        Ok(self.shared.require(caller, id, PERMISSION, PERMISSION_TEXT).await?.policy.automod.clone())
     }
 
     /// Replaces the rule `id`, or creates one.
@@ -53,7 +53,7 @@ impl Moderation {
         settings: AutomodSettings,
     ) -> Result<AutomodRule, Refusal> {
         let context = self.shared.context(action.by, action.community).await?;
-        context.require(RIGHT, WHAT)?;
+        context.require(PERMISSION, PERMISSION_TEXT)?;
         if settings.action == AutomodAction::Timeout {
             context.require(Permissions::TIMEOUT, "time members out")?;
         }
@@ -139,7 +139,7 @@ fn replaced(
     must_exist: bool,
     after: Option<&AutomodRule>,
 ) -> Result<Option<Decision>, Refusal> {
-    state.actor.require(RIGHT, WHAT)?;
+    state.actor.require(PERMISSION, PERMISSION_TEXT)?;
     let before = state.policy().automod.iter().find(|rule| rule.id == id);
     let Some(named) = after.or(before).filter(|_| before.is_some() || !must_exist) else {
         return Err(Refusal::not_found("rule"));

@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use hubbub_storage::metadata::SanctionKind;
 use tokio::time::Instant;
 
-use super::{Moderation, sanctions::right_for};
+use super::{Moderation, sanctions::permission_for};
 use crate::{
     answer::busy,
     caller::Caller,
@@ -30,26 +30,26 @@ impl Moderation {
     pub async fn act_on_members(
         &self,
         action: &Action,
-        wanted: &MemberActions,
+        request: &MemberActions,
     ) -> Result<MemberActionResults, Refusal> {
-        let (right, what) = match wanted.action {
-            MemberAction::Ban => right_for(SanctionKind::Ban),
-            MemberAction::Timeout => right_for(SanctionKind::Timeout),
+        let (permission, what) = match request.action {
+            MemberAction::Ban => permission_for(SanctionKind::Ban),
+            MemberAction::Timeout => permission_for(SanctionKind::Timeout),
             MemberAction::Kick => (Permissions::KICK, "remove members"),
             MemberAction::AddRole | MemberAction::RemoveRole => (Permissions::MANAGE_ROLES, "manage roles"),
         };
-        self.shared.context(action.by, action.community).await?.require(right, what)?;
-        if !(1..=SELECTED_MEMBERS_MAX).contains(&wanted.users.len()) {
+        self.shared.context(action.by, action.community).await?.require(permission, what)?;
+        if !(1..=SELECTED_MEMBERS_MAX).contains(&request.users.len()) {
             return Err(Refusal::field("users", format!("`users` names from 1 to {SELECTED_MEMBERS_MAX} members")));
         }
         let (mut done, mut refused) = (Vec::new(), Vec::new());
         let (mut seen, begun) = (HashSet::new(), Instant::now());
-        for &user in &wanted.users {
+        for &user in &request.users {
             if !seen.insert(user) {
                 continue;
             }
             let outcome = if begun.elapsed() < TIME_MAX {
-                Box::pin(self.act_on(action, user, wanted)).await
+                Box::pin(self.act_on(action, user, request)).await
             } else {
                 Err(busy())
             };
@@ -63,10 +63,10 @@ impl Moderation {
         Ok(MemberActionResults { done, refused })
     }
 
-    async fn act_on(&self, action: &Action, user: UserId, wanted: &MemberActions) -> Result<(), Refusal> {
+    async fn act_on(&self, action: &Action, user: UserId, request: &MemberActions) -> Result<(), Refusal> {
         let missing = |field: &str| Refusal::field(field, format!("this action needs `{field}`"));
-        let MemberActions { role, for_s, purge_s, close_reports, .. } = *wanted;
-        match wanted.action {
+        let MemberActions { role, for_s, purge_s, close_reports, .. } = *request;
+        match request.action {
             MemberAction::Ban => {
                 let ban = CreateBan { for_s, purge_s, close_reports, ..CreateBan::default() };
                 self.impose_ban(action, user, &ban, false).await.map(drop)
@@ -81,7 +81,7 @@ impl Moderation {
             }
             MemberAction::Timeout => self.time_out(action, user, for_s.ok_or_else(|| missing("for_s"))?).await,
             MemberAction::AddRole | MemberAction::RemoveRole => {
-                let (role, holds) = (role.ok_or_else(|| missing("role"))?, wanted.action == MemberAction::AddRole);
+                let (role, holds) = (role.ok_or_else(|| missing("role"))?, request.action == MemberAction::AddRole);
                 Roles::new(&self.shared).set_member_role(action, user, role, holds).await
             }
         }

@@ -15,7 +15,7 @@ use hubbub_storage::Window;
 
 use super::{
     Moderation,
-    automod::{RIGHT, WHAT},
+    automod::{PERMISSION, PERMISSION_TEXT},
 };
 use crate::{
     answer::{OrUnavailable as _, unavailable},
@@ -44,7 +44,7 @@ impl Moderation {
         id: CommunityId,
         settings: AutomodSettings,
     ) -> Result<AutomodTrial, Refusal> {
-        self.shared.require(caller, id, RIGHT, WHAT).await?;
+        self.shared.require(caller, id, PERMISSION, PERMISSION_TEXT).await?;
         let rule = CompiledRule::new(&settings)?;
         let newest = self.newest_messages(caller.user, id).await?;
         self.shared

@@ -19,7 +19,7 @@ use super::Moderation;
 use crate::{answer::OrUnavailable as _, caller::Caller, communities::shared::Action, permissions::MemberContext};
 
 /// Any one of these is enough.
-const RIGHTS: [Permissions; 3] = [Permissions::TIMEOUT, Permissions::KICK, Permissions::BAN];
+const PERMISSIONS: [Permissions; 3] = [Permissions::TIMEOUT, Permissions::KICK, Permissions::BAN];
 /// The actions of the audit log that are part of a history.
 const SANCTIONS: [(&str, MemberRecordKind); 4] = [
     ("member.timed_out", MemberRecordKind::Timeout),
@@ -44,8 +44,8 @@ fn of_sanction(AuditEntry { id, ts, by, action, reason, .. }: AuditEntry) -> Opt
 struct HistoryAccess {
     actor: MemberContext,
     subject: MemberContext,
-    /// The first of [`RIGHTS`] that the actor has.
-    right: Permissions,
+    /// The first of [`PERMISSIONS`] that the actor has.
+    permission: Permissions,
     is_erased: bool,
     /// The subject, and the imported people whom the subject has claimed.
     people: Vec<UserId>,
@@ -53,15 +53,18 @@ struct HistoryAccess {
 
 impl HistoryAccess {
     fn check_outranks(&self) -> Result<(), Refusal> {
-        self.actor.check_outranks(&self.subject, self.right)
+        self.actor.check_outranks(&self.subject, self.permission)
     }
 }
 
 impl Moderation {
     async fn history_access(&self, by: UserId, id: CommunityId, user: UserId) -> Result<HistoryAccess, Refusal> {
         let actor = self.shared.context(by, id).await?;
-        let right = RIGHTS.into_iter().find(|right| actor.in_community().has(*right)).unwrap_or(RIGHTS[0]);
-        actor.require(right, "time out, remove or ban members")?;
+        let permission = PERMISSIONS
+            .into_iter()
+            .find(|permission| actor.in_community().has(*permission))
+            .unwrap_or(PERMISSIONS[0]);
+        actor.require(permission, "time out, remove or ban members")?;
         let account = self.shared.metadata_cache.user(user).await?.ok_or_else(|| Refusal::not_found("user"))?;
         if user == by || account.claimed_by == Some(by) {
             return Err(Refusal::new(ErrorCode::Forbidden, "only other moderators see and change your history"));
@@ -70,7 +73,7 @@ impl Moderation {
         let claims = self.shared.env.store.claims_of(user).await.or_unavailable()?;
         let claimed = claims.iter().filter(|claim| claim.person.community == id).map(|claim| claim.person.user);
         let people = claimed.chain([user]).collect();
-        Ok(HistoryAccess { actor, subject, right, is_erased: account.is_erased(), people })
+        Ok(HistoryAccess { actor, subject, permission, is_erased: account.is_erased(), people })
     }
 
     async fn notes_about(&self, access: &HistoryAccess) -> Result<Vec<Note>, Refusal> {

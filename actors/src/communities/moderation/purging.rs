@@ -21,8 +21,8 @@ use crate::{
 };
 
 /// Initial and maximum number of events scanned per read. Most rooms are quiet.
-const STRETCH_MIN: u64 = 64;
-const STRETCH_MAX: u64 = 32_768;
+const CHUNK_MIN: u64 = 64;
+const CHUNK_MAX: u64 = 32_768;
 
 /// The job that removes what a banned user has written in the community at `since` or later; nothing if that is
 /// `banned_at`.
@@ -75,7 +75,7 @@ impl Moderation {
         time: &RangeInclusive<Timestamp>,
     ) -> Result<Vec<Seq>, Refusal> {
         let store = &self.shared.env.store;
-        let (mut found, mut until, mut stretch) = (Vec::new(), head, STRETCH_MIN);
+        let (mut found, mut until, mut stretch) = (Vec::new(), head, CHUNK_MIN);
         while until > Seq(0) {
             let after = Seq(until.0.saturating_sub(stretch));
             let theirs = store.messages_by(room, user, after, until).await.or_unavailable()?;
@@ -89,7 +89,7 @@ impl Moderation {
             {
                 break;
             }
-            (until, stretch) = (after, STRETCH_MAX.min(stretch * 8));
+            (until, stretch) = (after, CHUNK_MAX.min(stretch * 8));
         }
         Ok(found)
     }

@@ -45,15 +45,15 @@ impl Moderation {
     pub async fn set_raid_mode(
         &self,
         action: &Action,
-        wanted: Option<&StartRaidMode>,
+        request: Option<&StartRaidMode>,
     ) -> Result<RaidMode, Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::BAN, "ban members")?;
-            let (before, after) = (current(state.policy(), state.actor.now), changed(state, wanted)?);
+            let (before, after) = (current(state.policy(), state.actor.now), changed(state, request)?);
             if after == before {
                 return Ok(None);
             }
-            let audit = state.audit(if wanted.is_some() { "raid_mode.started" } else { "raid_mode.ended" });
+            let audit = state.audit(if request.is_some() { "raid_mode.started" } else { "raid_mode.ended" });
             let audit =
                 audit.about(&state.id(), &state.actor.community.name).with_changes(&json!(before), &json!(after));
             Ok(Some(Decision {
@@ -70,13 +70,14 @@ impl Moderation {
         };
         let state = self.shared.audited_change(action, action.by, &decide).await?;
         self.announce_raid_mode(action.community).await;
-        changed(&state, wanted)
+        changed(&state, request)
     }
 
     async fn announce_raid_mode(&self, community: CommunityId) {
         let mut moderators = BTreeSet::new();
-        for right in [Permissions::BAN, Permissions::KICK, Permissions::TIMEOUT, Permissions::MANAGE_MESSAGES] {
-            let holders = GetAudience { community, who: Who::Holders(right.0), without_sync: false };
+        for permission in [Permissions::BAN, Permissions::KICK, Permissions::TIMEOUT, Permissions::MANAGE_MESSAGES]
+        {
+            let holders = GetAudience { community, who: Who::Holders(permission.0), without_sync: false };
             moderators.extend(self.shared.notifier.audience(holders).await);
         }
         let changed = Map::from_iter([("raid_mode_changed".to_owned(), true.into())]);
@@ -89,11 +90,11 @@ fn current(policy: &Policy, now: Timestamp) -> RaidMode {
 }
 
 /// Prolonging raid mode keeps its newcomers restricted.
-fn changed(state: &State, wanted: Option<&StartRaidMode>) -> Result<RaidMode, Refusal> {
-    let (Some(wanted), now) = (wanted, state.actor.now) else { return Ok(RaidMode::default()) };
-    let until = now.plus_ms(milliseconds("for_s", wanted.for_s.unwrap_or(DEFAULT_S), 1, LIMIT_S)?);
+fn changed(state: &State, request: Option<&StartRaidMode>) -> Result<RaidMode, Refusal> {
+    let (Some(request), now) = (request, state.actor.now) else { return Ok(RaidMode::default()) };
+    let until = now.plus_ms(milliseconds("for_s", request.for_s.unwrap_or(DEFAULT_S), 1, LIMIT_S)?);
     let joined_after =
-        now.plus_ms(-milliseconds("newcomers_s", wanted.newcomers_s.unwrap_or(DEFAULT_S), 0, LIMIT_S)?);
+        now.plus_ms(-milliseconds("newcomers_s", request.newcomers_s.unwrap_or(DEFAULT_S), 0, LIMIT_S)?);
     let earlier = current(state.policy(), now).joined_after.unwrap_or(joined_after);
     Ok(RaidMode { until: Some(until), joined_after: Some(joined_after.min(earlier)) })
 }

@@ -20,10 +20,10 @@ use super::Moderation;
 use crate::{answer::OrUnavailable as _, caller::Caller, communities::shared::Action, peers::wire::Who};
 
 /// The right to work on the queue.
-const RIGHT: Permissions = Permissions::MANAGE_MESSAGES;
+const PERMISSION: Permissions = Permissions::MANAGE_MESSAGES;
 /// Limits on open reports per member and from automod.
-const OF_MEMBER_MAX: u64 = 25;
-const OF_AUTOMOD_MAX: u64 = 10_000;
+const MEMBER_REPORTS_MAX: u64 = 25;
+const AUTOMOD_REPORTS_MAX: u64 = 10_000;
 /// Reports within this time are announced together, since each announcement asks every node who is connected.
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 
@@ -35,10 +35,15 @@ impl Moderation {
     ///
     /// # Errors
     /// `bad_request`, `conflict` past the limit, `forbidden`, `not_found`, `unavailable`.
-    pub async fn report(&self, caller: Caller, id: CommunityId, wanted: rest::CreateReport) -> Result<(), Refusal> {
+    pub async fn report(
+        &self,
+        caller: Caller,
+        id: CommunityId,
+        request: rest::CreateReport,
+    ) -> Result<(), Refusal> {
         let now = self.shared.require(caller, id, Permissions::NONE, "report here").await?.now;
-        let reason = line("reason", wanted.reason, REASON_CHARS_MAX)?;
-        let user = match (wanted.room, wanted.seq, wanted.user) {
+        let reason = line("reason", request.reason, REASON_CHARS_MAX)?;
+        let user = match (request.room, request.seq, request.user) {
             (Some(room), Some(seq), None) => {
                 let is_here = self.shared.room_metadata(caller, room).await?.0.community == Some(id);
                 let message = self.shared.env.store.message(room, seq).await.or_unavailable()?;
@@ -59,12 +64,13 @@ impl Moderation {
         };
         let report = Report::new(id, EntryId::from_raw(self.shared.env.next_id()), user, reason, now);
         let _lock = self.shared.user_locks.lock(caller.user).await;
-        self.add_report(Report { reporter: Some(caller.user), room: wanted.room, seq: wanted.seq, ..report }).await
+        self.add_report(Report { reporter: Some(caller.user), room: request.room, seq: request.seq, ..report })
+            .await
     }
 
     pub(crate) async fn add_report(&self, report: Report) -> Result<(), Refusal> {
         let (store, id) = (&self.shared.env.store, report.community);
-        let max = if report.reporter.is_some() { OF_MEMBER_MAX } else { OF_AUTOMOD_MAX };
+        let max = if report.reporter.is_some() { MEMBER_REPORTS_MAX } else { AUTOMOD_REPORTS_MAX };
         if store.report_count(id, report.reporter).await.or_unavailable()? >= max {
             let message =
                 format!("{max} of your reports are still waiting: try again once a moderator has seen them");
@@ -81,14 +87,14 @@ impl Moderation {
         tokio::time::sleep(ANNOUNCE_AFTER).await;
         self.shared.announcing_reports.lock().remove(&id);
         self.shared
-            .push_to_members(id, Who::Holders(RIGHT.0), Map::from_iter([("reports".to_owned(), true.into())]))
+            .push_to_members(id, Who::Holders(PERMISSION.0), Map::from_iter([("reports".to_owned(), true.into())]))
             .await;
     }
 
     /// Checks that a user may work on the queue, and returns whose reports are hidden from them.
     async fn hidden_subject(&self, user: UserId, id: CommunityId) -> Result<Option<UserId>, Refusal> {
         let context = self.shared.context(user, id).await?;
-        context.require(RIGHT, "manage messages")?;
+        context.require(PERMISSION, "manage messages")?;
         Ok((!context.is_owner()).then_some(user))
     }
 

@@ -36,7 +36,7 @@ const BAN_S_MAX: u64 = 3_653 * 24 * 3_600;
 const PURGE_S_MAX: u64 = 7 * 24 * 3_600;
 
 /// The permission that a kind of sanction needs, and its description for refusals.
-pub(super) const fn right_for(kind: SanctionKind) -> (Permissions, &'static str) {
+pub(super) const fn permission_for(kind: SanctionKind) -> (Permissions, &'static str) {
     match kind {
         SanctionKind::Ban => (Permissions::BAN, "ban members"),
         SanctionKind::Timeout => (Permissions::TIMEOUT, "time members out"),
@@ -53,9 +53,9 @@ pub(crate) fn milliseconds(field: &str, seconds: u64, min: u64, max: u64) -> Res
 
 /// Checks that the actor may impose or lift a sanction on the subject.
 fn check_may(state: &State, kind: SanctionKind) -> Result<(), Refusal> {
-    let (right, what) = right_for(kind);
-    state.actor.require(right, what)?;
-    state.actor.check_outranks(&state.subject, right)
+    let (permission, what) = permission_for(kind);
+    state.actor.require(permission, what)?;
+    state.actor.check_outranks(&state.subject, permission)
 }
 
 /// The decision to time the subject out for `ms`, on behalf of whoever `audit` names.
@@ -89,9 +89,9 @@ impl Moderation {
         &self,
         action: &Action,
         user: UserId,
-        wanted: &rest::CreateBan,
+        request: &rest::CreateBan,
     ) -> Result<Vec<EntryId>, Refusal> {
-        self.impose_ban(action, user, wanted, true).await
+        self.impose_ban(action, user, request, true).await
     }
 
     /// Without `waits`, the job is left to the queue.
@@ -99,18 +99,18 @@ impl Moderation {
         &self,
         action: &Action,
         user: UserId,
-        wanted: &rest::CreateBan,
+        request: &rest::CreateBan,
         waits: bool,
     ) -> Result<Vec<EntryId>, Refusal> {
-        let length = wanted.for_s.map(|seconds| milliseconds("for_s", seconds, 1, BAN_S_MAX)).transpose()?;
-        let purge = milliseconds("purge_s", wanted.purge_s.unwrap_or(0), 0, PURGE_S_MAX)?;
+        let length = request.for_s.map(|seconds| milliseconds("for_s", seconds, 1, BAN_S_MAX)).transpose()?;
+        let purge = milliseconds("purge_s", request.purge_s.unwrap_or(0), 0, PURGE_S_MAX)?;
         let exists = self.shared.metadata_cache.user(user).await?.is_some();
         let (by, community, banned_at) = (action.by, action.community, self.shared.env.now());
         let wanted_purge = Purge { community, by, user, since: banned_at.plus_ms(-purge), banned_at };
         let has_work = purge > 0 || !Integrations::new(&self.shared).made_by(community, user).await?.is_empty();
         let jobs = &self.shared.env.jobs;
         let job = has_work.then(|| if waits { jobs.leased_job(&wanted_purge) } else { jobs.job(&wanted_purge) });
-        let upheld = if wanted.close_reports { self.upholding(action, user).await? } else { Vec::new() };
+        let upheld = if request.close_reports { self.upholding(action, user).await? } else { Vec::new() };
         let decide = |state: &State| {
             check_may(state, SanctionKind::Ban)?;
             if !exists {
@@ -129,8 +129,8 @@ impl Moderation {
                 .member
                 .as_ref()
                 .and_then(|member| member.invite.clone())
-                .filter(|_| wanted.revoke_invite);
-            let changes = json!({"until": until, "purge_s": wanted.purge_s, "revoked_invite": invite});
+                .filter(|_| request.revoke_invite);
+            let changes = json!({"until": until, "purge_s": request.purge_s, "revoked_invite": invite});
             // Also for a non-member, who may be joining at this moment.
             let mut effects = state.removal();
             effects.extend(
@@ -149,7 +149,7 @@ impl Moderation {
         };
         self.shared.audited_change(action, user, &decide).await?;
         self.recheck_conversations(user).await;
-        if wanted.close_reports {
+        if request.close_reports {
             self.uphold_all(action, user).await?;
         }
         let Some(job) = job.filter(|_| waits) else { return Ok(Vec::new()) };
@@ -234,8 +234,8 @@ impl Moderation {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<rest::Sanction>, Refusal> {
-        let (right, what) = right_for(kind);
-        let now = self.shared.require(caller, id, right, what).await?.now;
+        let (permission, what) = permission_for(kind);
+        let now = self.shared.require(caller, id, permission, what).await?.now;
         let found = self.shared.env.store.sanctions(id, kind, now, after, limit).await.or_unavailable()?;
         self.rest_sanctions(caller, found).await
     }
@@ -251,8 +251,9 @@ impl Moderation {
         kind: SanctionKind,
         user: UserId,
     ) -> Result<rest::Sanction, Refusal> {
-        let ((right, what), is_own) = (right_for(kind), user == caller.user);
-        let now = self.shared.require(caller, id, if is_own { Permissions::NONE } else { right }, what).await?.now;
+        let ((permission, what), is_own) = (permission_for(kind), user == caller.user);
+        let now =
+            self.shared.require(caller, id, if is_own { Permissions::NONE } else { permission }, what).await?.now;
         let mut found = self.shared.env.store.sanctions_of(id, user).await.or_unavailable()?;
         found.retain(|sanction| sanction.kind == kind && sanction.is_active(now));
         let shown =

@@ -54,14 +54,14 @@ impl Roles {
         caller: Caller,
         room: RoomId,
         subject: SubjectId,
-        wanted: SetOverwrite,
+        request: SetOverwrite,
         reason: Option<String>,
     ) -> Result<(), Refusal> {
         let action = Action { by: caller.user, community: self.managed_room(caller, room).await?.1, reason };
         let is_listed = self.shared.metadata_cache.room_member(room, caller.user).await?;
         let decide = |state: &State| {
             let (before, own) = room_and_permissions(state, room, is_listed)?;
-            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else {
+            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, request)? else {
                 return Ok(None);
             };
             Ok(Some(Decision {

@@ -104,7 +104,7 @@ impl RoomManager {
         action: &Action,
         name: &str,
         subject: SubjectId,
-        wanted: SetOverwrite,
+        request: SetOverwrite,
     ) -> Result<(), Refusal> {
         let listed = self.shared.metadata_cache.own_rooms(action.by).await?;
         let webhooks = WebhookOverwrites::of(&self.shared, action.community).await?;
@@ -126,7 +126,7 @@ impl RoomManager {
             if !own.has(Permissions::MANAGE_ROLES) {
                 return Err(Refusal::forbidden("manage roles in all rooms of this category"));
             }
-            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, wanted)? else {
+            let Some(change) = OverwriteChange::of(state, own, &before.overwrites, subject, request)? else {
                 return Ok(None);
             };
             let policy =

@@ -175,7 +175,7 @@ impl RoomManager {
         caller: Caller,
         forum: RoomId,
         key: MessageKey,
-        wanted: CreatePost,
+        request: CreatePost,
     ) -> Result<Thread, Refusal> {
         let access = self.shared.metadata_cache.access(caller.user, forum).await?;
         if access.room.kind != RoomKind::Forum {
@@ -184,9 +184,9 @@ impl RoomManager {
         if !access.permissions.has(Permissions::SEND | Permissions::CREATE_THREAD | Permissions::HISTORY) {
             return Err(Refusal::forbidden("post in this forum"));
         }
-        let title = names::checked("title", wanted.title)?;
-        settings::check_post_tags(&access.room, &wanted.tags, &[])?;
-        let post = NewPost { files: wanted.files, ..NewPost::of(key, wanted.text) };
-        self.shared.rooms.start_post(caller, access, post, title, wanted.tags).await
+        let title = names::checked("title", request.title)?;
+        settings::check_post_tags(&access.room, &request.tags, &[])?;
+        let post = NewPost { files: request.files, ..NewPost::of(key, request.text) };
+        self.shared.rooms.start_post(caller, access, post, title, request.tags).await
     }
 }

@@ -7,8 +7,8 @@ use super::{Shared, rest_community_with};
 use crate::answer::OrUnavailable as _;
 
 /// Counting reads a row for each person, so counts above this are kept for a while.
-const COUNTED_ANEW_MAX: u64 = 1_000;
-const KEPT_MS: u64 = 60_000;
+const UNCACHED_COUNT_MAX: u64 = 1_000;
+const CACHE_TTL_MS: u64 = 60_000;
 
 impl Shared {
     /// The community for an invite or the directory.
@@ -31,14 +31,14 @@ impl Shared {
         let (counts, now) = (&self.imported_counts, self.env.now());
         let kept = {
             let mut counts = counts.lock();
-            counts.retain(|_, (_, at)| now.ms_since(*at) < KEPT_MS);
+            counts.retain(|_, (_, at)| now.ms_since(*at) < CACHE_TTL_MS);
             counts.get(&id).map(|(count, _)| *count)
         };
         if let Some(count) = kept {
             return Ok(count);
         }
         let count = self.env.store.imported_member_count(id).await.or_unavailable()?;
-        if count > COUNTED_ANEW_MAX {
+        if count > UNCACHED_COUNT_MAX {
             counts.lock().insert(id, (count, now));
         }
         Ok(count)

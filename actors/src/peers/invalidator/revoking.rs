@@ -92,8 +92,10 @@ impl Invalidator {
             Scope::Community(id) if has_left => Some(id),
             _ => None,
         };
-        join_all(lost.iter().flat_map(|(user, rooms)| self.tell_sessions(*user, rooms, left)).collect::<Vec<_>>())
-            .await;
+        join_all(
+            lost.iter().flat_map(|(user, rooms)| self.notify_sessions(*user, rooms, left)).collect::<Vec<_>>(),
+        )
+        .await;
     }
 
     /// The local followers and member list watchers of the rooms in `scope`, optionally limited to the user `only`.
@@ -157,7 +159,7 @@ impl Invalidator {
         for room in rooms {
             self.leave_relay(*room, users).await;
         }
-        join_all(users.iter().flat_map(|user| self.tell_sessions(*user, rooms, *community)).collect::<Vec<_>>())
+        join_all(users.iter().flat_map(|user| self.notify_sessions(*user, rooms, *community)).collect::<Vec<_>>())
             .await;
     }
 
@@ -173,7 +175,7 @@ impl Invalidator {
 
     /// Tells a user's sessions which rooms are lost, and which community. Each receiver resolves once its session has
     /// acted on that, or has ended.
-    fn tell_sessions(
+    fn notify_sessions(
         &self,
         user: UserId,
         rooms: &[RoomId],

@@ -14,23 +14,23 @@ impl Notifier {
         self.audience(GetAudience { community, who: Who::Members, without_sync: false }).await
     }
 
-    /// The users on all nodes that `wanted` describes, each once.
-    pub(crate) async fn audience(&self, wanted: GetAudience) -> Vec<UserId> {
+    /// The users on all nodes that `request` describes, each once.
+    pub(crate) async fn audience(&self, request: GetAudience) -> Vec<UserId> {
         let (mut users, (answers, older)) =
-            tokio::join!(self.audience_here(&wanted), self.peers.request_all_or_older::<ConnectedUsers>(&wanted));
+            tokio::join!(self.audience_here(&request), self.peers.request_all_or_older::<ConnectedUsers>(&request));
         users.extend(answers.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));
         // Nodes of an earlier release can only list their members, none of whom has the intent `sync`.
-        let unjudged = self.peers.connected_users(&older, Some(wanted.community)).await;
-        users.extend(self.among(unjudged, &wanted).await);
+        let unjudged = self.peers.connected_users(&older, Some(request.community)).await;
+        users.extend(self.among(unjudged, &request).await);
         users.sort_unstable();
         users.dedup();
         users
     }
 
     /// The same on this node.
-    pub(crate) async fn audience_here(&self, wanted: &GetAudience) -> Vec<UserId> {
-        let users = if wanted.without_sync { self.sessions.users_without_sync() } else { self.sessions.users() };
-        self.among(users, wanted).await
+    pub(crate) async fn audience_here(&self, request: &GetAudience) -> Vec<UserId> {
+        let users = if request.without_sync { self.sessions.users_without_sync() } else { self.sessions.users() };
+        self.among(users, request).await
     }
 
     /// Users with a session here; with a community, its members among them.
@@ -39,15 +39,15 @@ impl Notifier {
         self.audience_here(&GetAudience { community, who: Who::Members, without_sync: false }).await
     }
 
-    /// Those of `users` that match `wanted`, as far as their metadata can be read.
-    async fn among(&self, mut users: Vec<UserId>, wanted: &GetAudience) -> Vec<UserId> {
-        if let Who::Users(named) = &wanted.who {
+    /// Those of `users` that match `request`, as far as their metadata can be read.
+    async fn among(&self, mut users: Vec<UserId>, request: &GetAudience) -> Vec<UserId> {
+        if let Who::Users(named) = &request.who {
             users.retain(|user| named.binary_search(user).is_ok());
         }
         self.metadata_cache.read_ahead(&users).await;
         let mut found = Vec::new();
         for user in users {
-            if self.is_among(user, wanted).await {
+            if self.is_among(user, request).await {
                 found.push(user);
             }
             tokio::task::coop::consume_budget().await;

@@ -18,9 +18,9 @@ use crate::{
 };
 
 /// Minimum interval between online counts sent to one node.
-const PEOPLE_EVERY: Duration = Duration::from_secs(2);
+const ONLINE_COUNT_INTERVAL: Duration = Duration::from_secs(2);
 /// Pause before a node that is behind is sent the newest seq again.
-const BEHIND_EVERY: Duration = Duration::from_millis(100);
+const HEAD_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 impl RoomState {
     /// Subscribes the local relay.
@@ -61,7 +61,7 @@ impl RoomState {
             let _ = reply.send(self.committed);
         }
         self.nodes_behind.clone_from(&self.subscriber_nodes);
-        self.send_head_to_those_behind();
+        self.send_head_to_lagging();
     }
 
     pub(super) fn send_to_nodes(&mut self, deliveries: &[Delivery]) {
@@ -82,7 +82,7 @@ impl RoomState {
             }
         }
         gone.into_iter().for_each(|node| self.unsubscribe_node(node));
-        self.are_behind(behind);
+        self.mark_behind(behind);
     }
 
     /// The nodes to send an event to, each with those that it forwards it to. A node that is behind is left out.
@@ -94,9 +94,9 @@ impl RoomState {
         there.into_iter().map(|to| Branch { to, onward: Vec::new() }).collect()
     }
 
-    fn are_behind(&mut self, nodes: Vec<NodeId>) {
+    fn mark_behind(&mut self, nodes: Vec<NodeId>) {
         if !nodes.is_empty() && self.nodes_behind.is_empty() {
-            self.me.send_after(BEHIND_EVERY, || RoomMessage::SendHead(Vec::new()));
+            self.me.send_after(HEAD_RETRY_INTERVAL, || RoomMessage::SendHead(Vec::new()));
         }
         self.nodes_behind.extend(nodes);
     }
@@ -104,13 +104,13 @@ impl RoomState {
     /// Sends the head to nodes that are behind, or marks the subscribers among `nodes` as behind.
     pub(super) fn send_head(&mut self, nodes: Vec<NodeId>) {
         if nodes.is_empty() {
-            self.send_head_to_those_behind();
+            self.send_head_to_lagging();
         } else {
-            self.are_behind(nodes.into_iter().filter(|node| self.subscriber_nodes.contains(node)).collect());
+            self.mark_behind(nodes.into_iter().filter(|node| self.subscriber_nodes.contains(node)).collect());
         }
     }
 
-    fn send_head_to_those_behind(&mut self) {
+    fn send_head_to_lagging(&mut self) {
         for node in std::mem::take(&mut self.nodes_behind) {
             match self.deps.links.send_head(self.room, node, self.committed) {
                 SendOutcome::Sent => {}
@@ -119,11 +119,11 @@ impl RoomState {
             }
         }
         if !self.nodes_behind.is_empty() {
-            self.me.send_after(BEHIND_EVERY, || RoomMessage::SendHead(Vec::new()));
+            self.me.send_after(HEAD_RETRY_INTERVAL, || RoomMessage::SendHead(Vec::new()));
         }
     }
 
-    /// Sends changed online counts to nodes, at most once per [`PEOPLE_EVERY`].
+    /// Sends changed online counts to nodes, at most once per [`ONLINE_COUNT_INTERVAL`].
     pub(super) fn people_changed(&mut self) {
         if !self.people_counts.timer {
             self.send_people();
@@ -150,7 +150,7 @@ impl RoomState {
         }
         self.people_counts.timer = again;
         if again {
-            self.me.send_after(PEOPLE_EVERY, || RoomMessage::SendPeople { timer: true });
+            self.me.send_after(ONLINE_COUNT_INTERVAL, || RoomMessage::SendPeople { timer: true });
         }
     }
 }

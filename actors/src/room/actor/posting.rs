@@ -124,11 +124,11 @@ impl RoomState {
             effects,
             // The importer waits for each batch, so lingering would only slow it down.
             may_linger: !is_archive && !std::mem::take(&mut self.has_waited),
-            handed_in: tokio::time::Instant::now(),
+            submitted_at: tokio::time::Instant::now(),
         };
         self.deps.env.meters.live_appends.fetch_add(u64::from(!is_archive), Ordering::Relaxed);
-        let handed_in = self.deps.env.meters.stamp();
-        self.deps.env.meters.queue.observe(asked, handed_in);
+        let submitted_at = self.deps.env.meters.stamp();
+        self.deps.env.meters.queue.observe(asked, submitted_at);
         let mut taken = Vec::with_capacity(accepted.len());
         for Accepted { event, reply } in accepted {
             let message = event.target().and_then(|seq| self.messages.get(&seq));
@@ -142,9 +142,9 @@ impl RoomState {
             let commit = child_span(&reply, "commit");
             commit.set_id("hubbub.room", self.room);
             commit.set_number("hubbub.seq", event.seq.0);
-            taken.push((InFlight { event, frame, reply, repeats: Vec::new(), handed_in, commit }, side_effects));
+            taken.push((InFlight { event, frame, reply, repeats: Vec::new(), submitted_at, commit }, side_effects));
         }
-        if appender.hand_in(Box::new(append)).is_err() {
+        if appender.submit(Box::new(append)).is_err() {
             refuse_all(taken.into_iter().map(|(in_flight, _)| in_flight.reply));
             return;
         }
@@ -177,11 +177,11 @@ impl RoomState {
         let (mut unanswered, mut fan_outs) = (Vec::with_capacity(events), Vec::new());
         let (before, mut newest, mut deletes) = (self.committed, NewestMessage::default(), false);
         for in_flight in self.in_flight.drain(..events.min(self.in_flight.len())) {
-            let InFlight { event, frame, reply, repeats, handed_in, commit } = in_flight;
+            let InFlight { event, frame, reply, repeats, submitted_at, commit } = in_flight;
             drop(commit);
             fan_outs.extend(Some(child_span(&reply, "fan_out")).filter(|span| !span.is_empty()));
             self.committed = event.seq;
-            self.deps.env.meters.append.observe(handed_in, at);
+            self.deps.env.meters.append.observe(submitted_at, at);
             frame.set_since(at.raw());
             if matches!(&event.body, EventBody::MessageCreated(created) if !created.is_backdated()) {
                 newest = newest.merge(NewestMessage { seq: event.seq, by: event.by, by_others: Seq(0) });

@@ -26,7 +26,7 @@ impl Rooms {
             return;
         }
         let mut pending = Some(Box::new(pending));
-        let entered = self.enter(room, || queues.has(room), |mailbox| self.hand_in(mailbox, &mut pending));
+        let entered = self.enter(room, || queues.has(room), |mailbox| self.submit(mailbox, &mut pending));
         match (pending, entered) {
             (None, _) => {}
             (Some(pending), Some(())) => pending.refuse(busy()),
@@ -50,7 +50,7 @@ impl Rooms {
     }
 
     /// Sends a request to a room's actor, or leaves it with the caller if the mailbox is full.
-    pub(super) fn hand_in(&self, mailbox: &Mailbox<RoomMessage>, pending: &mut Option<Box<PendingRequest>>) {
+    pub(super) fn submit(&self, mailbox: &Mailbox<RoomMessage>, pending: &mut Option<Box<PendingRequest>>) {
         if let Ok(permit) = mailbox.permit()
             && let Some(pending) = pending.take()
         {

@@ -15,7 +15,7 @@ use crate::answer::{Answer, Refused, busy, moving, unavailable};
 impl Rooms {
     /// Executes requests in order and returns their replies. The reply is `moving` for requests not started when the
     /// room was released, and for a post that follows a refused one by the same author.
-    pub(crate) async fn carry_out(
+    pub(crate) async fn execute(
         &self,
         room: RoomId,
         requests: Vec<RoomRequest>,
@@ -41,12 +41,12 @@ impl Rooms {
                 Err(refusal) => answer.give(Err(refusal)),
             }
         }
-        self.hand_in_all(room, judged);
+        self.submit_all(room, judged);
         join_all(replies).await
     }
 
     /// Submits one queue's requests until the mailbox is full, so that resent requests keep their order.
-    fn hand_in_all(&self, room: RoomId, mut requests: Vec<Option<Box<PendingRequest>>>) {
+    fn submit_all(&self, room: RoomId, mut requests: Vec<Option<Box<PendingRequest>>>) {
         let refuse = |requests: Vec<Option<Box<PendingRequest>>>, refusal: fn() -> Refusal| {
             requests.into_iter().flatten().for_each(|pending| pending.refuse(refusal()));
         };
@@ -64,7 +64,7 @@ impl Rooms {
                 || queues.has_given_back(room),
                 |mailbox| {
                     for pending in requests.iter_mut().filter(|pending| pending.is_some()) {
-                        self.hand_in(mailbox, pending);
+                        self.submit(mailbox, pending);
                         if pending.is_some() {
                             // The mailbox is full. A later request might fit, and would overtake this one.
                             break;

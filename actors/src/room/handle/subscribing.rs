@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Timeout for the owner's response, which may include loading the room.
-const SUBSCRIBED_WITHIN: Duration = Duration::from_secs(3);
+const SUBSCRIBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// First pause before asking again, doubled up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_millis(25);
 const PAUSE_MAX: Duration = Duration::from_millis(500);
@@ -88,8 +88,8 @@ impl Rooms {
             let mut pause = PAUSE_MIN;
             loop {
                 let mut map_changes = rooms.0.shards.map_changes();
-                let done = !rooms.0.deps.slots.has_relay(room) || rooms.ask_owner(room).await;
-                if done && !rooms.has_to_ask_again(room) {
+                let done = !rooms.0.deps.slots.has_relay(room) || rooms.request_subscription(room).await;
+                if done && !rooms.must_resubscribe(room) {
                     return;
                 }
                 if done {
@@ -111,7 +111,7 @@ impl Rooms {
     }
 
     /// Whether another subscription was requested meanwhile. If not, ends the attempt.
-    fn has_to_ask_again(&self, room: RoomId) -> bool {
+    fn must_resubscribe(&self, room: RoomId) -> bool {
         let mut subscribing = self.0.subscribing.lock();
         match subscribing.get_mut(&room) {
             Some(once_more) if *once_more => {
@@ -126,7 +126,7 @@ impl Rooms {
     }
 
     /// Sends one subscription request; returns whether it succeeded.
-    async fn ask_owner(&self, room: RoomId) -> bool {
+    async fn request_subscription(&self, room: RoomId) -> bool {
         let (env, slots, peers) = (self.env(), &self.0.deps.slots, &self.0.peers);
         let owner = env.ownership_of(room).owner;
         if owner == env.this_node() {
@@ -140,7 +140,7 @@ impl Rooms {
         let people = slots.people_here(room);
         let Some(envelope) = peers.pack(&Subscribe { room, people }) else { return false };
         let stream = Class::Deliver.stream_for(room.raw());
-        let reply = peers.bus().request(owner, stream, envelope, SUBSCRIBED_WITHIN).await;
+        let reply = peers.bus().request(owner, stream, envelope, SUBSCRIBE_TIMEOUT).await;
         let Some(Subscribed { head: Some(head), elsewhere }) = reply.ok().and_then(|reply| reply.open().ok())
         else {
             return false;

@@ -11,7 +11,7 @@ use super::Rooms;
 use crate::{answer::OrUnavailable as _, caller::Caller};
 
 /// How many of a thread's newest messages are scanned, which caps the unread count.
-const REACH: u8 = 99;
+const SCAN_MAX: u8 = 99;
 
 #[derive(Debug, Default)]
 pub(crate) struct Replies {
@@ -34,10 +34,10 @@ impl Rooms {
             return Ok(Replies::default());
         }
         self.may_read(caller, thread).await?;
-        let limit = u8::try_from(head.0.saturating_sub(read.0)).unwrap_or(REACH).clamp(1, REACH);
+        let limit = u8::try_from(head.0.saturating_sub(read.0)).unwrap_or(SCAN_MAX).clamp(1, SCAN_MAX);
         let mut page = self.store().messages(thread, Window::Newest, limit.into()).await.or_unavailable()?;
-        if limit < REACH && page.more_before && page.messages.iter().all(|message| message.deleted) {
-            page = self.store().messages(thread, Window::Newest, REACH.into()).await.or_unavailable()?;
+        if limit < SCAN_MAX && page.more_before && page.messages.iter().all(|message| message.deleted) {
+            page = self.store().messages(thread, Window::Newest, SCAN_MAX.into()).await.or_unavailable()?;
         }
         page.messages.retain(|message| !message.deleted);
         let is_new = |message: &MessageState| {

@@ -38,7 +38,7 @@ impl Rooms {
         let (permissions, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
         let sent = self.ask(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
         if sent.repeat
-            && let Ok(message) = self.as_it_stands(caller, room, sent.seq).await
+            && let Ok(message) = self.read_for_author(caller, room, sent.seq).await
         {
             return Ok((message, true));
         }
@@ -57,9 +57,9 @@ impl Rooms {
         text: String,
     ) -> Result<Message, Refusal> {
         let permissions = self.metadata_cache().access(caller.user, room).await?.permissions;
-        let before = self.as_it_stands(caller, room, seq).await?;
+        let before = self.read_for_author(caller, room, seq).await?;
         let changed = self.edit(caller, room, seq, text.clone()).await?;
-        if let Ok(message) = self.as_it_stands(caller, room, seq).await {
+        if let Ok(message) = self.read_for_author(caller, room, seq).await {
             return Ok(message);
         }
         Ok(match changed {
@@ -72,7 +72,7 @@ impl Rooms {
     }
 
     /// Reads a message for its author, who may have permission to write in the room but not to read its history.
-    async fn as_it_stands(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Message, Refusal> {
+    async fn read_for_author(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Message, Refusal> {
         let gone = || Refusal::not_found("message");
         let read = self.store().message(room, seq).await;
         let state = read.or_unavailable()?.ok_or_else(gone)?;

@@ -29,7 +29,7 @@ const LAG_MAX_MS: u64 = 8;
 /// Maximum simulated store latency.
 const STORE_MAX_MS: u64 = 6;
 /// How long an isolated node's request for an epoch takes to fail.
-const NOBODY_SAYS: Duration = Duration::from_secs(2);
+const EPOCH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The shard map and link states, shared by all nodes.
 #[derive(Debug, Default)]
@@ -44,7 +44,7 @@ struct Shared {
     cut: RwLock<HashSet<(NodeId, NodeId)>>,
     full: RwLock<HashSet<NodeId>>,
     /// Dead nodes whose links still appear up; messages to them are dropped.
-    dumb: RwLock<HashSet<NodeId>>,
+    blackholed: RwLock<HashSet<NodeId>>,
     /// Nodes of the previous release, which reject newer kinds of requests.
     older: RwLock<HashSet<NodeId>>,
     /// The map as nodes that are isolated last saw it.
@@ -286,7 +286,7 @@ impl Nodes {
 
     /// Kills a node without its peers noticing.
     pub(crate) fn swallow(&self, number: u64) {
-        self.shared.dumb.write().insert(NodeId(number));
+        self.shared.blackholed.write().insert(NodeId(number));
     }
 
     /// From now on the node rejects the requests that the previous release does not know.

@@ -21,7 +21,7 @@ use super::cluster::Nodes;
 use crate::session::reading::told;
 
 /// The latency of every store operation.
-const STORE_TAKES: Duration = Duration::from_millis(2);
+const STORE_LATENCY: Duration = Duration::from_millis(2);
 
 /// Ada's community, in whose room `general` she has mentioned everyone, and people who are not members yet.
 pub(super) struct Crowd {
@@ -42,7 +42,7 @@ impl Crowd {
         for number in 0..size {
             people.push(nodes.node(1).user(&format!("user{number}")).await);
         }
-        nodes.store.faults().delay(|| STORE_TAKES);
+        nodes.store.faults().delay(|| STORE_LATENCY);
         Self { nodes, ada, community, general, people }
     }
 
@@ -64,9 +64,9 @@ impl Crowd {
     }
 
     async fn invite(&self, max_uses: Option<u32>) {
-        let wanted = rest::CreateInvite { max_uses, expires_in_s: None, roles: vec![] };
+        let request = rest::CreateInvite { max_uses, expires_in_s: None, roles: vec![] };
         let members = self.nodes.node(1).hub.members();
-        members.create_invite(self.ada, self.community, wanted, "door".into()).await.expect("ada has permission");
+        members.create_invite(self.ada, self.community, request, "door".into()).await.expect("ada has permission");
     }
 
     fn action(&self) -> Action {

@@ -16,7 +16,7 @@ use super::cluster::Nodes;
 use crate::support::World;
 
 /// Time limit for an unblocked change; retries happen every 50 ms.
-const SOON: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longer than the brief wait for a previous owner's response.
 const LONG: Duration = Duration::from_millis(300);
 
@@ -36,12 +36,12 @@ fn reacting(world: &World, by: Caller, room: RoomId, seq: Seq) -> JoinHandle<Res
 /// Waits until this many reads are held.
 async fn until_held(nodes: &Nodes, reads: usize) {
     let held = nodes.store.faults().until_messages_held(reads);
-    tokio::time::timeout(SOON, held).await.expect("it is read");
+    tokio::time::timeout(RESPONSE_TIMEOUT, held).await.expect("it is read");
 }
 
 /// Asserts that the change succeeded and was applied once.
 async fn assert_once(nodes: &Nodes, room: RoomId, change: JoinHandle<Result<Changed, Refusal>>) {
-    let answer = tokio::time::timeout(SOON, change).await.expect("answered").expect("no panic");
+    let answer = tokio::time::timeout(RESPONSE_TIMEOUT, change).await.expect("answered").expect("no panic");
     let Ok(Changed::Event { event_seq }) = answer else { panic!("{answer:?}") };
     let events = nodes.store.events(room, Seq(0), 100).await.expect("a read");
     let reactions = events.iter().filter(|event| String::from_utf8_lossy(&event.push).contains("reaction.added"));

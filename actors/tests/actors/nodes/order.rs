@@ -12,7 +12,7 @@ use super::cluster::Nodes;
 use crate::support::Client;
 
 /// How long each operation of the store takes: a room is loaded by several.
-const STORE_TAKES: Duration = Duration::from_millis(20);
+const STORE_LATENCY: Duration = Duration::from_millis(20);
 /// Time between two sends.
 const PAUSE: Duration = Duration::from_millis(7);
 /// Messages of each author.
@@ -39,7 +39,7 @@ impl Conversation {
         nodes.give(room, owner);
         // Forces the owner to read the authors' permissions.
         nodes.node(1).hub.metadata_cache().forget_everything();
-        nodes.store.faults().delay(|| STORE_TAKES);
+        nodes.store.faults().delay(|| STORE_LATENCY);
         Self { nodes, room, clients }
     }
 
@@ -114,7 +114,7 @@ async fn sends_stay_ordered_after_store_failure_and_lost_response() {
             nodes.node(1).hub.metadata_cache().forget_everything();
             tokio::time::sleep(Duration::from_millis(moment)).await;
             faults.fail_reads(true);
-            tokio::time::sleep(STORE_TAKES * 2).await;
+            tokio::time::sleep(STORE_LATENCY * 2).await;
             faults.fail_reads(false);
             tokio::time::sleep(Duration::from_secs(1)).await;
             nodes.slow_answers(Duration::ZERO);

@@ -16,9 +16,9 @@ use crate::support::{Client, World};
 /// How long after the last device has gone a user is shown as offline, in these tests.
 const OFFLINE_AFTER: Duration = Duration::from_millis(300);
 /// Presence changes are batched for 2 s at the home, and again on the watcher's node.
-const TOLD: Duration = Duration::from_millis(4_500);
+const PUBLISH_DELAY: Duration = Duration::from_millis(4_500);
 /// The message kinds that carry pushes and mentions.
-const CARRIERS: [u16; 3] = [wire::PushToUsers::KIND, wire::Mentioned::KIND, wire::ViaHome::KIND];
+const UPDATE_KINDS: [u16; 3] = [wire::PushToUsers::KIND, wire::Mentioned::KIND, wire::ViaHome::KIND];
 
 async fn nodes(count: u16) -> Nodes {
     Nodes::with(count, HubConfig { offline_after: OFFLINE_AFTER, ..HubConfig::default() }).await
@@ -127,7 +127,7 @@ async fn user_switching_nodes_within_grace_period_stays_online() {
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
     nodes.kill(3);
     let _second = nodes.node(1).connect(bob).await;
-    tokio::time::sleep(TOLD).await;
+    tokio::time::sleep(PUBLISH_DELAY).await;
     assert_eq!(pushed(&of_ada, bob), Vec::<String>::new());
     assert_eq!(watch(&of_ada, 3, bob).await, "online");
 }
@@ -198,7 +198,7 @@ async fn push_is_routed_only_to_nodes_with_user() {
         for phone in [&first, &second] {
             phone.until("told", |frame| frame["ev"] == "read" && frame["seq"] == number).await;
         }
-        let mut sent = nodes.sent(&CARRIERS);
+        let mut sent = nodes.sent(&UPDATE_KINDS);
         sent.sort_unstable();
         let expected: &[(u64, u64)] = match from {
             1 => &[(1, 2), (1, 3)],
@@ -229,7 +229,7 @@ async fn pushes_are_batched_per_home_node() {
     for (_, phone) in &phones {
         phone.until("told", |frame| frame["ev"] == "read").await;
     }
-    assert_eq!(nodes.sent(&CARRIERS), [(3, 1), (1, 2)]);
+    assert_eq!(nodes.sent(&UPDATE_KINDS), [(3, 1), (1, 2)]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -382,6 +382,6 @@ async fn watcher_added_between_changes_gets_final_presence() {
     choose(3, Status::Dnd).await;
     assert_eq!(watch(&second, 2, bob).await, "dnd");
     choose(4, Status::Idle).await;
-    tokio::time::sleep(TOLD).await;
+    tokio::time::sleep(PUBLISH_DELAY).await;
     assert_eq!(pushed(&second, bob), ["idle"]);
 }

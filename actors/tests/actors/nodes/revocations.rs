@@ -50,10 +50,10 @@ impl Stage {
     /// Makes a user a member who sees the room by a role of their own.
     async fn admit(&self, user: Caller, role: Option<RoleId>) -> RoleId {
         let (hub, owner) = (self.nodes.node(1).hub.clone(), &self.owner);
-        let wanted = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
+        let request = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
         let role = match role {
             Some(role) => role,
-            None => hub.roles().create_role(owner, wanted).await.expect("a role").id,
+            None => hub.roles().create_role(owner, request).await.expect("a role").id,
         };
         hub.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
         hub.members().join(user, owner.community).await.expect("a member");

@@ -31,11 +31,11 @@ use super::{cluster::Nodes, dice::Dice};
 use crate::support::World;
 
 /// How long faults are injected, in simulated time.
-const BROKEN_FOR: Duration = Duration::from_secs(30);
+const FAULT_DURATION: Duration = Duration::from_secs(30);
 /// Time limit for full recovery after the last fault.
-const HEALS_WITHIN: Duration = Duration::from_secs(20);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(20);
 /// How often the logs are read.
-const INSPECTED_EVERY: Duration = Duration::from_millis(500);
+const INSPECT_INTERVAL: Duration = Duration::from_millis(500);
 /// The step by which the nodes' clocks advance.
 const TICK: Duration = Duration::from_millis(10);
 /// Where those clocks begin.
@@ -250,14 +250,14 @@ async fn run(seed: u64) -> Outcome {
         tokio::spawn(nemesis::move_rooms(trial.clone(), dice.fork())),
         tokio::spawn(nemesis::kick(trial.clone(), dice.fork())),
     ];
-    while trial.begun.elapsed() < BROKEN_FOR {
-        sleep(INSPECTED_EVERY).await;
+    while trial.begun.elapsed() < FAULT_DURATION {
+        sleep(INSPECT_INTERVAL).await;
         trial.inspect();
     }
     trial.state.lock().phase = Phase::Healing;
     // Each nemesis clears its faults before it ends.
     for nemesis in nemeses {
-        if timeout(HEALS_WITHIN * 2, nemesis).await.is_err() {
+        if timeout(RECOVERY_TIMEOUT * 2, nemesis).await.is_err() {
             trial.oracle.lock().broken("somebody cannot be let in again, or a room cannot be moved".into());
         }
     }
@@ -277,9 +277,10 @@ async fn run(seed: u64) -> Outcome {
             sleep(Duration::from_millis(50)).await;
         }
     };
-    if timeout(HEALS_WITHIN, healing).await.is_err() {
+    if timeout(RECOVERY_TIMEOUT, healing).await.is_err() {
         let (behind, waiting) = (has_all(), trial.state.lock().unsettled.clone());
-        let what = format!("{HEALS_WITHIN:?} after the last fault {behind:?} miss events, {waiting:?} an answer");
+        let what =
+            format!("{RECOVERY_TIMEOUT:?} after the last fault {behind:?} miss events, {waiting:?} an answer");
         trial.oracle.lock().broken(what);
     }
     let healed_in = mended.elapsed();

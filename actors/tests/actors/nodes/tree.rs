@@ -43,7 +43,7 @@ impl Crowd {
     }
 
     /// Waits until all followers, except those on the nodes in `but`, have received each of `count` messages once.
-    async fn all_told(&self, count: usize, but: &[u64]) {
+    async fn all_received(&self, count: usize, but: &[u64]) {
         let last = format!("#{}", count - 1);
         for (number, phone) in (1..).zip(&self.phones).filter(|(number, _)| !but.contains(number)) {
             phone.until("told of the last", |frame| frame["data"]["text"] == *last).await;
@@ -67,7 +67,7 @@ async fn fan_out_becomes_a_tree_above_64_nodes() {
         let crowd = Crowd::of(count).await;
         let _ = crowd.sends();
         talk(crowd.nodes.node(1), crowd.by, crowd.room, 1, Duration::ZERO).await;
-        crowd.all_told(1, &[]).await;
+        crowd.all_received(1, &[]).await;
         let sends = crowd.sends();
         assert_eq!(sends[&1].len(), by_home, "of {count}");
         assert!(sends.iter().all(|(from, to)| *from == 1 || to.len() <= FAN_OUT), "{sends:?}");
@@ -85,7 +85,7 @@ async fn forwarder_failure_loses_and_duplicates_nothing() {
     let _ = crowd.sends();
     let first = talk(home, crowd.by, crowd.room, 1, Duration::ZERO).await;
     assert_eq!(first.len(), 1);
-    crowd.all_told(1, &[]).await;
+    crowd.all_received(1, &[]).await;
     let sends = crowd.sends();
     let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     assert!(behind.len() >= 3, "{sends:?}");
@@ -94,10 +94,10 @@ async fn forwarder_failure_loses_and_duplicates_nothing() {
     talk_on(&crowd, 1..6).await;
     crowd.nodes.kill(*inner);
     // The loss must be detected without further messages.
-    crowd.all_told(6, &[*inner]).await;
+    crowd.all_received(6, &[*inner]).await;
     let _ = crowd.sends();
     talk_on(&crowd, 6..9).await;
-    crowd.all_told(9, &[*inner]).await;
+    crowd.all_received(9, &[*inner]).await;
     assert!(!crowd.sends().contains_key(inner));
 }
 
@@ -107,15 +107,15 @@ async fn owner_catches_up_node_unreachable_by_forwarder() {
     let crowd = Crowd::of(80).await;
     let _ = crowd.sends();
     talk_on(&crowd, 0..1).await;
-    crowd.all_told(1, &[]).await;
+    crowd.all_received(1, &[]).await;
     let sends = crowd.sends();
     let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     crowd.nodes.cut(*inner, behind[0], true);
     talk_on(&crowd, 1..4).await;
-    crowd.all_told(4, &[]).await;
+    crowd.all_received(4, &[]).await;
     crowd.nodes.cut(*inner, behind[0], false);
     talk_on(&crowd, 4..6).await;
-    crowd.all_told(6, &[]).await;
+    crowd.all_received(6, &[]).await;
 }
 
 /// Says `#n` for each of `numbers`.

@@ -9,7 +9,7 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
 };
 
-use super::{BITS, NOBODY_SAYS, Shared};
+use super::{BITS, EPOCH_TIMEOUT, Shared};
 
 /// What one node knows of the map.
 #[derive(Debug)]
@@ -40,7 +40,7 @@ impl Placement for Seen {
         if self.shared.frozen.read().contains_key(&self.me) {
             // An isolated node cannot get a new epoch.
             return Box::pin(async {
-                tokio::time::sleep(NOBODY_SAYS).await;
+                tokio::time::sleep(EPOCH_TIMEOUT).await;
                 None
             });
         }

@@ -16,7 +16,7 @@ const APPEND_FAULTS: [AppendFault; 5] = [
     AppendFault::TakenOver,
 ];
 /// Timeout for a kick or a rejoin.
-const MEMBERSHIP: Duration = Duration::from_secs(20);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Repeatedly injects and clears one or two faults.
 pub(super) async fn strike(trial: Arc<Trial>, mut dice: Dice) {
@@ -151,7 +151,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         let world = trial.node(trial.any_node(&mut dice));
         let members = world.hub.members();
         let removed = members.remove_member(ada, community, victim.user, None);
-        let removed = timeout(MEMBERSHIP, removed).await.is_ok_and(|removed| removed.is_ok());
+        let removed = timeout(MEMBERSHIP_TIMEOUT, removed).await.is_ok_and(|removed| removed.is_ok());
         if removed {
             let clean = clean && trial.changes() == changes;
             trial.note(|| format!("person {VICTIM} is thrown out (clean: {clean})"));
@@ -162,7 +162,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         }
         loop {
             let world = trial.node(trial.any_node(&mut dice));
-            let joined = timeout(MEMBERSHIP, world.hub.members().join(victim, community)).await;
+            let joined = timeout(MEMBERSHIP_TIMEOUT, world.hub.members().join(victim, community)).await;
             if joined.is_ok_and(|joined| joined.is_ok()) {
                 break;
             }

@@ -17,9 +17,9 @@ use super::{
 use crate::nodes::dice::Dice;
 
 /// Response timeout, longer than the 8 s that a request may wait for a new owner.
-const ANSWER: Duration = Duration::from_secs(10);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The pause before a retry.
-const AGAIN: Duration = Duration::from_millis(250);
+const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// A connection that follows every room.
 struct Line {
@@ -83,12 +83,12 @@ impl Person {
         }
         // All requests have been answered; from here on the client only listens.
         while !self.connected().await {
-            tokio::time::sleep(AGAIN).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
         }
         self.trial.settled(self.who);
         while self.trial.phase() != Phase::Over {
             let _ = self.connected().await;
-            tokio::time::sleep(AGAIN).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
         }
     }
 
@@ -127,7 +127,7 @@ impl Person {
         };
         let Some(handle) = handle else {
             tap.leave();
-            tokio::time::sleep(AGAIN).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
             return false;
         };
         self.trial.note(|| format!("person {} is connected to {node}", self.who));
@@ -147,12 +147,12 @@ impl Person {
         let (connection, caller): (Arc<dyn Connection>, _) = (tap.clone(), self.trial.people[self.who]);
         let sessions = self.trial.node(node).hub.sessions();
         let handle = sessions.identify(connection, 0, caller, "simulated".into(), Intents::ALL).await.ok()?;
-        let answer = tap.answer(0, ANSWER).await?;
+        let answer = tap.answer(0, RESPONSE_TIMEOUT).await?;
         self.token = answer["ok"]["session"].as_str().map(str::to_owned);
         for room in self.trial.rooms.clone() {
             let id = self.next_request();
             handle.request(id, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live });
-            let answer = tap.answer(id, ANSWER).await?;
+            let answer = tap.answer(id, RESPONSE_TIMEOUT).await?;
             if !answer["ok"].is_object() {
                 return None;
             }
@@ -170,7 +170,7 @@ impl Person {
         let sessions = hub.sessions();
         let resumed = sessions.resume(connection, hub.now(), id, caller, token, cursors.collect());
         let handle = resumed.await.ok()?;
-        let answer = tap.answer(id, ANSWER).await?;
+        let answer = tap.answer(id, RESPONSE_TIMEOUT).await?;
         let rooms = answer["ok"]["rooms"].as_object()?;
         // A room whose relay did not answer in time is left out; then the client tries again.
         (rooms.len() == self.trial.rooms.len()).then_some(handle)
@@ -197,7 +197,7 @@ impl Person {
                 pending = self.attempt(pending).await;
             }
             if !pending.is_empty() {
-                tokio::time::sleep(AGAIN).await;
+                tokio::time::sleep(RETRY_PAUSE).await;
             }
         }
     }
@@ -218,7 +218,7 @@ impl Person {
         self.requests = id;
         let (mut left, mut newest) = (Vec::new(), 0);
         for (id, mut message) in (first_id..).zip(pending) {
-            let answer = tap.answer(id, ANSWER).await.unwrap_or(Value::Null);
+            let answer = tap.answer(id, RESPONSE_TIMEOUT).await.unwrap_or(Value::Null);
             let Some(seq) = answer["ok"]["seq"].as_u64() else {
                 self.trial.note(|| format!("{} has no place yet: {}", message.text, answer["error"]["code"]));
                 message.tried = true;
@@ -242,7 +242,7 @@ impl Person {
         let (id, seq) = (self.next_request(), Seq(1 + self.dice.below(seen.max(1))));
         let Some(Line { handle, tap, .. }) = &self.line else { return };
         handle.request(id, Op::React { room, seq, emoji: Emoji::parse("👍").expect("an emoji") });
-        let answer = tap.answer(id, ANSWER).await.unwrap_or(Value::Null);
+        let answer = tap.answer(id, RESPONSE_TIMEOUT).await.unwrap_or(Value::Null);
         self.trial.note(|| format!("person {} reacts to {room}/{}: {}", self.who, seq.0, answer["error"]["code"]));
     }
 }
