@@ -1,4 +1,4 @@
-//! Ports for the tests of other crates: one node, a manual clock, no cache.
+//! Ports for tests: one node, a manual clock, no cache.
 
 use std::{
     sync::{
@@ -49,16 +49,18 @@ impl Clock for ManualClock {
     }
 }
 
-/// Everything is on this node.
+/// A placement in which this node owns every shard.
 #[derive(Debug)]
-pub struct SingleNode;
+pub struct SingleNode {
+    pub shard_bits: u8,
+}
 
 impl Placement for SingleNode {
     fn this_node(&self) -> NodeId {
         NodeId(1)
     }
     fn shard_bits(&self) -> ShardBits {
-        ShardBits::new(8)
+        ShardBits::new(self.shard_bits)
     }
     fn ownership(&self, _: ShardId) -> Ownership {
         Ownership { owner: NodeId(1), epoch: Epoch(0), moving: false }
@@ -92,7 +94,7 @@ impl SessionTokens for NoResume {
 pub fn ports(clock: Arc<ManualClock>) -> Ports {
     Ports {
         clock,
-        placement: Arc::new(SingleNode),
+        placement: Arc::new(SingleNode { shard_bits: 8 }),
         bus: Arc::new(NoPeers(NodeId(1))),
         tokens: Arc::new(NoResume),
         ids: Arc::new(TsidGenerator::new(1)),

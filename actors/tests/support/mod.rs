@@ -10,17 +10,18 @@ use std::{
     time::Duration,
 };
 
-use hubbub_actors::{Caller, Connection, Hub, HubConfig, Ports, room::NewPost, session::SessionTokens};
+use hubbub_actors::{
+    Caller, Connection, Hub, HubConfig, Ports, room::NewPost, session::SessionTokens, testing::SingleNode,
+};
 use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
-    ids::{CommunityId, DeviceId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, TsidGenerator, UserId},
+    ids::{CommunityId, DeviceId, MessageKey, NodeId, RoomId, Seq, SessionId, TsidGenerator, UserId},
     op::{Intents, Mode, Op},
-    peer::{BoxFuture, NoPeers, PeerBus},
-    ports::{Clock, Ownership, Placement},
+    peer::{NoPeers, PeerBus},
+    ports::{Clock, Placement},
     rest,
     room::Room,
-    shard::{ShardBits, ShardId},
     time::Timestamp,
 };
 use hubbub_storage::{AccountStore as _, HintCache, NoCache, mem::MemStore, metadata};
@@ -43,30 +44,6 @@ impl TickingClock {
 impl Clock for TickingClock {
     fn now(&self) -> Timestamp {
         Timestamp(self.0.fetch_add(1, Ordering::SeqCst))
-    }
-}
-
-#[derive(Debug)]
-struct AllHere;
-
-impl Placement for AllHere {
-    fn this_node(&self) -> NodeId {
-        NodeId(1)
-    }
-    fn shard_bits(&self) -> ShardBits {
-        ShardBits::new(4)
-    }
-    fn ownership(&self, _: ShardId) -> Ownership {
-        Ownership { owner: NodeId(1), epoch: Epoch(0), moving: false }
-    }
-    fn map_version(&self) -> u64 {
-        1
-    }
-    fn live_peers(&self) -> Arc<[NodeId]> {
-        Arc::from([])
-    }
-    fn fresh_epoch(&self, _: ShardId, stored: Epoch) -> BoxFuture<Option<Epoch>> {
-        Box::pin(std::future::ready(Some(stored.next())))
     }
 }
 
@@ -104,7 +81,7 @@ impl World {
         let clock = TickingClock::new();
         let ports = Ports {
             clock: clock.clone(),
-            placement: Arc::new(AllHere),
+            placement: Arc::new(SingleNode { shard_bits: 4 }),
             bus: Arc::new(NoPeers(NodeId(1))),
             tokens: Arc::new(PlainTokens),
             ids: Arc::new(TsidGenerator::new(1)),
