@@ -109,6 +109,7 @@ mod tests {
             working.await.expect("the task finishes");
             load.share()
         });
-        assert!(share > 0.5, "{share}");
+        // An idle runtime reports about 0. The margin allows for seconds of scheduling delay.
+        assert!(share > 0.1, "{share}");
     }
 }

@@ -175,14 +175,24 @@ async fn play(seed: u64, cuts_a_link: bool) {
 
 #[tokio::test(start_paused = true)]
 async fn badges_match_log() {
-    for seed in 0..SEEDS {
+    play(0, false).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_badges_match_log() {
+    for seed in 1..SEEDS {
         play(seed, false).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn badges_match_log_after_partition_heals() {
-    for seed in 0..SEEDS / 3 {
+    play(0, true).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_badges_match_log_after_partition_heals() {
+    for seed in 1..SEEDS / 3 {
         play(seed, true).await;
     }
 }

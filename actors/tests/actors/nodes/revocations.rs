@@ -17,10 +17,9 @@ use hubbub_storage::{LogStore as _, metadata::SanctionKind};
 
 use super::{cluster::Nodes, dice::Dice};
 
-const VICTIMS: usize = 50;
 const REVOCATIONS_EACH: usize = 20;
 const SENDERS: usize = 20;
-const MESSAGES: u64 = 10_000;
+const MESSAGES_PER_VICTIM: u64 = 200;
 
 /// A room that only roles can see.
 struct Stage {
@@ -121,8 +120,8 @@ impl Stage {
         seqs.len()
     }
 
-    async fn send(&self, number: usize) {
-        for sent in 0..MESSAGES / SENDERS as u64 {
+    async fn send(&self, number: usize, messages: u64) {
+        for sent in 0..messages / SENDERS as u64 {
             while self.revoked.load(Ordering::SeqCst) < sent * 2 {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
@@ -131,17 +130,32 @@ impl Stage {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn heavy_thousand_revocations_leak_no_messages() {
+/// Races revocations with messages on three nodes. Returns the number of permitted deliveries, and of revocations that
+/// were followed by messages.
+async fn race(victims: usize) -> (usize, u64) {
+    let messages = victims as u64 * MESSAGES_PER_VICTIM;
     let stage = Stage::new().await;
     stage.nodes.lag(Dice::new(24));
     // A few at a time: changes of permissions in one community are serialised.
-    let victims = stream::iter(0..VICTIMS).map(|number| stage.be_revoked(number)).buffer_unordered(2);
-    let (received, _) =
-        tokio::join!(victims.collect::<Vec<_>>(), join_all((0..SENDERS).map(|number| stage.send(number))));
-    assert_eq!(stage.head().await, MESSAGES);
-    assert!(received.iter().sum::<usize>() > 100, "{received:?}");
-    let raced = stage.raced.load(Ordering::SeqCst);
+    let victims = stream::iter(0..victims).map(|number| stage.be_revoked(number)).buffer_unordered(2);
+    let (received, _) = tokio::join!(
+        victims.collect::<Vec<_>>(),
+        join_all((0..SENDERS).map(|number| stage.send(number, messages)))
+    );
+    assert_eq!(stage.head().await, messages);
+    (received.iter().sum(), stage.raced.load(Ordering::SeqCst))
+}
+
+#[tokio::test(start_paused = true)]
+async fn revocations_leak_no_messages() {
+    let (received, raced) = Box::pin(race(5)).await;
+    assert!(received > 0 && raced > 0, "{received} deliveries, {raced} races");
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_thousand_revocations_leak_no_messages() {
+    let (received, raced) = Box::pin(race(50)).await;
+    assert!(received > 100, "only {received} messages were delivered");
     assert!(raced > 300, "only {raced} revocations were followed by messages");
 }
 
