@@ -121,8 +121,8 @@ mod tests {
         }
     }
 
-    /// The shortest and longest steady-state wait, given one event per `every`, a background load of `background_percent` and
-    /// 0.4 ms of work per commit.
+    /// The shortest and longest steady-state wait, given one event per `every`, a background load of
+    /// `background_percent` and 0.4 ms of work per commit.
     async fn waits_of(every: Duration, background_percent: u32) -> (Duration, Duration) {
         let worked_us = Arc::new(AtomicU64::new(0));
         let source = worked_us.clone();

@@ -1,7 +1,7 @@
 //! Accumulates one actor's cost between reports, without a lock.
 //!
-//! An actor whose last report is [`REPORT_INTERVAL`] ago reports at once, so a quiet room needs no timer; a busy one has
-//! one timer a second. What is left is reported when the actor ends.
+//! An actor whose last report is [`REPORT_INTERVAL`] ago reports at once, so a quiet room needs no timer; a busy one
+//! has one timer a second. What is left is reported when the actor ends.
 
 use std::{
     sync::Arc,

@@ -1,8 +1,8 @@
 //! Invalidates changed metadata and enforces lost permissions on every node, before the change is acknowledged.
 //!
 //! A node that misses an invalidation is dead or partitioned. A partitioned node detects its broken links within 4 s.
-//! It then clears its cache and rechecks its followers every [`DISTRUST_INTERVAL`], until two rounds after all links are
-//! restored. A revoked permission therefore lasts at most 6 s.
+//! It then clears its cache and rechecks its followers every [`DISTRUST_INTERVAL`], until two rounds after all links
+//! are restored. A revoked permission therefore lasts at most 6 s.
 //!
 //! A briefly suspended process keeps its links but may have been marked down. It does the same as soon as it continues.
 

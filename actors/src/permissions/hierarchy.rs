@@ -47,8 +47,8 @@ impl MemberContext {
         }
     }
 
-    /// Checks that the user may use `permission` against `other`: kick, ban or time out. Among members without roles, only
-    /// those who lack that permission themselves can be its target.
+    /// Checks that the user may use `permission` against `other`: kick, ban or time out. Among members without roles,
+    /// only those who lack that permission themselves can be its target.
     ///
     /// # Errors
     /// `forbidden`.

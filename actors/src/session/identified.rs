@@ -125,7 +125,7 @@ mod tests {
             rooms.push((room(at, community, kind, names[kind as usize % names.len()]), Seq(u64::MAX >> 1)));
         }
         let markers: Vec<_> = (0..rooms.len() as u64).map(|at| (Seq(at), at * 2)).collect();
-        let wanted: Vec<RoomState> = rooms
+        let expected: Vec<RoomState> = rooms
             .iter()
             .zip(&markers)
             .map(|((room, head), (read, mentions))| RoomState {
@@ -142,7 +142,7 @@ mod tests {
             .collect();
         let said = answer(rooms, markers);
         assert_eq!((&said["re"], &said["ok"]["session"]), (&json!(42), &json!("token")));
-        assert_eq!(said["ok"]["rooms"], serde_json::to_value(&wanted).expect("plain data"));
+        assert_eq!(said["ok"]["rooms"], serde_json::to_value(&expected).expect("plain data"));
         assert_eq!(said["ok"]["communities"][0]["name"], "\"Ünder\\ground\"");
         assert_eq!(said["ok"]["communities"][0]["permissions"], "2");
         assert_eq!(answer(Vec::new(), Vec::new())["ok"]["rooms"], json!([]));

@@ -134,10 +134,10 @@ async fn new_owner_continues_previous_tail() {
     let second = node(&store, &cache).await;
     second.say(ada, room, "of the next owner").await;
     let after = puts(&second, &cache, room).await;
-    let mut wanted = before;
+    let mut expected = before;
     let last = store.events(room, before_of(&after), 1).await.expect("a read").remove(0);
-    assert!(wanted.push(last.seq, last.push));
-    assert_eq!(after, wanted);
+    assert!(expected.push(last.seq, last.push));
+    assert_eq!(after, expected);
 }
 
 fn before_of(tail: &Tail) -> Seq {
@@ -181,9 +181,9 @@ async fn new_relay_serves_all_replays_from_one_tail() {
     second.say(ada, room, "live").await;
     for (client, missed) in clients.iter().zip([20, 40]) {
         client.until("live", |frame| frame["data"]["text"] == "live").await;
-        let mut wanted: Vec<String> = (50 - missed..50).map(|at| format!("message {at}")).collect();
-        wanted.push("live".to_owned());
-        assert_eq!(client.events_of(room), wanted);
+        let mut expected: Vec<String> = (50 - missed..50).map(|at| format!("message {at}")).collect();
+        expected.push("live".to_owned());
+        assert_eq!(client.events_of(room), expected);
     }
 }
 

@@ -47,8 +47,8 @@ async fn least_recently_used_rooms_are_evicted_and_reload() {
     let gone = world.hub.sweep().expect("the budget is exceeded");
     assert!(gone > 0, "{gone}");
     let stayed = in_memory(&world, &rooms).await;
-    let wanted: Vec<RoomId> = [rooms[0]].into_iter().chain(rooms[rooms.len() - 7..].iter().copied()).collect();
-    assert_eq!(stayed, wanted, "the one used again, and the last");
+    let expected: Vec<RoomId> = [rooms[0]].into_iter().chain(rooms[rooms.len() - 7..].iter().copied()).collect();
+    assert_eq!(stayed, expected, "the one used again, and the last");
     assert_eq!(u64::try_from(gone).ok(), Some(world.hub.observe().passivated));
 
     for (room, head) in rooms.iter().zip(&heads).skip(1) {

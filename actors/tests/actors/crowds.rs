@@ -38,8 +38,8 @@ impl Stage {
         let world = World::new().await;
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
         let (community, room) = world.community(ada, &[bob]).await;
-        let (owner, wanted) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
-        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..wanted }).await;
+        let (owner, request) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
+        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..request }).await;
         let role = role.expect("she owns it").id;
         let mut holders = Vec::new();
         for number in 0..HOLDERS {

@@ -215,13 +215,13 @@ async fn write_time_is_attributed_to_room() {
         world.say(ada, quiet, "hello").await;
     }
     world.until("bob has all", || slow.events.load(Ordering::Relaxed) == 5).await;
-    let wanted = u64::try_from((WRITE * 5).as_nanos()).expect("it fits");
+    let expected = u64::try_from((WRITE * 5).as_nanos()).expect("it fits");
     // Activity within a second of the first event is reported when that second ends.
     let measured = async {
         loop {
             let told = world.hub.hot_rooms(Measure::Cpu).await;
             let rooms = told.into_iter().filter_map(|(_, told)| told).flat_map(|told| told.rooms);
-            if rooms.into_iter().any(|counted| counted.room == general && counted.cost.cpu_ns >= wanted) {
+            if rooms.into_iter().any(|counted| counted.room == general && counted.cost.cpu_ns >= expected) {
                 return;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

@@ -67,7 +67,7 @@ async fn session_sends_changes_and_reads_messages() {
     let deleted = client.ask(22, Op::Delete { room, seq, reason: None }).await;
     assert!(deleted["ok"]["event_seq"].is_u64(), "{deleted}");
     let told: Vec<String> = client.events_of(room);
-    let wanted = [
+    let expected = [
         "helo",
         "hello",
         "reaction.added",
@@ -77,7 +77,7 @@ async fn session_sends_changes_and_reads_messages() {
         "thread.created",
         "message.deleted",
     ];
-    assert_eq!(told, wanted);
+    assert_eq!(told, expected);
 
     assert_eq!(client.ask(23, Op::Unsubscribe { room }).await["ok"], json!({}));
     world.say(bob, room, "unheard").await;
@@ -88,7 +88,7 @@ async fn session_sends_changes_and_reads_messages() {
     );
     let elsewhere = client.ask(25, send(RoomId::from_raw(1), "x")).await;
     assert_eq!(elsewhere["error"]["code"], "not_found");
-    assert_eq!(client.events_of(room).len(), wanted.len());
+    assert_eq!(client.events_of(room).len(), expected.len());
 }
 
 #[tokio::test]

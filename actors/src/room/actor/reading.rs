@@ -29,7 +29,7 @@ impl RoomState {
             Ok(Some(known)) => self.answer_repeat(known.seq, known.ts, post.1.answer),
             Ok(None) => self.post(post, true),
             Err(error) => {
-                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not search the log for a message key");
+                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "message key lookup failed");
                 post.1.refuse(unavailable());
             }
         }

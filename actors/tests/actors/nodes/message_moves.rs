@@ -24,9 +24,9 @@ async fn concurrent_moves_copy_once_and_keep_acknowledged_reactions() {
         first.say(ada, thread, &text).await;
     }
     let moves = [1, 2, 3].map(|node| {
-        let (moves, wanted) =
+        let (moves, request) =
             (nodes.node(node).hub.moves(), MoveMessages { seqs: seqs.clone(), to, confirm: false });
-        Box::pin(async move { moves.move_messages(ada, general, wanted).await.expect("a move") })
+        Box::pin(async move { moves.move_messages(ada, general, request).await.expect("a move") })
     });
     let react = async {
         let mut acknowledged = Vec::new();

@@ -36,14 +36,14 @@ async fn title_renders_message_without_leaking_hidden_names() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
     let private = world.private_room(ada, community).await.id;
-    for (text, wanted) in [
+    for (text, expected) in [
         (format!("<@{}> is **high** tide\nand more", bob.user), "@bob is high tide".to_owned()),
         (format!("see <#{room}> or <#{private}>"), "see #general or #room".to_owned()),
         (format!("it was ||{}again||", "the butler ".repeat(20)), "it was (spoiler)".to_owned()),
         ("---".to_owned(), "thread".to_owned()),
     ] {
         let (seq, _) = start_thread(&world, ada, room, &text, None).await;
-        assert_eq!(title(&world, bob, room, seq).await, wanted);
+        assert_eq!(title(&world, bob, room, seq).await, expected);
     }
 }
 
@@ -58,14 +58,14 @@ async fn only_derived_title_follows_edits_and_deletion() {
     let text = format!("<@{}>, my password is SWORDFISH", bob.user);
     let (taken, thread) = start_thread(&world, ada, room, &text, None).await;
     let (chosen, _) = start_thread(&world, ada, room, &text, Some("Access")).await;
-    for (text, wanted) in [
+    for (text, expected) in [
         (format!("<@{}>, my password is ||SWORDFISH||", bob.user), "@bob, my password is (spoiler)"),
         ("my \"password\" is TUNA".to_owned(), "my \"password\" is TUNA"),
         (format!("ask <@{}>", ada.user), "ask @ada"),
     ] {
-        for (seq, wanted) in [(taken, wanted), (chosen, "Access")] {
+        for (seq, expected) in [(taken, expected), (chosen, "Access")] {
             rooms.edit(ada, room, seq, text.clone()).await.expect("an edit");
-            assert_eq!(title(&world, bob, room, seq).await, wanted);
+            assert_eq!(title(&world, bob, room, seq).await, expected);
         }
     }
     assert_eq!(rooms.edits(bob, room, taken).await.expect("its texts")[0].text, text, "earlier texts are kept");
@@ -116,7 +116,7 @@ async fn legacy_titles_are_corrected_at_startup() {
         ("my password is SWORDFISH", "Access", Some("never mind"), "Access"),
         ("high tides today", "Tides!", None, "Tides!"),
     ];
-    let mut wanted = Vec::new();
+    let mut expected = Vec::new();
     for (text, old_title, edit, new_title) in cases {
         let target = world.say(ada, room, text).await;
         let thread = rooms.new_thread(&metadata, target, old_title.to_owned());
@@ -126,12 +126,12 @@ async fn legacy_titles_are_corrected_at_startup() {
             let edited = EventBody::MessageEdited { target, text: text.into(), mentions: Mentions::default() };
             rooms.record(room, ada.user, edited, Vec::new()).await.expect("an event");
         }
-        wanted.push((target, new_title));
+        expected.push((target, new_title));
     }
     world.hub.drain(0).await;
     world.store.delete_secret("thread_titles_corrected").await.expect("a write");
     let world = World::with_cache(HubConfig::default(), world.store.clone(), Arc::new(NoCache)).await;
-    for (seq, wanted) in wanted {
-        assert_eq!(title(&world, ada, room, seq).await, wanted);
+    for (seq, expected) in expected {
+        assert_eq!(title(&world, ada, room, seq).await, expected);
     }
 }
