@@ -67,9 +67,9 @@ impl Shared {
         }
         let mut told: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
         let listed = listed.into_iter().map(|(place, users)| (place, Who::Users(users.into_iter().collect())));
-        let request: Vec<_> =
+        let audiences: Vec<_> =
             listed.chain(restricted.into_iter().map(|place| (place, Who::Viewers(place.1)))).collect();
-        for (place, who) in request {
+        for (place, who) in audiences {
             told.entry(place).or_default().extend(self.without_sync(place.0, who).await);
         }
         for ((community, room), users) in told {
