@@ -329,7 +329,7 @@ async fn put_hints(parts: Arc<Parts>) {
         return;
     }
     loop {
-        tokio::time::sleep(tails::PUT_EVERY).await;
+        tokio::time::sleep(tails::PUT_INTERVAL).await;
         parts.tails.put(&*parts.env.ports.cache).await;
         parts.snapshots.put_hints().await;
     }

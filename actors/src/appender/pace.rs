@@ -1,69 +1,68 @@
-//! Whether a batch lingers for more appends, and how long: by how many events come, and by how busy the processor is.
+//! Chooses how long a batch lingers for more appends, from the event rate and CPU utilization.
 
 use std::time::Duration;
 
-/// Share of their time that the node's threads are at work, from which a batch lingers. Below, cores idle, and lingering
-/// would save what nobody needs.
-const BUSY_FROM: f64 = 0.5;
-/// Share from which it lingers as long as it may.
-const BUSY_FULLY: f64 = 0.85;
-/// Events a second from which a batch lingers: below, a commit each is less than a hundredth of a core.
+/// Utilization at which batches start to linger. Below it there is no need to save CPU.
+const LOAD_LOW: f64 = 0.5;
+/// Utilization at which batches linger for the full time.
+const LOAD_HIGH: f64 = 0.85;
+/// Event rate at which batches start to linger. Below it, one commit per event costs under 1 % of a core.
 const LINGER_ABOVE_PER_S: f64 = 30.0;
-/// Events that a batch lingers for.
-const EVENTS_WANTED: f64 = 20.0;
-/// On a node that is fully at work, from 4,000 events a second on.
+/// The batch size that lingering aims for.
+const TARGET_EVENTS: f64 = 20.0;
+/// Linger time on a fully busy node at 4,000 events a second or more.
 const LINGER_MIN: Duration = Duration::from_millis(5);
-/// The same up to 500 events a second: the longest there is.
+/// Linger time on a fully busy node at up to 500 events a second.
 const LINGER_MAX: Duration = Duration::from_millis(40);
-/// The timer's resolution: a shorter time is none.
+/// The timer's resolution; shorter waits are skipped.
 const RESOLUTION: Duration = Duration::from_millis(1);
-/// Waits in a row to whose later part nobody came, after which none is waited for: who sends as fast as they are
-/// answered come at once or not at all, and would only be slowed down. Of people who send independently, 50 a second,
-/// six such waits in a row are one in ten thousand.
-const FRUITLESS_MAX: u32 = 6;
-/// For how long none is waited for then.
-const NO_WAIT_FOR: Duration = Duration::from_secs(2);
+/// Lingering is suspended after this many consecutive waits without a late arrival. Closed-loop senders arrive
+/// immediately or not at all, so it only slows them down. With 50 independent sends a second, the chance of six such
+/// waits in a row is 1 in 10,000.
+const EMPTY_WAITS_MAX: u32 = 6;
+/// How long lingering stays suspended.
+const SUSPEND_FOR: Duration = Duration::from_secs(2);
 
-/// How many events a second an appender has lately taken.
+/// An appender's recent event rate.
 #[derive(Debug)]
 pub(super) struct Pace {
     per_s: f64,
     at: tokio::time::Instant,
-    /// Waits in a row to whose later part nobody came.
-    fruitless: u32,
+    /// Consecutive waits without a late arrival.
+    empty_waits: u32,
     no_wait_until: tokio::time::Instant,
 }
 
 impl Pace {
     pub(super) fn new() -> Self {
         let now = tokio::time::Instant::now();
-        Self { per_s: 0.0, at: now, fruitless: 0, no_wait_until: now }
+        Self { per_s: 0.0, at: now, empty_waits: 0, no_wait_until: now }
     }
 
-    /// How long a batch waits, if it does, while the node's threads are `at_work` for that share of their time.
-    pub(super) fn linger(&self, at_work: f64) -> Option<Duration> {
-        let busy = ((at_work - BUSY_FROM) / (BUSY_FULLY - BUSY_FROM)).clamp(0.0, 1.0);
+    /// How long a batch lingers, if at all, at the utilization `utilization`.
+    pub(super) fn linger(&self, utilization: f64) -> Option<Duration> {
+        let busy = ((utilization - LOAD_LOW) / (LOAD_HIGH - LOAD_LOW)).clamp(0.0, 1.0);
         let linger = self.longest().mul_f64(busy);
         let gathers = self.per_s > LINGER_ABOVE_PER_S && self.no_wait_until <= tokio::time::Instant::now();
         (gathers && linger >= RESOLUTION).then_some(linger)
     }
 
-    /// Takes in how a wait of `linger`, which ends now, went: when who came last came.
+    /// Records a wait of `linger` that ends now, whose last append arrived at `last`.
     pub(super) fn waited(&mut self, linger: Duration, last: tokio::time::Instant) {
         let came_late = last.elapsed() < linger.mul_f32(0.75);
-        self.fruitless = if came_late { 0 } else { self.fruitless + 1 };
-        if self.fruitless >= FRUITLESS_MAX {
-            self.fruitless = 0;
-            self.no_wait_until = tokio::time::Instant::now() + NO_WAIT_FOR;
+        self.empty_waits = if came_late { 0 } else { self.empty_waits + 1 };
+        if self.empty_waits >= EMPTY_WAITS_MAX {
+            self.empty_waits = 0;
+            self.no_wait_until = tokio::time::Instant::now() + SUSPEND_FOR;
         }
     }
 
-    /// How long a batch waits on a node that is fully at work.
+    /// The linger time on a fully busy node.
     fn longest(&self) -> Duration {
-        Duration::from_secs_f64(EVENTS_WANTED / self.per_s.max(1.0)).clamp(LINGER_MIN, LINGER_MAX)
+        Duration::from_secs_f64(TARGET_EVENTS / self.per_s.max(1.0)).clamp(LINGER_MIN, LINGER_MAX)
     }
 
-    /// Takes a batch of `events` in. A pause of a second or more forgets what was before.
+    /// Records a batch of `events`. A pause of a second or more resets the rate.
     pub(super) fn note(&mut self, events: usize) {
         let passed_s = self.at.elapsed().as_secs_f64().max(0.000_1);
         self.at = tokio::time::Instant::now();
@@ -95,9 +94,9 @@ mod tests {
         pace
     }
 
-    /// A wait to which somebody came after `after_ms`.
+    /// Simulates a wait whose last append arrives after `after_ms`.
     async fn wait(pace: &mut Pace, after_ms: u64) {
-        let linger = pace.linger(1.0).expect("it waits");
+        let linger = pace.linger(1.0).expect("the batch lingers");
         let after = Duration::from_millis(after_ms);
         tokio::time::advance(after).await;
         let last = tokio::time::Instant::now();
@@ -106,10 +105,10 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn nobody_waits_while_cores_idle_and_the_wait_grows_as_they_fill() {
+    async fn linger_grows_with_cpu_utilization() {
         for (every_ms, full_ms) in [(5, 40), (1, 20)] {
             let pace = pace_of(Duration::from_millis(every_ms), 1, 2_000).await;
-            for idle in [0.0, 0.1, 0.3, BUSY_FROM] {
+            for idle in [0.0, 0.1, 0.3, LOAD_LOW] {
                 assert_eq!(pace.linger(idle), None, "at {idle}");
             }
             let waits: Vec<f64> = (0..=100)
@@ -117,14 +116,14 @@ mod tests {
                 .collect();
             assert!(waits.is_sorted(), "{waits:?}");
             let jump = waits.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
-            assert!(jump <= 2.0, "a step of {jump} ms makes a node swing to and fro");
+            assert!(jump <= 2.0, "a step of {jump} ms would cause oscillation");
             assert!((waits[100] - f64::from(full_ms)).abs() < 1.0, "{waits:?}");
         }
     }
 
-    /// Of a node with an event `every` so often, whose threads are at work for `else_percent` of their time with other
-    /// things and for 0.4 ms with each commit: the shortest and the longest wait once it has settled.
-    async fn waits_of(every: Duration, else_percent: u32) -> (Duration, Duration) {
+    /// The shortest and longest steady-state wait, given one event per `every`, a background load of
+    /// `background_percent` and 0.4 ms of work per commit.
+    async fn waits_of(every: Duration, background_percent: u32) -> (Duration, Duration) {
         let worked_us = Arc::new(AtomicU64::new(0));
         let source = worked_us.clone();
         let mut load = Load::new(move || Duration::from_micros(source.load(Ordering::Relaxed)));
@@ -138,32 +137,32 @@ mod tests {
             let passed = every + linger;
             tokio::time::advance(passed).await;
             pace.note((passed.as_micros() / every.as_micros()) as usize);
-            let worked = (passed * else_percent / 100 + Duration::from_micros(400)).min(passed);
+            let worked = (passed * background_percent / 100 + Duration::from_micros(400)).min(passed);
             worked_us.fetch_add(worked.as_micros() as u64, Ordering::Relaxed);
         }
         (shortest, longest)
     }
 
-    /// A wait makes fewer commits, and these make the work less by which it was chosen.
+    /// Lingering lowers the load that it is computed from; this feedback must not oscillate.
     #[tokio::test(start_paused = true)]
-    async fn a_steady_load_makes_for_steady_waits() {
+    async fn steady_load_gives_stable_linger() {
         for every_us in [2_000, 1_000, 400] {
-            for else_percent in [20, 35, 50, 65] {
-                let (shortest, longest) = waits_of(Duration::from_micros(every_us), else_percent).await;
+            for background_percent in [20, 35, 50, 65] {
+                let (shortest, longest) = waits_of(Duration::from_micros(every_us), background_percent).await;
                 let swing = longest - shortest;
                 assert!(
                     swing <= Duration::from_millis(4),
-                    "every {every_us} µs beside {else_percent} %: {shortest:?} to {longest:?}"
+                    "every {every_us} µs beside {background_percent} %: {shortest:?} to {longest:?}"
                 );
             }
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_sends_one_after_the_other_is_not_made_to_wait_for_long() {
+    async fn sequential_sender_suspends_lingering() {
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
-        // They come one after the other or several together, but at once, as they are answered.
-        for at_once in 0..FRUITLESS_MAX {
+        // Closed-loop senders arrive right after their responses, singly or in groups.
+        for at_once in 0..EMPTY_WAITS_MAX {
             wait(&mut pace, (at_once % 2).into()).await;
         }
         assert_eq!(pace.linger(1.0), None, "nobody else sends");
@@ -180,12 +179,12 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_quiet_shard_makes_nobody_wait_and_a_busy_one_gathers() {
+    async fn linger_depends_on_event_rate() {
         assert_eq!(pace_of(Duration::from_millis(50), 1, 100).await.linger(1.0), None);
         let mut pace = pace_of(Duration::from_millis(5), 1, 100).await;
         assert!(pace.linger(1.0).is_some());
         tokio::time::advance(Duration::from_secs(2)).await;
         pace.note(1);
-        assert_eq!(pace.linger(1.0), None, "what was before a pause still counts");
+        assert_eq!(pace.linger(1.0), None, "a pause did not reset the rate");
     }
 }

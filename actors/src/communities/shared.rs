@@ -1,4 +1,4 @@
-//! What all subjects share: their parts, the checks of permissions, and the steps of a change.
+//! Dependencies, permission checks and change steps shared by the community services.
 
 pub(super) mod audited_change;
 pub(super) mod changing;
@@ -39,12 +39,10 @@ use crate::{
     user_locks::UserLocks,
 };
 
-/// The parts that all subjects use.
+/// The dependencies of all community services.
 #[derive(Debug)]
 pub(crate) struct Shared {
-    /// The store, the clock and the ids.
     pub(crate) env: Arc<Env>,
-    /// Metadata and permissions.
     pub(crate) metadata_cache: Arc<MetadataCache>,
     /// Serialises each user's operations.
     pub(crate) user_locks: Arc<UserLocks>,
@@ -69,9 +67,7 @@ pub(crate) struct Shared {
 /// Who changes a community, and why.
 #[derive(Debug, Clone)]
 pub struct Action {
-    /// Who acts.
     pub by: UserId,
-    /// The community.
     pub community: CommunityId,
     /// The reason, for the audit log; already validated.
     pub reason: Option<String>,
@@ -100,23 +96,24 @@ impl Shared {
         Ok(self.context(caller.user, id).await?.in_community())
     }
 
-    /// Checks that the caller is a member with `right`; [`Permissions::NONE`] asks only for membership.
+    /// Checks that the caller is a member with `permission`; [`Permissions::NONE`] asks only for membership.
     pub(crate) async fn require(
         &self,
         caller: Caller,
         id: CommunityId,
-        right: Permissions,
+        permission: Permissions,
         what: &str,
     ) -> Result<MemberContext, Refusal> {
         let context = self.context(caller.user, id).await?;
-        context.require(right, what).map(|()| context)
+        context.require(permission, what).map(|()| context)
     }
 
     pub(crate) async fn rest_community(&self, community: &metadata::Community) -> Result<rest::Community, Refusal> {
         Ok(rest_community_with(community, self.metadata_cache.community_member_count(community.id).await?))
     }
 
-    /// Adds the caller's permissions. A failed read leaves them out, so that it cannot turn a finished change into an error.
+    /// Adds the caller's permissions. A failed read leaves them out, so that it cannot turn a finished change into an
+    /// error.
     pub(crate) async fn with_permissions(&self, caller: Caller, community: rest::Community) -> rest::Community {
         let permissions = self.metadata_cache.permissions(caller.user, community.id).await.ok();
         rest::Community { permissions, ..community }
@@ -126,7 +123,7 @@ impl Shared {
     /// repeat the change.
     pub(crate) async fn record_or_warn(&self, log: RoomId, by: UserId, body: EventBody) {
         if let Err(refusal) = self.rooms.record(log, by, body, Vec::new()).await {
-            tracing::warn!(room.id = %log, %refusal, "a log does not tell of something that was done");
+            tracing::warn!(room.id = %log, %refusal, "could not record a completed change in the log");
         }
     }
 
@@ -192,7 +189,7 @@ pub(crate) fn new_room(env: &Env, community: CommunityId, name: String, kind: Ro
     metadata::Room::new(RoomId::from_raw(env.next_id()), Some(community), kind, name, env.now())
 }
 
-/// The fields of a push that name a room, and what has become of it.
+/// The fields of a push that identify a room and flag its change.
 pub(crate) fn about_room(room: RoomId, flag: Option<&str>) -> Map<String, Value> {
     let flag = flag.map(|flag| (flag.to_owned(), true.into()));
     std::iter::once(("room".to_owned(), room.to_string().into())).chain(flag).collect()

@@ -9,14 +9,14 @@ use serde::{Deserialize, Serialize};
 /// Rooms kept: at about 70 bytes each, 35 MB. Past it all are forgotten, and read again.
 const ROOMS_MAX: usize = 500_000;
 
-/// How far a room has got.
+/// A room's head and newest message.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Activity {
     pub(crate) head: Seq,
     pub(crate) newest: NewestMessage,
 }
 
-/// Events of one room that are on disk. One without events tells the head at which the room's actor was loaded.
+/// Committed events of one room. An empty commit reports the head at which the room's actor was loaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Commit {
     pub(crate) room: RoomId,
@@ -43,11 +43,10 @@ struct Entry {
     incomplete_since: u64,
 }
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     rooms: HashMap<RoomId, Entry>,
-    /// Counts the moments after which an earlier read may be out of date.
+    /// A logical clock that advances whenever earlier reads may have become stale.
     clock: u64,
     forgotten_at: u64,
 }
@@ -61,7 +60,7 @@ impl Table {
         self.rooms.get(&room).filter(|entry| entry.is_complete).map(|entry| entry.activity)
     }
 
-    /// To be noted before a read of the store, for [`Table::read`].
+    /// The logical time; take it before reading the store, for [`Table::read`].
     pub(super) const fn now(&self) -> u64 {
         self.clock
     }
@@ -79,7 +78,7 @@ impl Table {
         let now = self.clock;
         let entry = self.entry(room, after);
         let known = entry.activity.head;
-        // Only a loaded actor may take the head back: the database has then lost its newest events.
+        // Only a newly loaded actor may rewind the head, which means that the database lost its newest events.
         if head == known || head < known && after != head {
             return;
         }
@@ -92,7 +91,7 @@ impl Table {
         }
     }
 
-    /// Takes what was read since the moment `began`: a head, and after it the newest messages.
+    /// Merges a store read that started at `began`, and read the head before the newest messages.
     pub(super) fn read(&mut self, began: u64, room: RoomId, head: Seq, newest: Option<NewestMessage>) {
         if self.forgotten_at > began {
             return;
@@ -137,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_during_a_read_is_added_to_it() {
+    fn commit_during_read_is_merged() {
         let mut table = Table::default();
         let began = table.now();
         table.commit(message(5, BOB));
@@ -147,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deletion_or_a_missed_commit_needs_a_read_that_began_after_it() {
+    fn deletion_or_missed_commit_requires_fresh_read() {
         for commit in [deletion(5), message(7, BOB)] {
             let mut table = Table::default();
             let began = table.now();
@@ -161,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_that_a_read_has_overtaken_changes_nothing() {
+    fn commit_older_than_read_is_ignored() {
         let mut table = Table::default();
         table.read(0, ROOM, Seq(6), Some(newest(2, ADA, 0)));
         table.commit(message(5, BOB));
@@ -170,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loaded_actor_may_take_the_head_back() {
+    fn loaded_actor_may_rewind_head() {
         let mut table = Table::default();
         table.read(0, ROOM, Seq(6), Some(newest(6, ADA, 0)));
         table.commit(Commit::new(ROOM, (Seq(3), Seq(3)), NewestMessage::default(), false));
@@ -178,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_from_before_forgetting_is_not_kept() {
+    fn read_started_before_invalidation_is_discarded() {
         let mut table = Table::default();
         let began = table.now();
         table.commit(message(5, BOB));
@@ -188,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_rooms_is_bounded() {
+    fn room_count_is_bounded() {
         let mut table = Table::default();
         (0..ROOMS_MAX as u64 + 3).for_each(|raw| table.read(table.now(), RoomId::from_raw(raw), Seq(1), None));
         assert_eq!(table.rooms.len(), 3);

@@ -25,7 +25,7 @@ use crate::answer::OrUnavailable;
 
 /// Versions of a message that are searched for the one before an edit.
 const VERSIONS_MAX: usize = 1_000;
-/// Of those who have blocked an author, how many are spared the badge of their `@everyone`.
+/// Limit on the users who are exempted from an `@everyone` because they blocked its author.
 const BLOCKERS_MAX: usize = 10_000;
 /// How long a reply's copy is tried again while its room does not answer, which holds up notifications.
 const MIRROR_FOR_MS: u64 = 60_000;
@@ -33,7 +33,7 @@ const MIRROR_FOR_MS: u64 = 60_000;
 /// The last message of a room in a batch, and those who have been notified of it for a cause of their own.
 type Last = (About, BTreeSet<UserId>);
 
-/// What the events of a batch have added up to so far.
+/// State accumulated over the events of a batch.
 #[derive(Default)]
 struct Run {
     last: BTreeMap<RoomId, Last>,
@@ -46,8 +46,8 @@ impl Run {
     }
 }
 
-/// Whether a text may concern any number of people. Even finding out who they are can take long.
-fn calls_a_crowd(about: &About, mentions: &Mentions) -> bool {
+/// Whether a text may have an unbounded audience, which is slow even to list.
+fn has_large_audience(about: &About, mentions: &Mentions) -> bool {
     about.room.community.is_some() && (mentions.everyone || !mentions.roles.is_empty())
 }
 
@@ -93,7 +93,7 @@ impl Batch<'_> {
                     let first = self.deps.env.store.message(event.room, seq).await.or_unavailable()?;
                     if let Some(first) = first.filter(|first| first.imported.is_none()) {
                         run.follow(*thread, [first.by], Seq(0));
-                        // A thread that was moved here is stored together with its message, and is no news.
+                        // A moved thread is stored together with its message, and notifies nobody.
                         if first.moved.is_none() || first.ts != event.ts {
                             run.follow(*thread, [event.by], Seq(0));
                             Box::pin(self.titled(about, &first)).await?;
@@ -123,7 +123,7 @@ impl Batch<'_> {
             }
         }
         let message = (about.seq, about.seq);
-        if self.defer(&about, message, calls_a_crowd(&about, mentions)) {
+        if self.defer(&about, message, has_large_audience(&about, mentions)) {
             return Ok(());
         }
         let mut found = self.of_text(&about, text, mentions).await?;
@@ -211,7 +211,7 @@ impl Batch<'_> {
         if message.also_to_room {
             self.mirror(&about, false).await?;
         }
-        let is_large = calls_a_crowd(&about, mentions) || calls_a_crowd(&about, &mentions_before);
+        let is_large = has_large_audience(&about, mentions) || has_large_audience(&about, &mentions_before);
         if self.defer(&about, (about.seq, about.seq), is_large) {
             return Ok(());
         }
@@ -288,7 +288,7 @@ impl Batch<'_> {
                 return Err(refusal);
             }
             Err(refusal) => {
-                tracing::info!(room.id = %parent.room, %refusal, "a reply's copy in its room is missing or outdated")
+                tracing::info!(room.id = %parent.room, %refusal, "could not mirror a reply to its parent room")
             }
             Ok(()) => {}
         }

@@ -1,4 +1,4 @@
-//! Takes what the actors of other nodes send.
+//! Handles messages from the actors of other nodes.
 
 use std::{sync::Arc, time::Instant};
 
@@ -30,32 +30,25 @@ use crate::{
     user::Users,
 };
 
-/// What the inbox hands messages to.
 #[derive(Debug)]
 pub struct Dependencies {
     /// Packs replies.
     pub(crate) peers: Peers,
     /// Rooms that are ordered here.
     pub(crate) rooms: Rooms,
-    /// What happens in rooms.
     pub(crate) links: Arc<RoomLinks>,
-    /// How far rooms have got.
     pub(crate) heads: Arc<Heads>,
-    /// What is for users.
     pub(crate) notifier: Arc<Notifier>,
     /// Changed metadata and lost permissions.
     pub(crate) invalidator: Arc<Invalidator>,
-    /// Sessions whose client is back elsewhere, or was signed out.
+    /// For session takeover and sign-out.
     pub(crate) sessions: Arc<SessionRegistry>,
-    /// Reports of users.
     pub(crate) users: Users,
-    /// What rooms cost.
     pub(crate) hot: Arc<HotRooms>,
-    /// What the rest of the node has to hear or say.
     pub(crate) callbacks: Arc<Callbacks>,
 }
 
-/// The inbox of a node's actors. What it does not know, it leaves to the one behind it.
+/// The inbox of a node's actors. Unknown messages are passed to the next inbox.
 #[derive(Debug, Clone)]
 pub struct HubInbox {
     deps: Arc<Dependencies>,
@@ -83,7 +76,7 @@ impl HubInbox {
         }
         let inbox = self.clone();
         Box::pin(async move {
-            let replies = inbox.deps.rooms.carry_out(room, requests, spans).await;
+            let replies = inbox.deps.rooms.execute(room, requests, spans).await;
             let replies = Some(replies.into_iter().map(RoomReply::to_send).collect());
             inbox.packed(&RoomReplies { replies })
         })
@@ -94,7 +87,7 @@ impl HubInbox {
             return ready(self.packed(&Subscribed { head: None, elsewhere: 0 }));
         }
         let (reply, told) = oneshot::channel();
-        // Done at once, so that whoever stops watching next is heard after this.
+        // Done synchronously, so that a later unsubscribe cannot overtake it.
         self.deps.rooms.subscribe_node(room, from, people, reply);
         let inbox = self.clone();
         Box::pin(async move {
@@ -136,9 +129,9 @@ impl HubInbox {
                 })
             }
             GetAudience::KIND => {
-                let wanted: GetAudience = envelope.open()?;
+                let request: GetAudience = envelope.open()?;
                 Box::pin(async move {
-                    let users = inbox.deps.notifier.audience_here(&wanted).await;
+                    let users = inbox.deps.notifier.audience_here(&request).await;
                     inbox.packed(&ConnectedUsers { users: users.into_iter().map(|user| user.raw()).collect() })
                 })
             }
@@ -248,7 +241,7 @@ fn snapshot(outcome: Option<TakeOverOutcome>) -> Option<Bytes> {
 }
 
 fn unreadable(from: NodeId, envelope: &Envelope, error: Rejection) {
-    tracing::warn!(node.id = %from, kind = envelope.kind, %error, "could not take what node {from} sent");
+    tracing::warn!(node.id = %from, kind = envelope.kind, %error, "could not handle a message from node {from}");
 }
 
 impl PeerInbox for HubInbox {

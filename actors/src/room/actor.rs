@@ -77,7 +77,7 @@ struct InFlight {
     reply: PendingReply,
     /// Retries of the same post that arrived in the meantime.
     repeats: Vec<Answer<RoomReply>>,
-    handed_in: Stamp,
+    submitted_at: Stamp,
     /// Lasts until the event is on disk.
     commit: Span,
 }
@@ -97,9 +97,7 @@ pub struct RoomActor;
 /// Startup arguments for a room's actor.
 #[derive(Debug)]
 pub struct RoomArguments {
-    /// What all rooms share.
     pub deps: Arc<Dependencies>,
-    /// The room.
     pub room: RoomId,
     /// Its relay, if there is one already.
     pub relay: Option<ActorRef<RelayMessage>>,
@@ -107,7 +105,6 @@ pub struct RoomArguments {
     pub subscriber_nodes: BTreeSet<NodeId>,
 }
 
-/// The state of a room's actor.
 #[derive(Debug)]
 pub struct RoomState {
     deps: Arc<Dependencies>,
@@ -132,7 +129,7 @@ pub struct RoomState {
     messages: HashMap<Seq, MessageState>,
     /// For those of them that imported people wrote, who has claimed the people in them.
     claims: HashMap<Seq, Claims>,
-    /// Of a thread, its accepted answer and the author of that.
+    /// A thread's accepted answer and its author.
     accepted_answer: Option<(Seq, UserId)>,
     /// Repeated texts, for automod.
     repeats: Repeats,
@@ -145,8 +142,8 @@ pub struct RoomState {
     subscribing_nodes: Vec<oneshot::Sender<Seq>>,
     /// Set once the room stops accepting requests; holds the sender to notify when it has stopped, if any.
     releasing: Option<Option<oneshot::Sender<()>>>,
-    /// In a community's log, the last event that may have changed its rooms or permissions. None until first needed, when any
-    /// earlier event is assumed to have changed them.
+    /// In a community's log, the last event that may have changed its rooms or permissions. None until first needed,
+    /// when any earlier event is assumed to have changed them.
     rooms_changed: Option<Seq>,
     /// Settings that came before the log was read.
     new_rules: Option<Rules>,
@@ -203,8 +200,8 @@ impl Actor for RoomActor {
         state: &mut RoomState,
     ) -> Result<(), ActorProcessingErr> {
         match message {
-            RoomMessage::Request(permit, pending) => state.at_work(|state| state.request((permit, pending))),
-            RoomMessage::Committed { events, at } => state.at_work(|state| state.committed(events, at)),
+            RoomMessage::Request(permit, pending) => state.timed(|state| state.request((permit, pending))),
+            RoomMessage::Committed { events, at } => state.timed(|state| state.committed(events, at)),
             RoomMessage::AppendFailed => {
                 state.deps.slots.remove_room(state.room, me.get_id());
                 return Err(AppendFailed.into());
@@ -270,7 +267,7 @@ impl RoomState {
     }
 
     /// Runs `work` and attributes its duration to the room.
-    fn at_work(&mut self, work: impl FnOnce(&mut Self)) {
+    fn timed(&mut self, work: impl FnOnce(&mut Self)) {
         let begun = Instant::now();
         work(self);
         self.cost.ordered(begun);

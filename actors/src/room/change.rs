@@ -1,4 +1,4 @@
-//! The rules for changing a message that is there: edit, delete, react, pin.
+//! The rules for changing an existing message: edit, delete, react, pin.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -16,14 +16,12 @@ use super::{poll, request::Change};
 /// What should happen to a change.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Verdict {
-    /// Store this.
     Store(EventBody),
-    /// It is so already.
+    /// The change is already in effect.
     Repeat,
 }
 
-/// Judges `change` by `user`, who has `permissions` in the room, of `message` as it stands.
-/// `pins` is how many pins the room has.
+/// Decides on a `change` to `message` by `user`, who has `permissions` in the room. `pins` is the room's pin count.
 ///
 /// # Errors
 /// The refusals of the op; a deleted message is `not_found`.
@@ -40,7 +38,7 @@ pub fn decide(
     }
     let (target, is_author) = (message.seq, message.by == user);
     let may = || match needed_permission(change, is_author) {
-        Some((right, what)) if !permissions.has(right) => Err(Refusal::forbidden(what)),
+        Some((permission, what)) if !permissions.has(permission) => Err(Refusal::forbidden(what)),
         _ => Ok(()),
     };
     Ok(Verdict::Store(match change {
@@ -101,7 +99,7 @@ pub fn decide(
     }))
 }
 
-/// The right that a change needs, and what is forbidden to who lacks it. Nobody needs one to take back what is their own.
+/// The permission that a change needs, and its description for refusals. Removing one's own content needs none.
 const fn needed_permission(change: &Change, is_author: bool) -> Option<(Permissions, &'static str)> {
     match change {
         Change::Edit(_) => Some((Permissions::SEND, "send here")),
@@ -141,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_author_edits_and_others_need_a_permission_to_delete() {
+    fn editing_needs_authorship_and_deleting_others_needs_permission() {
         let message = message();
         assert_eq!(judge(Change::Edit("x".into()), BOB, &message), Err(ErrorCode::NotAuthor));
         assert_eq!(judge(Change::Edit(" ".into()), ADA, &message), Err(ErrorCode::Empty));
@@ -153,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_takes_twenty_different_reactions() {
+    fn distinct_reactions_are_limited_to_twenty() {
         let mut message = message();
         let emoji = |n: usize| Emoji::from_archive(&format!("e{n}"));
         message.reactions =
@@ -165,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reaction_that_an_older_release_kept_by_its_name_is_the_emoji() {
+    fn legacy_named_reaction_equals_its_emoji() {
         let mut message = message();
         let stored = Emoji::from(":+1:".to_owned());
         message.reactions = vec![EmojiReactions { emoji: stored.clone(), users: vec![ADA], unnamed: 0 }];
@@ -179,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn pins_need_the_permission_and_end_at_a_hundred() {
+    fn pins_need_permission_and_are_limited_to_100() {
         let message = message();
         assert_eq!(judge(Change::Pin, ADA, &message), Err(ErrorCode::Forbidden));
         let permissions = Permissions::MEMBER | Permissions::PIN;
@@ -190,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_message_is_not_found() {
+    fn deleted_message_is_not_found() {
         let gone = MessageState { deleted: true, ..message() };
         assert_eq!(judge(Change::React(Emoji::from_archive("a")), ADA, &gone), Err(ErrorCode::NotFound));
     }

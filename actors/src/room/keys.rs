@@ -1,9 +1,9 @@
-//! The keys a room remembers, so that most repeats are answered without asking the log.
+//! A room's window of recent message keys, which deduplicates most retries without reading the log.
 //!
 //! # Invariants
 //!
 //! * Every version 7 key stored at [`KeyWindow::since`] or later is in the window, or accounted for in `forgotten`.
-//! * A message dated in the future counts from when it was taken in, or what came before it would be forgotten at once.
+//! * A future-dated message ages from its insertion; otherwise it would immediately evict all earlier keys.
 //! * [`Seen::Never`] is answered only for a key that cannot have been stored: a version 7 key whose own time lies
 //!   inside the window, allowing for [`SKEW_MS`] between the two clocks, and after that of its author's forgotten keys.
 
@@ -25,7 +25,7 @@ pub const KEYS_MAX: usize = 8_192;
 /// How far a client's clock may be off before its keys are looked for in the log.
 pub const SKEW_MS: i64 = 60_000;
 
-/// What the window knows of a key.
+/// The result of a key lookup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Seen {
     /// Stored under this number, at this time.
@@ -36,7 +36,8 @@ pub enum Seen {
     Never,
 }
 
-/// The keys of the room's last ten minutes: the last [`KEYS_MAX`] in full, of the others only each author's latest time.
+/// The keys of the room's last ten minutes: the last [`KEYS_MAX`] in full, of the others only each author's latest
+/// time.
 #[derive(Debug)]
 pub struct KeyWindow {
     since: Timestamp,
@@ -46,18 +47,18 @@ pub struct KeyWindow {
 }
 
 impl KeyWindow {
-    /// An empty window that holds all from `since` on.
+    /// An empty window that covers the time from `since`.
     #[must_use]
     pub fn new(since: Timestamp) -> Self {
         Self { since, by_key: HashMap::new(), in_order: VecDeque::new(), forgotten: ForgottenKeys::default() }
     }
 
-    /// Remembers the key of a message that is taken in at `ts`; forgets the oldest beyond the bounds.
+    /// Records the key of a message accepted at `ts`, evicting the oldest keys beyond the limits.
     pub fn insert(&mut self, by: UserId, key: MessageKey, seq: Seq, ts: Timestamp) {
         self.insert_at(by, key, seq, ts, ts);
     }
 
-    /// The same of a message that says the time `ts` and is taken in `now`, or was before.
+    /// Like [`Self::insert`], for a message dated `ts` that was accepted at or before `now`.
     pub fn insert_at(&mut self, by: UserId, key: MessageKey, seq: Seq, ts: Timestamp, now: Timestamp) {
         self.by_key.insert((by, key), (seq, ts));
         let stored = ts.min(now);
@@ -88,7 +89,7 @@ impl KeyWindow {
         }
     }
 
-    /// Looks `key` up at time `now`.
+    /// Looks up a key in the deduplication window.
     #[must_use]
     pub fn find(&self, by: UserId, key: MessageKey, now: Timestamp) -> Seen {
         if let Some((seq, ts)) = self.by_key.get(&(by, key)) {
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_pushed_out_is_searched_for_and_never_called_new() {
+    fn evicted_key_triggers_log_search() {
         let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
         let first = timed(NOW);
         window.insert(ADA, first, Seq(1), NOW);
@@ -146,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn at_any_rate_new_keys_need_no_search_and_old_ones_are_never_called_new() {
+    fn new_and_old_keys_are_distinguished_at_any_rate() {
         for per_second in [180, 20_000] {
             let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
             let mut sent = Vec::new();
@@ -170,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fresh_key_needs_no_search() {
+    fn fresh_key_needs_no_search() {
         let window = KeyWindow::new(NOW.plus_ms(-600_000));
         assert_eq!(window.find(ADA, timed(NOW), NOW), Seen::Never);
         assert_eq!(window.find(ADA, timed(NOW.plus_ms(-500_000)), NOW), Seen::Never);
@@ -179,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_from_the_future_pushes_no_key_out() {
+    fn future_dated_message_evicts_no_keys() {
         let mut window = KeyWindow::new(NOW.plus_ms(-600_000));
         let (first, later) = (timed(NOW), NOW.plus_ms(5));
         window.insert(ADA, first, Seq(1), NOW);

@@ -22,7 +22,6 @@ const THREADS_MAX: usize = 25;
 /// Drafts are left out if their texts are longer than this together, or if the store may have cut their list.
 const DRAFT_BYTES_MAX: usize = 16 * 1024;
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct PreferenceLoader(BatchLoader<UserId, Arc<Preferences>>);
 
@@ -72,7 +71,7 @@ fn preferences(user: &User, stored: StoredPreferences) -> Preferences {
 }
 
 fn with_cursor(unnamed: Preferences) -> Preferences {
-    let json = serde_json::to_string(&unnamed).expect("wire types have string keys and no failing parts");
+    let json = serde_json::to_string(&unnamed).expect("wire types always serialise to JSON");
     Preferences { cursor: cursor_of([json.as_str()]), ..unnamed }
 }
 

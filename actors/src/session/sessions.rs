@@ -252,7 +252,7 @@ mod tests {
     /// Regression: both restores found no session in memory and registered for the user's read markers. One
     /// registration was never released, so the markers of every affected user leaked.
     #[tokio::test]
-    async fn two_who_restore_a_session_at_once_count_its_markers_once() {
+    async fn concurrent_restores_acquire_markers_once() {
         let world = World::new().await;
         let ada = world.user("ada").await;
         let client = world.connect(ada).await;
@@ -273,6 +273,6 @@ mod tests {
         assert_eq!(sessions.count(), 1, "there is one session");
         sessions.sign_out(ada.device);
         until_nobody_is_here(&world).await;
-        assert!(!hub.markers().has_session(ada.user), "its markers left with it");
+        assert!(!hub.markers().has_session(ada.user), "the session released its markers");
     }
 }

@@ -1,4 +1,4 @@
-//! One connection that has sent `sync`: what it was told, and when it is told more.
+//! A connection that has sent `sync`: its last pushed state and its push schedule.
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
@@ -11,12 +11,12 @@ use tokio::time::Instant;
 use super::{slot_set::Slot, view::View};
 use crate::{connection::Connection, heads::table::Activity};
 
-/// Shortest time between two pushes to a visible client, unless it is mentioned by name.
-const VISIBLE_EVERY: Duration = Duration::from_millis(250);
-/// How long a hidden client's badges wait for more: for a room that turns unread, and for a mention of everyone.
-const HIDDEN_EVERY: Duration = Duration::from_secs(5);
-const HIDDEN_EVERYONE_EVERY: Duration = Duration::from_secs(1);
-/// Hidden clients are spread over so many moments of that time, so that they never all get a push at once.
+/// Minimum interval between pushes to a visible client, unless it is mentioned by name.
+const VISIBLE_INTERVAL: Duration = Duration::from_millis(250);
+/// Batching intervals for a hidden client: for newly unread rooms, and for mentions of everyone.
+const HIDDEN_INTERVAL: Duration = Duration::from_secs(5);
+const HIDDEN_EVERYONE_INTERVAL: Duration = Duration::from_secs(1);
+/// Hidden clients are staggered over this many phases of the interval, to avoid bursts of pushes.
 const PHASES: u32 = 50;
 
 /// How soon a badge is pushed.
@@ -41,7 +41,7 @@ pub(super) struct Thread {
 
 /// A badge with mentions that a client has.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct ToldMentions {
+pub(super) struct PushedMentions {
     pub(super) room: RoomId,
     /// The room itself or, for a thread, its parent.
     pub(super) listed: RoomId,
@@ -49,7 +49,7 @@ pub(super) struct ToldMentions {
     pub(super) mentions: u64,
 }
 
-/// What a session knows of itself when it sends `sync`.
+/// A session's state at the time of `sync`.
 #[derive(Debug)]
 pub(crate) struct Client {
     pub(crate) session: SessionId,
@@ -61,17 +61,16 @@ pub(crate) struct Client {
     pub(crate) live: BTreeSet<RoomId>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Follower {
     pub(super) client: Client,
-    /// Tells it from a later follower in the same slot.
+    /// Distinguishes this follower from a later one in the same slot.
     pub(super) serial: u64,
     pub(super) views: Vec<Arc<View>>,
     /// Whether metadata has changed since `views` were built. It then gets no badge, as it may have lost the room.
     pub(super) is_stale: bool,
     pub(super) expires_at: Option<Timestamp>,
-    pub(super) mentions: Vec<ToldMentions>,
+    pub(super) mentions: Vec<PushedMentions>,
     /// The rooms and threads whose badges are to be checked.
     pub(super) due: Vec<RoomId>,
     pub(super) due_threads: Vec<Thread>,
@@ -102,7 +101,7 @@ impl Follower {
         self.mentions.iter().find(|told| told.room == room).map_or(0, |told| told.mentions)
     }
 
-    pub(super) fn tell_mentions(&mut self, told: ToldMentions) {
+    pub(super) fn tell_mentions(&mut self, told: PushedMentions) {
         self.mentions.retain(|other| other.room != told.room);
         self.mentions.extend((told.mentions > 0).then_some(told));
     }
@@ -111,9 +110,9 @@ impl Follower {
     pub(super) fn push_time(&self, slot: Slot, urgency: Urgency, origin: Instant, now: Instant) -> Instant {
         let period = match urgency {
             Urgency::Personal => return now,
-            _ if !self.client.is_hidden => return self.pushed_at.map_or(now, |at| now.max(at + VISIBLE_EVERY)),
-            Urgency::Everyone => HIDDEN_EVERYONE_EVERY,
-            Urgency::Ordinary => HIDDEN_EVERY,
+            _ if !self.client.is_hidden => return self.pushed_at.map_or(now, |at| now.max(at + VISIBLE_INTERVAL)),
+            Urgency::Everyone => HIDDEN_EVERYONE_INTERVAL,
+            Urgency::Ordinary => HIDDEN_INTERVAL,
         };
         let phase = period / PHASES * u32::try_from(slot % PHASES as usize).unwrap_or(0);
         let into_period = (now - origin + phase).as_nanos() % period.as_nanos();

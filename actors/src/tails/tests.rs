@@ -1,4 +1,4 @@
-//! With a cache that helps, lies, forgets or grows old, a node answers what it answers without one.
+//! Responses are the same without a cache and with a valid, wrong, empty or stale one.
 
 use std::sync::Arc;
 
@@ -14,7 +14,6 @@ use proptest::prelude::*;
 use super::{tail::Tail, *};
 use crate::{Caller, HubConfig, support::World};
 
-/// Long enough for nobody to leave memory in a test.
 async fn node(store: &Arc<MemStore>, cache: &Arc<MemCache>) -> World {
     World::with_cache(HubConfig::default(), store.clone(), cache.clone()).await
 }
@@ -25,7 +24,7 @@ async fn puts(world: &World, cache: &MemCache, room: RoomId) -> Tail {
 }
 
 async fn newest(world: &World, caller: Caller, room: RoomId, limit: usize) -> History {
-    world.hub.rooms().history(caller, room, Page::Newest, limit).await.expect("a member may")
+    world.hub.rooms().history(caller, room, Page::Newest, limit).await.expect("members have permission")
 }
 
 /// The newest page as a node without a cache gives it.
@@ -35,7 +34,7 @@ async fn plain(world: &World, caller: Caller, room: RoomId, limit: usize) -> His
     newest(&node(&world.store, &cache).await, caller, room, limit).await
 }
 
-/// Something of everything that happens in a room.
+/// Writes a mix of event kinds to a room.
 async fn talk(world: &World, ada: Caller, room: RoomId, messages: u32) {
     let client = world.connect(ada).await;
     for at in 0..messages {
@@ -54,7 +53,7 @@ async fn talk(world: &World, ada: Caller, room: RoomId, messages: u32) {
 }
 
 #[tokio::test]
-async fn the_newest_page_by_the_tail_is_the_stores_whatever_its_length() {
+async fn newest_page_from_tail_matches_store_at_any_length() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -70,7 +69,7 @@ async fn the_newest_page_by_the_tail_is_the_stores_whatever_its_length() {
 }
 
 #[tokio::test]
-async fn a_tail_that_is_old_forgotten_or_frozen_changes_nothing_that_is_read() {
+async fn stale_missing_or_frozen_tail_does_not_affect_reads() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -88,7 +87,7 @@ async fn a_tail_that_is_old_forgotten_or_frozen_changes_nothing_that_is_read() {
 }
 
 #[tokio::test]
-async fn a_tail_of_a_log_that_has_gone_another_way_is_thrown_away() {
+async fn tail_of_diverged_log_is_discarded() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let ada = world.user("ada").await;
@@ -123,7 +122,7 @@ async fn a_tail_of_a_log_that_has_gone_another_way_is_thrown_away() {
 }
 
 #[tokio::test]
-async fn the_next_owner_goes_on_with_the_tail_of_the_last() {
+async fn new_owner_continues_previous_tail() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let ada = first.user("ada").await;
@@ -135,10 +134,10 @@ async fn the_next_owner_goes_on_with_the_tail_of_the_last() {
     let second = node(&store, &cache).await;
     second.say(ada, room, "of the next owner").await;
     let after = puts(&second, &cache, room).await;
-    let mut wanted = before;
+    let mut expected = before;
     let last = store.events(room, before_of(&after), 1).await.expect("a read").remove(0);
-    assert!(wanted.push(last.seq, last.push));
-    assert_eq!(after, wanted);
+    assert!(expected.push(last.seq, last.push));
+    assert_eq!(after, expected);
 }
 
 fn before_of(tail: &Tail) -> Seq {
@@ -146,7 +145,7 @@ fn before_of(tail: &Tail) -> Seq {
 }
 
 #[tokio::test]
-async fn who_may_not_read_a_room_is_not_shown_its_tail() {
+async fn reading_tail_requires_room_access() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let world = node(&store, &cache).await;
     let (ada, eve) = (world.user("ada").await, world.user("eve").await);
@@ -159,7 +158,7 @@ async fn who_may_not_read_a_room_is_not_shown_its_tail() {
 }
 
 #[tokio::test]
-async fn a_relay_that_begins_serves_all_who_missed_something_by_one_tail() {
+async fn new_relay_serves_all_replays_from_one_tail() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let (ada, bob) = (first.user("ada").await, first.user("bob").await);
@@ -174,7 +173,7 @@ async fn a_relay_that_begins_serves_all_who_missed_something_by_one_tail() {
     let head = store.heads(&[room]).await.expect("a read")[0].0;
     let answer = clients[0].ask(2, missed(head - 20)).await;
     assert_eq!((&answer["ok"]["gap"], &answer["ok"]["head"]), (&serde_json::Value::Null, &head.into()), "{answer}");
-    // What the relay has, it does not read again.
+    // The relay must not reread events that it already has.
     store.faults().fail_reads(true);
     let answer = clients[1].ask(2, missed(head - 40)).await;
     store.faults().fail_reads(false);
@@ -182,14 +181,14 @@ async fn a_relay_that_begins_serves_all_who_missed_something_by_one_tail() {
     second.say(ada, room, "live").await;
     for (client, missed) in clients.iter().zip([20, 40]) {
         client.until("live", |frame| frame["data"]["text"] == "live").await;
-        let mut wanted: Vec<String> = (50 - missed..50).map(|at| format!("message {at}")).collect();
-        wanted.push("live".to_owned());
-        assert_eq!(client.events_of(room), wanted);
+        let mut expected: Vec<String> = (50 - missed..50).map(|at| format!("message {at}")).collect();
+        expected.push("live".to_owned());
+        assert_eq!(client.events_of(room), expected);
     }
 }
 
 #[tokio::test]
-async fn a_session_comes_back_to_another_node_with_what_it_followed_and_a_hint_that_is_old_does_not_count() {
+async fn resume_on_other_node_ignores_stale_hint() {
     let (store, cache) = (Arc::new(MemStore::new()), Arc::new(MemCache::new()));
     let first = node(&store, &cache).await;
     let ada = first.user("ada").await;
@@ -217,7 +216,7 @@ async fn a_session_comes_back_to_another_node_with_what_it_followed_and_a_hint_t
     assert!(rooms.contains_key(&room.to_string()) && rooms.contains_key(&later.to_string()), "{answer}");
 }
 
-/// One thing that happens: to a message some way back, or a new one.
+/// A generated operation: a new message, or a change to an earlier one.
 #[derive(Debug, Clone, Copy)]
 enum Happens {
     Said,
@@ -304,13 +303,13 @@ mod folding {
         if let Some(page) = page::newest(&events[from..], limit) {
             assert_eq!(page, store.messages(ROOM, Window::Newest, limit).await.expect("a read"));
         } else {
-            assert!(said.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough to tell");
+            assert!(said.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough events for a page");
         }
     }
 
     proptest! {
         #[test]
-        fn a_page_folded_out_of_any_newest_events_is_the_stores(
+        fn page_folded_from_any_suffix_matches_store(
             all in prop::collection::vec(happens(), 1..80), from in 0..80_usize, limit in 1..12_usize,
         ) {
             let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");

@@ -1,4 +1,4 @@
-//! What leaves memory when there is no place for all, and that nobody loses anything by it.
+//! Which actors are evicted when the budget is exceeded, and that eviction loses nothing.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use crate::support::World;
 use hubbub_actors::{Caller, Connection, HubConfig, observed::Observed, room::NewPost};
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq};
 
-/// A node with place for `actors_max`, of which four fifths stay.
+/// A node with a budget of `actors_max`; eviction starts at four fifths of it.
 async fn small_world(actors_max: usize) -> World {
     World::with(HubConfig { actors_max, ..HubConfig::default() }).await
 }
@@ -31,7 +31,7 @@ async fn in_memory(world: &World, rooms: &[RoomId]) -> Vec<RoomId> {
 }
 
 #[tokio::test]
-async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
+async fn least_recently_used_rooms_are_evicted_and_reload() {
     let world = small_world(10).await;
     let ada = world.user("ada").await;
     let (community, _) = world.community(ada, &[]).await;
@@ -44,11 +44,11 @@ async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
     let post = NewPost { key, text: "once".into(), reply_to: None, files: vec![], retry: false, extras: None };
     let once = world.hub.rooms().post(ada, rooms[0], post.clone()).await.expect("stored");
 
-    let gone = world.hub.sweep().expect("there are too many");
+    let gone = world.hub.sweep().expect("the budget is exceeded");
     assert!(gone > 0, "{gone}");
     let stayed = in_memory(&world, &rooms).await;
-    let wanted: Vec<RoomId> = [rooms[0]].into_iter().chain(rooms[rooms.len() - 7..].iter().copied()).collect();
-    assert_eq!(stayed, wanted, "the one used again, and the last");
+    let expected: Vec<RoomId> = [rooms[0]].into_iter().chain(rooms[rooms.len() - 7..].iter().copied()).collect();
+    assert_eq!(stayed, expected, "the one used again, and the last");
     assert_eq!(u64::try_from(gone).ok(), Some(world.hub.observe().passivated));
 
     for (room, head) in rooms.iter().zip(&heads).skip(1) {
@@ -57,12 +57,12 @@ async fn the_rooms_used_least_lately_leave_and_go_on_where_they_were() {
     let _ = world.hub.sweep();
     assert!(!in_memory(&world, &rooms).await.contains(&rooms[0]));
     let repeat = world.hub.rooms().post(ada, rooms[0], post).await.expect("known");
-    assert_eq!((repeat.seq, repeat.repeat), (once.seq, true), "a repeat is known after the room was away");
+    assert_eq!((repeat.seq, repeat.repeat), (once.seq, true), "a duplicate is detected after eviction");
     assert_eq!(world.hub.observe().actors_failed, 0);
 }
 
 #[tokio::test]
-async fn whoever_is_needed_stays_whatever_the_budget() {
+async fn actors_in_use_survive_exceeded_budget() {
     let world = small_world(1).await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[bob]).await;
@@ -83,7 +83,7 @@ async fn whoever_is_needed_stays_whatever_the_budget() {
 }
 
 #[tokio::test]
-async fn sessions_longest_away_leave_first_and_resume_without_loss() {
+async fn longest_disconnected_sessions_are_evicted_and_resume_losslessly() {
     let world = small_world(10).await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob, eve]).await;
@@ -94,7 +94,7 @@ async fn sessions_longest_away_leave_first_and_resume_without_loss() {
     for client in [&first, &second] {
         client.until("told", |frame| frame["seq"] == head.0).await;
     }
-    // Two sessions, two users, the room, its relay, the community's log: one needs two more to be too many.
+    // In memory: two sessions, two users, the room, its relay and the community's log.
     first.disconnect();
     assert!(matches!(world.hub.observe_user(bob.user).await.sessions[..], [Observed::Here(s)] if !s.connected));
     second.disconnect();
@@ -107,7 +107,7 @@ async fn sessions_longest_away_leave_first_and_resume_without_loss() {
         }
     };
     tokio::time::timeout(std::time::Duration::from_secs(5), gone).await.expect("one session ends");
-    assert_eq!(world.hub.observe_user(bob.user).await.sessions, [], "who went first is let go first");
+    assert_eq!(world.hub.observe_user(bob.user).await.sessions, [], "the first to disconnect is evicted first");
     assert_eq!(world.hub.observe_user(eve.user).await.sessions.len(), 1);
     third.settle(9).await;
 
@@ -125,7 +125,7 @@ async fn sessions_longest_away_leave_first_and_resume_without_loss() {
 }
 
 #[tokio::test]
-async fn a_room_that_leaves_answers_what_is_on_its_way_to_the_disk() {
+async fn evicted_room_acknowledges_in_flight_appends() {
     let world = small_world(0).await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -135,7 +135,7 @@ async fn a_room_that_leaves_answers_what_is_on_its_way_to_the_disk() {
         world.store.faults().until_held(1).await;
         assert!(world.hub.sweep() > Some(0));
         assert_eq!(in_memory(&world, &[room]).await, []);
-        // A successor that comes meanwhile begins after what is held.
+        // A successor started meanwhile continues after the held appends.
         let (third, ()) = tokio::join!(world.say(ada, room, "third"), async {
             tokio::time::sleep(std::time::Duration::from_millis(100)).await;
             world.store.faults().release_appends();

@@ -1,4 +1,4 @@
-//! A room that takes more messages in a minute than it remembers keys: new messages still cost no read of the log.
+//! New messages need no log search, even when a minute's keys overflow the room's window.
 
 use std::sync::Arc;
 
@@ -39,13 +39,13 @@ async fn burst(world: &World, room: RoomId, authors: &[Author], first: usize) ->
         .zip(authors.iter().cycle())
         .map(|(number, author)| rooms.post(author.caller, room, author.post(world, number)));
     for sent in join_all(sends).await {
-        assert!(!sent.expect("a member may talk").repeat);
+        assert!(!sent.expect("members may post").repeat);
     }
     world.store.faults().reads() - before
 }
 
 #[tokio::test]
-async fn new_messages_search_no_log_and_a_forgotten_key_is_still_a_repeat() {
+async fn new_keys_skip_log_search_and_evicted_keys_deduplicate() {
     let world = World::new().await;
     let mut authors = Vec::new();
     for (number, clock_ms) in CLOCKS_MS.into_iter().enumerate() {

@@ -38,8 +38,8 @@ impl Stage {
         let world = World::new().await;
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
         let (community, room) = world.community(ada, &[bob]).await;
-        let (owner, wanted) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
-        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..wanted }).await;
+        let (owner, request) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
+        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..request }).await;
         let role = role.expect("she owns it").id;
         let mut holders = Vec::new();
         for number in 0..HOLDERS {
@@ -55,7 +55,7 @@ impl Stage {
         self.world.store.notifications_about(self.room, seq, seq, usize::MAX).await.expect("a read").len()
     }
 
-    /// Mentions the role, and returns once some of its holders have been notified by the task that is returned too.
+    /// Mentions the role and waits for the first notifications. Returns the seq and the notifying task.
     async fn begin_to_call(&self) -> (Seq, JoinHandle<()>) {
         self.world.store.faults().delay(|| Duration::from_millis(50));
         let mut runner = Runner::new(self.world.hub.jobs());
@@ -73,7 +73,7 @@ impl Stage {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_later_mention_in_the_same_room_overtakes_a_large_role() {
+async fn later_mention_in_the_same_room_overtakes_a_large_role() {
     let stage = Stage::new().await;
     let (call, _following) = stage.begin_to_call().await;
     let later = stage.world.say(stage.ada, stage.room, &format!("<@{}> and you", stage.bob.user)).await;
@@ -84,7 +84,7 @@ async fn a_later_mention_in_the_same_room_overtakes_a_large_role() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_large_role_is_finished_after_a_crash() {
+async fn large_role_notification_completes_after_crash() {
     let stage = Stage::new().await;
     let (call, following) = stage.begin_to_call().await;
     following.abort();
@@ -97,7 +97,7 @@ async fn a_large_role_is_finished_after_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_message_that_is_deleted_while_its_audience_is_notified_leaves_nothing() {
+async fn deletion_during_fan_out_leaves_no_notifications() {
     let stage = Stage::new().await;
     let (call, _following) = stage.begin_to_call().await;
     let (answer, deleted) = Answer::awaited();
@@ -109,7 +109,7 @@ async fn a_message_that_is_deleted_while_its_audience_is_notified_leaves_nothing
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_does_not_wait_until_an_earlier_crowd_has_been_served() {
+async fn push_overtakes_earlier_large_audience() {
     let Stage { world, ada, bob, room, holders, .. } = Stage::new().await;
     let (seq, now) = (world.say(ada, room, "hello").await, world.hub.now());
     let session = Session::new(bob.device, bob.user, [0; 32], now, now.plus_ms(3_600_000));

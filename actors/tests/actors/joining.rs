@@ -10,8 +10,8 @@ use hubbub_protocol::{
 use hubbub_storage::{InviteStore as _, MemberStore as _, mem::AppendFault};
 
 async fn closed_community(world: &World, owner: Caller) -> CommunityId {
-    let wanted = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };
-    world.hub.communities().create(owner, wanted).await.expect("a community").id
+    let request = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };
+    world.hub.communities().create(owner, request).await.expect("a community").id
 }
 
 fn invite(max_uses: Option<u32>, expires_in_s: Option<u64>) -> rest::CreateInvite {
@@ -29,12 +29,12 @@ async fn log(world: &World, owner: Caller, community: CommunityId) -> Vec<String
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_invite_for_three_lets_three_in_however_many_try_at_once() {
+async fn invite_use_limit_holds_under_concurrency() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(3), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(3), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     for n in 0..12 {
         let caller = world.user(&format!("user{n}")).await;
@@ -48,12 +48,12 @@ async fn an_invite_for_three_lets_three_in_however_many_try_at_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn accepting_again_uses_nothing_up_even_at_the_same_time() {
+async fn repeated_accept_consumes_no_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     world.store.faults().hold_appends();
     for _ in 0..8 {
@@ -62,7 +62,7 @@ async fn accepting_again_uses_nothing_up_even_at_the_same_time() {
     }
     world.release_slowly().await;
     for tried in trying.join_all().await {
-        let joined = tried.expect("bob is in, or comes in");
+        let joined = tried.expect("bob joins or is already a member");
         assert_eq!(joined.rooms.len(), 1);
     }
     assert_eq!(log(&world, ada, community).await.iter().filter(|kind| *kind == "member.joined").count(), 2);
@@ -73,12 +73,12 @@ async fn accepting_again_uses_nothing_up_even_at_the_same_time() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_invite_is_not_used_up_by_a_join_that_fails() {
+async fn failed_join_refunds_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().next_append(AppendFault::TakenOver);
     let refused = members.accept_invite(bob, "door").await.expect_err("nothing was stored");
     assert_eq!(refused.code, ErrorCode::Unavailable);
@@ -88,12 +88,12 @@ async fn an_invite_is_not_used_up_by_a_join_that_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_use_that_let_somebody_in_stays_used_though_the_answer_was_lost() {
+async fn successful_join_with_lost_response_keeps_use_consumed() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada may");
+    members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().hold_appends();
     let waiting = tokio::spawn({
         let members = members.clone();
@@ -110,16 +110,19 @@ async fn a_use_that_let_somebody_in_stays_used_though_the_answer_was_lost() {
 }
 
 #[tokio::test]
-async fn an_invite_that_is_over_or_revoked_leads_nowhere() {
+async fn expired_or_revoked_invite_is_rejected() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let community = closed_community(&world, ada).await;
     let members = world.hub.members();
-    members.create_invite(ada, community, invite(None, Some(60)), "short".into()).await.expect("ada may");
-    members.create_invite(ada, community, invite(None, None), "gone".into()).await.expect("ada may");
+    members
+        .create_invite(ada, community, invite(None, Some(60)), "short".into())
+        .await
+        .expect("ada has permission");
+    members.create_invite(ada, community, invite(None, None), "gone".into()).await.expect("ada has permission");
     assert_eq!(members.preview_invite("short").await.expect("open").community.id, community);
     world.advance(61_000);
-    members.revoke_invite(ada, community, "gone").await.expect("ada may");
+    members.revoke_invite(ada, community, "gone").await.expect("ada has permission");
     for code in ["short", "gone", "never"] {
         let refused = members.accept_invite(bob, code).await.expect_err(code);
         assert_eq!(refused.code, ErrorCode::NotFound, "{code}");
@@ -128,7 +131,7 @@ async fn an_invite_that_is_over_or_revoked_leads_nowhere() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_who_write_to_each_other_at_once_have_one_conversation() {
+async fn concurrent_dm_creation_yields_one_conversation() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     world.community(ada, &[bob]).await;
@@ -148,7 +151,7 @@ async fn two_who_write_to_each_other_at_once_have_one_conversation() {
 }
 
 #[tokio::test]
-async fn a_group_has_ten_members_at_most() {
+async fn group_is_limited_to_ten_members() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let mut others = Vec::new();
@@ -166,11 +169,11 @@ async fn a_group_has_ten_members_at_most() {
     let refused = hub.members().add_room_member(ada, group, users[9]).await;
     assert_eq!(refused.expect_err("the eleventh").code, ErrorCode::Conflict);
     hub.members().remove_room_member(others[0], group, users[0]).await.expect("anyone may leave");
-    hub.members().add_room_member(ada, group, users[9]).await.expect("there is a place now");
+    hub.members().add_room_member(ada, group, users[9]).await.expect("the group is no longer full");
 }
 
 #[tokio::test]
-async fn devices_of_whoever_joins_and_leaves_are_told() {
+async fn join_and_leave_notify_own_devices() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let phone = world.connect(bob).await;

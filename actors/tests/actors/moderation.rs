@@ -19,7 +19,7 @@ fn private(private: bool) -> rest::UpdateRoom {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_kicked_member_is_sent_nothing_after_the_answer() {
+async fn kicked_member_receives_nothing_after_response() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -54,7 +54,7 @@ async fn a_kicked_member_is_sent_nothing_after_the_answer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
+async fn member_kicked_while_subscribing_receives_nothing() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
@@ -75,19 +75,19 @@ async fn a_member_who_is_just_subscribing_when_kicked_is_sent_nothing_either() {
 }
 
 #[tokio::test]
-async fn only_those_with_the_permission_kick_and_nobody_kicks_the_owner() {
+async fn kick_needs_permission_and_cannot_target_owner() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
     let members = world.hub.members();
-    let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no right").code;
+    let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no permission").code;
     assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     promote(&world, community, bob).await;
     promote(&world, community, eve).await;
     assert_eq!(code(members.remove_member(bob, community, ada.user, None).await), ErrorCode::Forbidden);
     assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     assert_eq!(code(members.remove_member(ada, community, ada.user, None).await), ErrorCode::Forbidden);
-    members.remove_member(ada, community, eve.user, None).await.expect("the owner may");
+    members.remove_member(ada, community, eve.user, None).await.expect("the owner has permission");
     assert_eq!(code(members.remove_member(ada, community, eve.user, None).await), ErrorCode::NotFound);
     assert_eq!(code(members.remove_member(eve, community, bob.user, None).await), ErrorCode::Forbidden);
     members.remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
@@ -103,7 +103,7 @@ async fn promote(world: &World, community: hubbub_protocol::ids::CommunityId, wh
 }
 
 #[tokio::test]
-async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
+async fn failed_kick_changes_nothing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -122,7 +122,7 @@ async fn a_kick_that_cannot_be_carried_out_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_room_that_turns_private_lets_go_of_everyone_else_before_the_answer() {
+async fn making_room_private_unsubscribes_others_before_response() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, general) = world.community(ada, &[bob]).await;
@@ -145,21 +145,21 @@ async fn a_room_that_turns_private_lets_go_of_everyone_else_before_the_answer() 
     }
     phone.until("told it is gone", |frame| frame["ev"] == "community" && frame["private"] == true).await;
     let pushes = phone.frames().into_iter().filter(|frame| frame["ev"] == "community");
-    assert!(pushes.into_iter().all(|push| push["name"] != "hidden"), "the new name is none of bob's business");
+    assert!(pushes.into_iter().all(|push| push["name"] != "hidden"), "bob must not see the new name");
     for room in [general, thread] {
-        let refused = world.hub.rooms().message(bob, room, seq).await.expect_err("no right");
+        let refused = world.hub.rooms().message(bob, room, seq).await.expect_err("no permission");
         assert_eq!(refused.code, ErrorCode::NotFound);
     }
 }
 
 #[tokio::test]
-async fn members_of_an_earlier_private_time_are_none_when_a_room_turns_private_again() {
+async fn making_room_private_again_resets_members() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
     let room = world.private_room(ada, community).await.id;
     let hub = world.hub.clone();
-    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
     world.hub.metadata_cache().access(bob.user, room).await.expect("a member now");
     hub.room_manager().update_room(ada, room, private(false)).await.expect("ada owns it");
     hub.room_manager().update_room(ada, room, private(true)).await.expect("ada owns it");
@@ -170,7 +170,7 @@ async fn members_of_an_earlier_private_time_are_none_when_a_room_turns_private_a
 }
 
 #[tokio::test]
-async fn nobody_outside_is_told_of_a_private_room() {
+async fn private_room_is_not_announced_to_outsiders() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
@@ -186,13 +186,13 @@ async fn nobody_outside_is_told_of_a_private_room() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
+async fn removal_is_last_event_sent_to_removed_member() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
     let room: RoomId = world.private_room(ada, community).await.id;
     for round in 0..10 {
-        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is of the community");
+        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
         let phone = world.connect(bob).await;
         assert!(phone.follow(2, room).await["ok"].is_object());
         let tablet = world.connect(bob).await;
@@ -220,7 +220,7 @@ async fn the_removal_is_the_last_that_a_removed_member_is_sent_of_a_room() {
 }
 
 #[tokio::test]
-async fn an_owner_who_leaves_a_private_room_still_follows_it() {
+async fn owner_stays_subscribed_after_leaving_private_room() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, _) = world.community(ada, &[]).await;
@@ -233,7 +233,7 @@ async fn an_owner_who_leaves_a_private_room_still_follows_it() {
 }
 
 #[tokio::test]
-async fn a_deleted_community_is_gone_for_everyone() {
+async fn deleted_community_is_gone_for_everyone() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -250,7 +250,7 @@ async fn a_deleted_community_is_gone_for_everyone() {
 }
 
 #[tokio::test]
-async fn a_cached_access_expires_with_the_timeout_that_restricted_it() {
+async fn cached_access_expires_when_timeout_ends() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

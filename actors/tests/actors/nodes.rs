@@ -1,4 +1,4 @@
-//! Rooms, followers, metadata and sessions on several nodes: what is promised on one node holds on all of them.
+//! Single-node guarantees for rooms, followers, metadata and sessions also hold in a cluster.
 
 mod badges;
 mod cluster;
@@ -46,7 +46,7 @@ fn numbered(count: usize) -> Vec<String> {
     (0..count).map(|number| format!("#{number}")).collect()
 }
 
-/// Posts `#0`, `#1` and so on from one node, in order, as a session does; gives the answers.
+/// Posts `#0`, `#1` and so on from one node, in order, as a session does; returns the answers.
 async fn talk(world: &World, by: Caller, room: RoomId, count: usize, pause: Duration) -> Vec<Sent> {
     let mut answers = Vec::new();
     for number in 0..count {
@@ -70,7 +70,7 @@ async fn talk(world: &World, by: Caller, room: RoomId, count: usize, pause: Dura
     sent
 }
 
-/// Everything was stored once, in the order in which it was said, in the places that the answers told.
+/// Asserts that each message was stored once, in order, at its acknowledged seq.
 async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
     let events = nodes.store.events(room, Seq(0), 10_000).await.expect("a read");
     let seqs: Vec<u64> = events.iter().map(|event| event.seq.0).collect();
@@ -89,7 +89,7 @@ async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_is_said_on_one_node_is_heard_on_every_other() {
+async fn messages_reach_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -104,14 +104,14 @@ async fn what_is_said_on_one_node_is_heard_on_every_other() {
         assert_eq!(texts(phone, general), numbered(50));
     }
     assert_log(&nodes, general, &sent).await;
-    // Who has an answer finds the message on any node.
+    // An acknowledged message is readable on every node.
     let page =
         three.hub.rooms().history(bob, general, hubbub_protocol::op::Page::Newest, 10).await.expect("a page");
     assert_eq!(page.messages.last().map(|message| message.seq), sent.last().map(|sent| sent.seq));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_that_moves_under_load_loses_and_doubles_and_disorders_nothing() {
+async fn shard_move_under_load_preserves_messages_and_order() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -135,7 +135,7 @@ async fn a_shard_that_moves_under_load_loses_and_doubles_and_disorders_nothing()
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_shard_that_is_taken_from_its_owner_goes_on_elsewhere() {
+async fn reassigned_shard_continues_on_new_owner() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -160,13 +160,13 @@ async fn a_shard_that_is_taken_from_its_owner_goes_on_elsewhere() {
         retry: false,
         extras: None,
     };
-    // The first node does not know that it was given up; the fence does.
+    // The first node does not know that it lost the shard, but the fence stops it.
     let refused = tokio::time::timeout(Duration::from_secs(20), one.hub.rooms().post(ada, general, late)).await;
     assert!(refused.expect("answered").is_err(), "a node that lost a shard stored a message");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_kick_through_one_node_holds_on_every_node() {
+async fn kick_applies_on_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -198,7 +198,7 @@ async fn a_kick_through_one_node_holds_on_every_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
+async fn kick_applies_on_partitioned_node_within_bound() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -213,7 +213,7 @@ async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
     assert!(phone.follow(2, elsewhere).await["ok"].is_object());
     nodes.cut(1, 2, true);
     one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
-    // Links break within 4 s, and the rest of the 6 s that a right may outlive its end is this.
+    // The partitioned node must revoke by itself, within the 6 s bound.
     tokio::time::sleep(Duration::from_secs(4)).await;
     for _ in 0..5 {
         two.say(ada, elsewhere, "after").await;
@@ -223,7 +223,7 @@ async fn a_kick_that_a_cut_off_node_is_not_told_of_holds_there_soon() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon() {
+async fn kick_during_brief_partition_applies_within_bound() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -233,7 +233,7 @@ async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon
     nodes.cut(1, 2, true);
     one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     nodes.cut(1, 2, false);
-    // Nobody told the second node, whose links all stand again.
+    // The second node missed the invalidation, and its links are restored.
     tokio::time::sleep(Duration::from_secs(5)).await;
     for _ in 0..5 {
         two.say(ada, general, "after").await;
@@ -243,7 +243,7 @@ async fn a_kick_while_a_link_is_broken_for_a_moment_holds_on_the_other_side_soon
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_session_is_taken_up_on_another_node_with_all_it_missed() {
+async fn resume_on_other_node_replays_missed_events() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -268,7 +268,7 @@ async fn a_session_is_taken_up_on_another_node_with_all_it_missed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_whose_streams_were_full_hears_of_all_it_missed() {
+async fn node_catches_up_after_full_streams() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -285,7 +285,7 @@ async fn a_node_whose_streams_were_full_hears_of_all_it_missed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_link_that_broke_and_stands_again_leaves_no_hole() {
+async fn restored_link_leaves_no_gap() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -305,7 +305,7 @@ async fn a_link_that_broke_and_stands_again_leaves_no_hole() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn pushes_reach_the_devices_of_a_user_on_every_node() {
+async fn pushes_reach_user_devices_on_every_node() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -322,7 +322,7 @@ async fn pushes_reach_the_devices_of_a_user_on_every_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_types_is_told_on_every_node() {
+async fn typing_reaches_every_node() {
     let nodes = Nodes::new(3).await;
     let (one, two, three) = (nodes.node(1), nodes.node(2), nodes.node(3));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -337,7 +337,7 @@ async fn who_types_is_told_on_every_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_append_that_was_not_stored_is_sent_once_more() {
+async fn unstored_append_is_retried() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, general) = world.community(ada, &[]).await;
@@ -351,7 +351,7 @@ async fn an_append_that_was_not_stored_is_sent_once_more() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_resumes_on_a_node_that_is_behind_is_not_sent_back() {
+async fn resume_on_lagging_node_does_not_rewind_cursor() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (one.user("ada").await, one.user("bob").await);
@@ -370,7 +370,7 @@ async fn who_resumes_on_a_node_that_is_behind_is_not_sent_back() {
     let answer = again.until("answered", |frame| frame["re"] == 9).await;
     let room = &answer["ok"]["rooms"][general.to_string()];
     assert_eq!((room["head"].as_u64(), room["replay"].as_u64()), (Some(seen.0), Some(0)), "no gap in {answer}");
-    // Those who were there before are told too, though the owner cannot be reached.
+    // Existing followers get the events too, although the owner is unreachable.
     other.until("told of the last", |frame| frame["data"]["text"] == "#19").await;
     assert_eq!(texts(&other, general), numbered(20));
 }

@@ -1,4 +1,4 @@
-//! Who has been removed learns nothing more, and who looks at a list of members is told who comes and goes.
+//! Removed members get no further updates, and member list watchers see joins and leaves.
 
 use std::time::Duration;
 
@@ -35,9 +35,9 @@ fn presences(client: &Client) -> usize {
     client.frames().iter().filter(|frame| frame["ev"] == "presence").count()
 }
 
-/// Bob was kicked, and went on seeing when ada came and went, since they had once written to each other.
+/// Regression: after a kick, Bob still saw Ada's presence because they had a conversation.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_removed_is_told_no_presence_any_more() {
+async fn removed_member_receives_no_presence() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -61,9 +61,9 @@ async fn who_is_removed_is_told_no_presence_any_more() {
     assert_eq!(watch(&of_bob, 4, &[ada, eve]).await, Vec::<String>::new());
 }
 
-/// Bob was kicked, and could still see in what they had written to each other that ada was there, and that she typed.
+/// Regression: after a kick, Bob still saw Ada online and typing in their conversation.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn old_conversations_do_not_tell_who_is_there() {
+async fn old_conversations_do_not_leak_presence() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -100,7 +100,7 @@ fn news(client: &Client) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_looks_at_a_list_of_members_is_told_who_comes_and_goes() {
+async fn member_list_watcher_sees_joins_and_leaves() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -120,11 +120,11 @@ async fn who_looks_at_a_list_of_members_is_told_who_comes_and_goes() {
     hub.members().remove_member(eve, community, eve.user, None).await.expect("anyone may leave");
     let told = json!({"ev": "members", "room": general, "joined": [], "left": [eve.user]});
     of_ada.until("told that eve went", |frame| *frame == told).await;
-    assert_eq!(news(&of_bob), seen, "bob is none of them any more");
+    assert_eq!(news(&of_bob), seen, "bob is no longer a member");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_list_of_a_private_room_is_its_own_and_that_of_its_threads() {
+async fn private_room_and_its_threads_use_own_member_list() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -134,16 +134,16 @@ async fn the_list_of_a_private_room_is_its_own_and_that_of_its_threads() {
     let (in_room, in_thread) = (world.connect(ada).await, world.connect(ada).await);
     assert_eq!(look_at(&in_room, 2, cellar).await, [ada.user.to_string()]);
     assert_eq!(look_at(&in_thread, 2, thread).await, [ada.user.to_string()], "not the whole community");
-    world.hub.members().add_room_member(ada, cellar, bob.user).await.expect("bob is of the community");
+    world.hub.members().add_room_member(ada, cellar, bob.user).await.expect("bob is a community member");
     for (client, room) in [(&in_room, cellar), (&in_thread, thread)] {
         let told = client.until("told that bob came", |frame| frame["ev"] == "members").await;
         assert_eq!(told, json!({"ev": "members", "room": room, "joined": [bob.user], "left": []}));
     }
 }
 
-/// She was told who came to the community, as if they could read the room, and not who was let into it.
+/// Regression: the watcher kept getting the community's joins instead of the private room's.
 #[tokio::test(start_paused = true)]
-async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
+async fn member_list_watch_follows_room_turning_private() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -156,7 +156,7 @@ async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
     };
     hub.room_manager().update_room(ada, general, turn(true)).await.expect("ada owns it");
     hub.members().join(eve, community).await.expect("it is public");
-    hub.members().add_room_member(ada, general, bob.user).await.expect("bob is of the community");
+    hub.members().add_room_member(ada, general, bob.user).await.expect("bob is a community member");
     of_ada.until("told that bob came", |frame| names(frame, "joined", bob)).await;
     // Changes are published in batches. Once the room is open again, eve is a member of it and may be announced.
     tokio::time::sleep(Duration::from_secs(5)).await;
@@ -166,9 +166,9 @@ async fn who_looks_at_a_room_while_it_turns_private_is_told_who_comes_there() {
     of_ada.until("told that eve went", |frame| names(frame, "left", eve)).await;
 }
 
-/// Those who stayed were unsubscribed in the background, after the leaving had been answered.
+/// Regression: watchers were unsubscribed in the background, after the leave was acknowledged.
 #[tokio::test(start_paused = true)]
-async fn those_who_stay_are_told_nothing_of_somebody_who_has_left() {
+async fn remaining_members_get_no_updates_about_former_member() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;

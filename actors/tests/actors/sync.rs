@@ -1,4 +1,4 @@
-//! A session that syncs: what it is told of lists and badges, and what it is spared.
+//! Which list and badge updates a syncing session receives.
 
 pub(crate) mod device;
 mod preferences;
@@ -43,7 +43,7 @@ pub(crate) async fn room_for_a_role(world: &World, owner: Caller, community: Com
     let (view, none) = (Permissions::VIEW, Permissions::NONE);
     for (subject, allow, deny) in [(role, view, none), (community.everyone(), none, view)] {
         let set = roles.set_overwrite(owner, room, subject.into(), SetOverwrite { allow, deny }, None);
-        set.await.expect("the owner may");
+        set.await.expect("the owner has permission");
     }
     (room, role)
 }
@@ -55,7 +55,7 @@ impl Stage {
 
     async fn rename(&self, room: RoomId, name: &str) {
         let change = UpdateRoom { name: Some(name.to_owned()), ..UpdateRoom::default() };
-        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner may");
+        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner has permission");
     }
 }
 
@@ -64,7 +64,7 @@ fn of_kind(frames: &[Value], ev: &str) -> usize {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_room_that_stays_unread_is_told_of_once() {
+async fn unread_badge_is_pushed_once() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.take_frames();
@@ -87,7 +87,7 @@ async fn a_room_that_stays_unread_is_told_of_once() {
 
 /// The other device's head is old, so the `read` push alone would make it show the room as read.
 #[tokio::test(start_paused = true)]
-async fn a_marker_that_stops_short_of_the_end_leaves_the_room_unread_on_other_devices() {
+async fn partial_read_keeps_room_unread_on_other_devices() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let (phone, laptop) = (Device::open(&world, bob, false).await, Device::open(&world, bob, true).await);
     for _ in 0..3 {
@@ -100,7 +100,7 @@ async fn a_marker_that_stops_short_of_the_end_leaves_the_room_unread_on_other_de
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_room_on_screen_gets_its_badge_when_it_is_left() {
+async fn live_room_gets_badge_on_unsubscribe() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
@@ -113,7 +113,7 @@ async fn a_room_on_screen_gets_its_badge_when_it_is_left() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_is_pushed_with_its_contents_and_a_resume_gets_only_what_changed() {
+async fn pushes_and_resume_carry_only_changed_contents() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, general } = &stage;
     let other = world.public_room(*ada, *community, "other").await;
@@ -136,16 +136,16 @@ async fn a_change_is_pushed_with_its_contents_and_a_resume_gets_only_what_change
     let unchanged = device.resume(world, false).await;
     assert_eq!(fields(&unchanged["lists"][0]), ["community", "cursor", "member_count"]);
     device.disconnect();
-    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner may");
+    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner has permission");
     let changed = device.resume(world, false).await;
     assert_eq!((&changed["lists"][0]["removed"], &changed["lists"][0]["rooms"]), (&json!([other]), &Value::Null));
     device.disconnect();
-    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner may");
+    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner has permission");
     assert_eq!(device.resume(world, false).await["left"], json!([community]));
 }
 
 #[tokio::test(start_paused = true)]
-async fn nothing_of_a_room_reaches_who_may_not_see_it() {
+async fn hidden_room_is_never_synced() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
@@ -159,15 +159,19 @@ async fn nothing_of_a_room_reaches_who_may_not_see_it() {
     assert_eq!(device.settled().await, [] as [Value; 0], "not even the cursor changes");
 
     let roles = world.hub.roles();
-    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     device.settled().await;
-    assert_eq!((device.badge(room), device.badge(thread)), ((false, 0), (false, 0)), "that was before his time");
+    assert_eq!(
+        (device.badge(room), device.badge(thread)),
+        ((false, 0), (false, 0)),
+        "the mention predates his join"
+    );
     world.say(*ada, room, "@everyone").await;
     world.say(*ada, thread, "@everyone").await;
     device.settled().await;
     assert_eq!((device.badge(room), device.badge(thread)), ((true, 1), (true, 1)));
 
-    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner has permission");
     world.say(*ada, room, "@everyone").await;
     world.say(*ada, thread, "@everyone").await;
     let frames = device.settled().await;
@@ -177,16 +181,16 @@ async fn nothing_of_a_room_reaches_who_may_not_see_it() {
 
 /// Until a follower has new views, the old ones still list the room.
 #[tokio::test(start_paused = true)]
-async fn a_lost_room_gets_no_badge_while_the_new_list_cannot_be_sent() {
+async fn revoked_room_gets_no_badge_while_list_is_pending() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
     let roles = world.hub.roles();
-    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     let device = Device::open(world, *bob, false).await;
     device.settled().await;
     device.line.is_full.store(true, Ordering::SeqCst);
-    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner may");
+    roles.set_member_role(&stage.action(), bob.user, role, false).await.expect("the owner has permission");
     tokio::time::sleep(Duration::from_millis(50)).await;
     device.line.is_full.store(false, Ordering::SeqCst);
     world.say(*ada, room, &format!("<@{}>", bob.user)).await;
@@ -196,7 +200,7 @@ async fn a_lost_room_gets_no_badge_while_the_new_list_cannot_be_sent() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_client_gets_its_badges_later() {
+async fn slow_client_gets_its_badges_later() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     device.line.is_full.store(true, Ordering::SeqCst);
@@ -209,11 +213,17 @@ async fn a_slow_client_gets_its_badges_later() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_end_of_a_timeout_is_pushed() {
+async fn timeout_expiry_is_pushed() {
     let stage = stage().await;
     let device = Device::open(&stage.world, stage.bob, false).await;
     let may_send = || device.lists().room(stage.general).map(|room| room.permissions.has(Permissions::SEND));
-    stage.world.hub.moderation().time_out(&stage.action(), stage.bob.user, 600).await.expect("the owner may");
+    stage
+        .world
+        .hub
+        .moderation()
+        .time_out(&stage.action(), stage.bob.user, 600)
+        .await
+        .expect("the owner has permission");
     device.settled().await;
     assert_eq!(may_send(), Some(false));
     stage.world.advance(600_000);
@@ -222,7 +232,7 @@ async fn the_end_of_a_timeout_is_pushed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_conversation_comes_with_its_people_and_its_badge() {
+async fn new_conversation_includes_participants_and_badge() {
     let Stage { world, ada, bob, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
     let room = world.hub.conversations().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
@@ -230,13 +240,13 @@ async fn a_new_conversation_comes_with_its_people_and_its_badge() {
     device.settled().await;
     let listed = || device.lists().room(room).cloned().expect("it is listed");
     assert_eq!((listed().people, device.badge(room)), (vec![ada.user, bob.user], (true, 0)));
-    world.hub.conversations().set_block(ada, bob.user, true).await.expect("anyone may");
+    world.hub.conversations().set_block(ada, bob.user, true).await.expect("no permission is needed");
     device.settled().await;
     assert!(!listed().permissions.has(Permissions::SEND));
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_hidden_client_gets_no_typing_and_no_presence_until_it_is_back() {
+async fn typing_and_presence_pause_while_client_is_hidden() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let (writer, device) = (Device::open(&world, ada, false).await, Device::open(&world, bob, false).await);
     device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
@@ -267,7 +277,7 @@ async fn a_hidden_client_gets_no_typing_and_no_presence_until_it_is_back() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn there_is_no_limit_of_a_thousand_rooms() {
+async fn sync_handles_over_a_thousand_rooms() {
     let Stage { world, ada, bob, community, .. } = stage().await;
     let room = |number| {
         let (id, kind) = (RoomId::from_raw(world.hub.next_id()), hubbub_protocol::room::RoomKind::Text);

@@ -10,17 +10,18 @@ use std::{
     time::Duration,
 };
 
-use hubbub_actors::{Caller, Connection, Hub, HubConfig, Ports, room::NewPost, session::SessionTokens};
+use hubbub_actors::{
+    Caller, Connection, Hub, HubConfig, Ports, room::NewPost, session::SessionTokens, testing::SingleNode,
+};
 use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
-    ids::{CommunityId, DeviceId, Epoch, MessageKey, NodeId, RoomId, Seq, SessionId, TsidGenerator, UserId},
+    ids::{CommunityId, DeviceId, MessageKey, NodeId, RoomId, Seq, SessionId, TsidGenerator, UserId},
     op::{Intents, Mode, Op},
-    peer::{BoxFuture, NoPeers, PeerBus},
-    ports::{Clock, Ownership, Placement},
+    peer::{NoPeers, PeerBus},
+    ports::{Clock, Placement},
     rest,
     room::Room,
-    shard::{ShardBits, ShardId},
     time::Timestamp,
 };
 use hubbub_storage::{AccountStore as _, HintCache, NoCache, mem::MemStore, metadata};
@@ -28,7 +29,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 
 /// How long to wait for a condition.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A clock that advances each time it is read.
 #[derive(Debug)]
@@ -43,30 +44,6 @@ impl TickingClock {
 impl Clock for TickingClock {
     fn now(&self) -> Timestamp {
         Timestamp(self.0.fetch_add(1, Ordering::SeqCst))
-    }
-}
-
-#[derive(Debug)]
-struct AllHere;
-
-impl Placement for AllHere {
-    fn this_node(&self) -> NodeId {
-        NodeId(1)
-    }
-    fn shard_bits(&self) -> ShardBits {
-        ShardBits::new(4)
-    }
-    fn ownership(&self, _: ShardId) -> Ownership {
-        Ownership { owner: NodeId(1), epoch: Epoch(0), moving: false }
-    }
-    fn map_version(&self) -> u64 {
-        1
-    }
-    fn live_peers(&self) -> Arc<[NodeId]> {
-        Arc::from([])
-    }
-    fn fresh_epoch(&self, _: ShardId, stored: Epoch) -> BoxFuture<Option<Epoch>> {
-        Box::pin(std::future::ready(Some(stored.next())))
     }
 }
 
@@ -104,7 +81,7 @@ impl World {
         let clock = TickingClock::new();
         let ports = Ports {
             clock: clock.clone(),
-            placement: Arc::new(AllHere),
+            placement: Arc::new(SingleNode { shard_bits: 4 }),
             bus: Arc::new(NoPeers(NodeId(1))),
             tokens: Arc::new(PlainTokens),
             ids: Arc::new(TsidGenerator::new(1)),
@@ -158,8 +135,8 @@ impl World {
 
     /// A public community of `owner` that `others` have joined, and its room `general`.
     pub(crate) async fn community(&self, owner: Caller, others: &[Caller]) -> (CommunityId, RoomId) {
-        let wanted = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
-        let made = self.hub.communities().create(owner, wanted).await.expect("a community");
+        let request = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
+        let made = self.hub.communities().create(owner, request).await.expect("a community");
         for other in others {
             self.hub.members().join(*other, made.id).await.expect("it is public");
         }
@@ -170,26 +147,26 @@ impl World {
 
     /// A private room of `owner`.
     pub(crate) async fn private_room(&self, owner: Caller, community: CommunityId) -> Room {
-        let wanted = rest::CreateRoom {
+        let request = rest::CreateRoom {
             name: "cellar".into(),
             kind: None,
             topic: "secret topic".into(),
             private: true,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room")
+        self.hub.room_manager().create_room(owner, community, request).await.expect("a room")
     }
 
     /// A room that every member of the community sees.
     pub(crate) async fn public_room(&self, owner: Caller, community: CommunityId, name: &str) -> RoomId {
-        let wanted = rest::CreateRoom {
+        let request = rest::CreateRoom {
             name: name.into(),
             kind: None,
             topic: String::new(),
             private: false,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, wanted).await.expect("a room").id
+        self.hub.room_manager().create_room(owner, community, request).await.expect("a room").id
     }
 
     /// Waits for a condition.
@@ -199,7 +176,7 @@ impl World {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, waited).await.unwrap_or_else(|_| panic!("not so: {what}"));
+        tokio::time::timeout(TIMEOUT, waited).await.unwrap_or_else(|_| panic!("timed out waiting until: {what}"));
     }
 
     /// Sends a text.
@@ -207,7 +184,7 @@ impl World {
         let key = MessageKey(uuid::Uuid::now_v7());
         let post =
             NewPost { key, text: text.to_owned(), reply_to: None, files: vec![], retry: false, extras: None };
-        self.hub.rooms().post(by, room, post).await.expect("a member may talk").seq
+        self.hub.rooms().post(by, room, post).await.expect("members may post").seq
     }
 
     /// A connection without a session.
@@ -255,7 +232,7 @@ impl Recorder {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        let waited = tokio::time::timeout(PATIENCE, waited).await;
+        let waited = tokio::time::timeout(TIMEOUT, waited).await;
         waited.unwrap_or_else(|_| panic!("not {what}; sent was {:#?}", self.frames()))
     }
 

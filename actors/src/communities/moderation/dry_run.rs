@@ -15,7 +15,7 @@ use hubbub_storage::Window;
 
 use super::{
     Moderation,
-    automod::{RIGHT, WHAT},
+    automod::{PERMISSION, PERMISSION_TEXT},
 };
 use crate::{
     answer::{OrUnavailable as _, unavailable},
@@ -23,11 +23,11 @@ use crate::{
     caller::Caller,
 };
 
-/// Messages that a trial checks.
+/// Messages checked by a dry run.
 const MESSAGES: usize = 1_000;
-/// Matches that it shows.
+/// Matches shown by a dry run.
 const SAMPLES_MAX: usize = 50;
-/// Threads that it reads: the newest ones.
+/// How many of the newest threads a dry run reads.
 const THREADS_MAX: usize = 200;
 
 /// A message, with its room or, in a thread, the parent room.
@@ -44,7 +44,7 @@ impl Moderation {
         id: CommunityId,
         settings: AutomodSettings,
     ) -> Result<AutomodTrial, Refusal> {
-        self.shared.require(caller, id, RIGHT, WHAT).await?;
+        self.shared.require(caller, id, PERMISSION, PERMISSION_TEXT).await?;
         let rule = CompiledRule::new(&settings)?;
         let newest = self.newest_messages(caller.user, id).await?;
         self.shared

@@ -1,4 +1,4 @@
-//! What follows a ban: the user's webhooks and bots are paused, and their recent messages, reactions and titles removed.
+//! Cleanup after a ban: pauses the user's webhooks and bots, and removes their recent messages, reactions and titles.
 
 use std::ops::RangeInclusive;
 
@@ -20,9 +20,9 @@ use crate::{
     },
 };
 
-/// The first and the largest stretch of a log that is searched at once, in events. Most rooms are quiet.
-const STRETCH_MIN: u64 = 64;
-const STRETCH_MAX: u64 = 32_768;
+/// Initial and maximum number of events scanned per read. Most rooms are quiet.
+const CHUNK_MIN: u64 = 64;
+const CHUNK_MAX: u64 = 32_768;
 
 /// The job that removes what a banned user has written in the community at `since` or later; nothing if that is
 /// `banned_at`.
@@ -58,7 +58,7 @@ impl Moderation {
         let mut outcome = Ok(());
         for (room, head) in rooms.into_iter().zip(heads) {
             let purged = self.shared.purge_room(by, user, room, self.sent_in(room, head, user, &time).await?).await;
-            // A room may be deleted meanwhile, and one that does not answer must not keep the others from their turn.
+            // A room may have been deleted, and an unresponsive one must not block the others.
             outcome = outcome.and(unless_refused(purged).map(drop));
         }
         outcome?;
@@ -75,7 +75,7 @@ impl Moderation {
         time: &RangeInclusive<Timestamp>,
     ) -> Result<Vec<Seq>, Refusal> {
         let store = &self.shared.env.store;
-        let (mut found, mut until, mut stretch) = (Vec::new(), head, STRETCH_MIN);
+        let (mut found, mut until, mut stretch) = (Vec::new(), head, CHUNK_MIN);
         while until > Seq(0) {
             let after = Seq(until.0.saturating_sub(stretch));
             let theirs = store.messages_by(room, user, after, until).await.or_unavailable()?;
@@ -89,7 +89,7 @@ impl Moderation {
             {
                 break;
             }
-            (until, stretch) = (after, STRETCH_MAX.min(stretch * 8));
+            (until, stretch) = (after, CHUNK_MAX.min(stretch * 8));
         }
         Ok(found)
     }

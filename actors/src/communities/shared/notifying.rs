@@ -67,9 +67,9 @@ impl Shared {
         }
         let mut told: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
         let listed = listed.into_iter().map(|(place, users)| (place, Who::Users(users.into_iter().collect())));
-        let wanted: Vec<_> =
+        let audiences: Vec<_> =
             listed.chain(restricted.into_iter().map(|place| (place, Who::Viewers(place.1)))).collect();
-        for (place, who) in wanted {
+        for (place, who) in audiences {
             told.entry(place).or_default().extend(self.without_sync(place.0, who).await);
         }
         for ((community, room), users) in told {
@@ -93,7 +93,7 @@ impl Shared {
         }
     }
 
-    /// Pushes a change that `sync` covers to the connected members who do without it.
+    /// Pushes a change that `sync` covers to connected members without that intent.
     pub(crate) async fn push_without_sync(&self, community: CommunityId, who: Who, changed: Map<String, Value>) {
         self.push_changed(&self.without_sync(community, who).await, community, changed);
     }

@@ -1,5 +1,4 @@
-//! What must be read before a post can be decided on. The author's later posts wait behind it, so that they keep their
-//! order.
+//! Reads that a post's decision depends on. The author's later posts wait, to keep their order.
 
 use std::collections::VecDeque;
 
@@ -30,7 +29,7 @@ impl RoomState {
             Ok(Some(known)) => self.answer_repeat(known.seq, known.ts, post.1.answer),
             Ok(None) => self.post(post, true),
             Err(error) => {
-                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "could not look for a key");
+                tracing::warn!(room.id = %self.room, error = %ErrorChain(&error), "message key lookup failed");
                 post.1.refuse(unavailable());
             }
         }
@@ -59,7 +58,7 @@ impl RoomState {
         self.decide_later_posts(author, later);
     }
 
-    /// The post that something was read for, and those behind it.
+    /// Takes the author's oldest waiting post and those queued behind it.
     fn take_oldest(&mut self, author: UserId) -> Option<(QueuedRequest, VecDeque<QueuedRequest>)> {
         let mut queue = self.waiting_posts.remove(&author)?;
         queue.pop_front().map(|oldest| (oldest, queue))

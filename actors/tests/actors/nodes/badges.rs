@@ -1,5 +1,4 @@
-//! Whatever people do, on whichever node: every device ends up with the lists and badges that the store gives when
-//! they are counted afresh.
+//! After random operations on any node, every device's lists and badges match a recount from the store.
 
 use std::time::Duration;
 
@@ -68,7 +67,7 @@ impl Stage {
         }
     }
 
-    /// Refusals, such as of a room that the person does not see, are part of the game.
+    /// Runs one random operation. Refusals are expected, such as for hidden rooms.
     async fn step(&mut self) {
         let (text, kind) = (self.text(), self.dice.below(16));
         let Self { nodes, dice, people, rooms, devices, said, .. } = self;
@@ -175,21 +174,31 @@ async fn play(seed: u64, cuts_a_link: bool) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn badges_equal_what_the_log_gives() {
-    for seed in 0..SEEDS {
+async fn badges_match_log() {
+    play(0, false).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_badges_match_log() {
+    for seed in 1..SEEDS {
         play(seed, false).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn badges_equal_what_the_log_gives_once_a_broken_link_is_mended() {
-    for seed in 0..SEEDS / 3 {
+async fn badges_match_log_after_partition_heals() {
+    play(0, true).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_badges_match_log_after_partition_heals() {
+    for seed in 1..SEEDS / 3 {
         play(seed, true).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn every_node_has_the_current_heads_without_reading_the_store() {
+async fn heads_propagate_without_store_reads() {
     let nodes = Nodes::new(2).await;
     let (one, two) = (nodes.node(1), nodes.node(2));
     let ada = one.user("ada").await;
@@ -197,7 +206,7 @@ async fn every_node_has_the_current_heads_without_reading_the_store() {
     tokio::time::sleep(SETTLED).await;
     one.say(ada, room, "first").await;
     two.hub.metadata_cache().newest(&[room]).await.expect("a read");
-    // Commits would arrive long after the question.
+    // Delay the commits until long after the request.
     nodes.fill(2, true);
     let seq = one.say(ada, room, "second").await;
     nodes.store.faults().fail_reads(true);

@@ -10,7 +10,7 @@ use serde_json::json;
 use super::cluster::Nodes;
 
 #[tokio::test(start_paused = true)]
-async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
+async fn nickname_propagates_without_extra_history_reads() {
     let nodes = Nodes::new(2).await;
     let (here, there) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);
@@ -24,13 +24,13 @@ async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
     of_eve.ask(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room: elsewhere })).await;
     let history = async || {
         let before = there.store.faults().reads();
-        let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she may");
+        let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she has permission");
         (json!(page.users[0].nicknames), there.store.faults().reads() - before)
     };
     let (_, reads) = history().await;
 
     let own = Action { by: bob.user, community, reason: None };
-    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("a member may");
+    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("members have permission");
     let nicknames = json!({community.to_string(): "Skipper"});
     assert_eq!(history().await.0, nicknames);
     of_bob.until("told", |frame| frame["ev"] == "user" && frame["nicknames"] == nicknames).await;
@@ -44,15 +44,19 @@ async fn a_nickname_is_known_on_every_node_and_costs_history_no_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn moderators_are_told_of_raid_mode_and_a_member_of_a_warning() {
+async fn raid_mode_notifies_moderators_and_warning_notifies_member() {
     let nodes = Nodes::new(2).await;
     let (here, there) = (nodes.node(1), nodes.node(2));
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);
     let owner = Action { by: ada.user, community: here.community(ada, &[bob]).await.0, reason: None };
     let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
-    here.hub.moderation().set_raid_mode(&owner, Some(&StartRaidMode::default())).await.expect("the owner may");
+    here.hub
+        .moderation()
+        .set_raid_mode(&owner, Some(&StartRaidMode::default()))
+        .await
+        .expect("the owner has permission");
     of_ada.until("told", |frame| frame["raid_mode_changed"] == true).await;
-    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner may");
+    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner has permission");
     of_bob.until("told", |frame| frame["warnings_changed"] == true).await;
     assert!(of_bob.frames().iter().all(|frame| frame["raid_mode_changed"].is_null()));
 }

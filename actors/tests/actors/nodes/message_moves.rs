@@ -7,7 +7,7 @@ use hubbub_storage::{LogStore as _, Window};
 use super::{cluster::Nodes, numbered};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn messages_that_three_nodes_move_at_once_arrive_once_with_every_acknowledged_reaction() {
+async fn concurrent_moves_copy_once_and_keep_acknowledged_reactions() {
     let nodes = Nodes::new(3).await;
     let (first, thumb) = (nodes.node(1), Emoji::parse("👍").expect("an emoji"));
     let ada = first.user("ada").await;
@@ -24,9 +24,9 @@ async fn messages_that_three_nodes_move_at_once_arrive_once_with_every_acknowled
         first.say(ada, thread, &text).await;
     }
     let moves = [1, 2, 3].map(|node| {
-        let (moves, wanted) =
+        let (moves, request) =
             (nodes.node(node).hub.moves(), MoveMessages { seqs: seqs.clone(), to, confirm: false });
-        Box::pin(async move { moves.move_messages(ada, general, wanted).await.expect("a move") })
+        Box::pin(async move { moves.move_messages(ada, general, request).await.expect("a move") })
     });
     let react = async {
         let mut acknowledged = Vec::new();

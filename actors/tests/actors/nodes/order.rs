@@ -1,5 +1,4 @@
-//! Messages that one session sends without waiting for answers, while the room changes the node that orders it: they are
-//! stored in the order in which they were sent, at whatever moment that happens.
+//! A session's pipelined messages are stored in order, whenever the room changes owner.
 
 use std::time::Duration;
 
@@ -13,7 +12,7 @@ use super::cluster::Nodes;
 use crate::support::Client;
 
 /// How long each operation of the store takes: a room is loaded by several.
-const STORE_TAKES: Duration = Duration::from_millis(20);
+const STORE_LATENCY: Duration = Duration::from_millis(20);
 /// Time between two sends.
 const PAUSE: Duration = Duration::from_millis(7);
 /// Messages of each author.
@@ -38,9 +37,9 @@ impl Conversation {
         let connect = async |caller: Caller| nodes.node(2).connect(caller).await;
         let clients = [connect(ada).await, connect(bob).await];
         nodes.give(room, owner);
-        // Whoever orders the room has to read what its authors may do.
+        // Forces the owner to read the authors' permissions.
         nodes.node(1).hub.metadata_cache().forget_everything();
-        nodes.store.faults().delay(|| STORE_TAKES);
+        nodes.store.faults().delay(|| STORE_LATENCY);
         Self { nodes, room, clients }
     }
 
@@ -67,7 +66,8 @@ impl Conversation {
         }
     }
 
-    /// Each author's messages stand in the log in the order in which they were sent; those that were refused may be missing.
+    /// Each author's messages stand in the log in the order in which they were sent; those that were refused may be
+    /// missing.
     async fn assert_order(&self, moment: u64) {
         let mut stored = 0;
         for client in &self.clients {
@@ -84,7 +84,7 @@ impl Conversation {
 }
 
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_room_leaves_the_sender_s_node() {
+async fn sends_stay_ordered_when_room_leaves_sender_node() {
     for moment in MOMENTS.step_by(3) {
         let conversation = Conversation::begin(2).await;
         let leaves = async {
@@ -99,10 +99,10 @@ async fn sends_keep_their_order_when_the_room_leaves_the_sender_s_node() {
     }
 }
 
-/// What the owner refused of a batch is sent again with the rest when the answer is lost, and nobody is told of the refusal:
-/// once the rest was stored by then, and what was refused came after it.
+/// Regression: when the response was lost, a batch was resent with its refused requests, which were then stored after
+/// later ones.
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_lost() {
+async fn sends_stay_ordered_after_store_failure_and_lost_response() {
     for moment in (150..300).step_by(3) {
         let conversation = Conversation::begin(1).await;
         let (nodes, faults) = (&conversation.nodes, conversation.nodes.store.faults());
@@ -114,7 +114,7 @@ async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_l
             nodes.node(1).hub.metadata_cache().forget_everything();
             tokio::time::sleep(Duration::from_millis(moment)).await;
             faults.fail_reads(true);
-            tokio::time::sleep(STORE_TAKES * 2).await;
+            tokio::time::sleep(STORE_LATENCY * 2).await;
             faults.fail_reads(false);
             tokio::time::sleep(Duration::from_secs(1)).await;
             nodes.slow_answers(Duration::ZERO);
@@ -125,7 +125,7 @@ async fn sends_keep_their_order_when_the_owner_s_store_fails_and_the_answer_is_l
 }
 
 #[tokio::test(start_paused = true)]
-async fn sends_keep_their_order_when_the_room_comes_and_goes() {
+async fn sends_stay_ordered_when_ownership_flaps() {
     for (moment, pause) in MOMENTS.step_by(20).flat_map(|moment| [10, 30, 60, 90].map(|pause| (moment, pause))) {
         let conversation = Conversation::begin(1).await;
         let comes_and_goes = async {

@@ -1,4 +1,4 @@
-//! Users on several nodes: who is present is told everywhere, and what is sent to somebody goes where they are.
+//! Presence and push routing for users on several nodes.
 
 use std::time::Duration;
 
@@ -15,16 +15,16 @@ use crate::support::{Client, World};
 
 /// How long after the last device has gone a user is shown as offline, in these tests.
 const OFFLINE_AFTER: Duration = Duration::from_millis(300);
-/// Changes of presence are told together within 2 s, at the home and on the way from it.
-const TOLD: Duration = Duration::from_millis(4_500);
-/// What carries pushes and mentions.
-const CARRIERS: [u16; 3] = [wire::PushToUsers::KIND, wire::Mentioned::KIND, wire::ViaHome::KIND];
+/// Presence changes are batched for 2 s at the home, and again on the watcher's node.
+const PUBLISH_DELAY: Duration = Duration::from_millis(4_500);
+/// The message kinds that carry pushes and mentions.
+const UPDATE_KINDS: [u16; 3] = [wire::PushToUsers::KIND, wire::Mentioned::KIND, wire::ViaHome::KIND];
 
 async fn nodes(count: u16) -> Nodes {
     Nodes::with(count, HubConfig { offline_after: OFFLINE_AFTER, ..HubConfig::default() }).await
 }
 
-/// What decides where the user lives.
+/// A room id in the user's shard, for placing the user's home.
 fn home(of: Caller) -> RoomId {
     RoomId::from_raw(of.user.raw())
 }
@@ -46,7 +46,7 @@ async fn until_pushed(client: &Client, whom: Caller, status: &str) {
     client.until(status, |_| pushed(client, whom).last().is_some_and(|last| last == status)).await;
 }
 
-/// Three nodes, on which ada and bob know each other.
+/// A cluster in which ada and bob share a community.
 async fn acquainted(count: u16) -> (Nodes, Caller, Caller, RoomId) {
     let nodes = nodes(count).await;
     let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
@@ -93,7 +93,7 @@ async fn presence_is_the_same_on_every_node() {
         let _ = of_bob.ask(3, busy).await;
         until_pushed(&of_ada, bob, "dnd").await;
         assert_eq!(watch(&of_ada, 4, bob).await, "dnd");
-        // Another device elsewhere is the same user, and what was said there last counts.
+        // A status set later on another node's device wins.
         let other = nodes.node(1).connect(bob).await;
         assert_eq!(watch(&other, 2, bob).await, "dnd", "the home at {home_node}");
         let _ = other.ask(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
@@ -107,7 +107,7 @@ async fn presence_is_the_same_on_every_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_user_whose_node_dies_is_offline_after_the_grace_and_not_before() {
+async fn user_on_dead_node_goes_offline_after_grace_period() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _of_bob = nodes.node(3).connect(bob).await;
@@ -120,25 +120,25 @@ async fn a_user_whose_node_dies_is_offline_after_the_grace_and_not_before() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_user_who_changes_nodes_within_the_grace_was_never_away() {
+async fn user_switching_nodes_within_grace_period_stays_online() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _first = nodes.node(3).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
     nodes.kill(3);
     let _second = nodes.node(1).connect(bob).await;
-    tokio::time::sleep(TOLD).await;
+    tokio::time::sleep(PUBLISH_DELAY).await;
     assert_eq!(pushed(&of_ada, bob), Vec::<String>::new());
     assert_eq!(watch(&of_ada, 3, bob).await, "online");
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_watches_goes_on_being_told_when_the_home_moves_or_dies() {
+async fn watch_survives_home_move_or_failure() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
     let _ = of_bob.ask(2, Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
-    // What is said at one node is known at another a moment later.
+    // A status takes a moment to reach other nodes.
     of_ada.until("told", |_| true).await;
     tokio::time::sleep(Duration::from_millis(50)).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "dnd");
@@ -148,7 +148,7 @@ async fn who_watches_goes_on_being_told_when_the_home_moves_or_dies() {
     nodes.hand_over(home(bob), 1).await;
     nodes.kill(1);
     tokio::time::sleep(Duration::from_millis(50)).await;
-    assert_eq!(watch(&of_ada, 4, bob).await, "idle", "what was known last");
+    assert_eq!(watch(&of_ada, 4, bob).await, "idle", "the last known presence is shown");
     nodes.give(home(bob), 2);
     let _ = of_bob.ask(5, Op::Presence { status: Status::Online, text: None, emoji: None }).await;
     until_pushed(&of_ada, bob, "online").await;
@@ -158,12 +158,12 @@ async fn who_watches_goes_on_being_told_when_the_home_moves_or_dies() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_took_over_says_that_somebody_is_gone_only_once_it_knows() {
+async fn new_home_reports_offline_only_after_settling() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let _of_bob = nodes.node(1).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
-    // bob's devices die with bob's home: nobody is left who knows, but those who watched.
+    // bob's devices and home die together, so only his watchers' nodes know of him.
     nodes.kill(1);
     nodes.give(home(bob), 3);
     tokio::time::sleep(Duration::from_millis(500)).await;
@@ -172,7 +172,7 @@ async fn a_home_that_took_over_says_that_somebody_is_gone_only_once_it_knows() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cut_link_leaves_what_was_known_and_is_made_up_for() {
+async fn presence_survives_partition_and_catches_up() {
     let (nodes, ada, bob, _) = acquainted(2).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(1).connect(bob).await;
@@ -180,14 +180,14 @@ async fn a_cut_link_leaves_what_was_known_and_is_made_up_for() {
     nodes.cut(1, 2, true);
     let _ = of_bob.ask(2, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
     let asked = tokio::time::Instant::now();
-    assert_eq!(watch(&of_ada, 3, bob).await, "online", "what was known");
+    assert_eq!(watch(&of_ada, 3, bob).await, "online", "the known presence is kept");
     assert!(asked.elapsed() < Duration::from_millis(900), "nobody waits for a home that is known to be cut off");
     nodes.cut(1, 2, false);
     until_pushed(&of_ada, bob, "idle").await;
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_push_goes_where_the_user_is_and_nowhere_else() {
+async fn push_is_routed_only_to_nodes_with_user() {
     let (nodes, _, bob, _) = acquainted(5).await;
     let (first, second) = (nodes.node(2).connect(bob).await, nodes.node(3).connect(bob).await);
     nodes.sent(&[]);
@@ -198,7 +198,7 @@ async fn a_push_goes_where_the_user_is_and_nowhere_else() {
         for phone in [&first, &second] {
             phone.until("told", |frame| frame["ev"] == "read" && frame["seq"] == number).await;
         }
-        let mut sent = nodes.sent(&CARRIERS);
+        let mut sent = nodes.sent(&UPDATE_KINDS);
         sent.sort_unstable();
         let expected: &[(u64, u64)] = match from {
             1 => &[(1, 2), (1, 3)],
@@ -215,7 +215,7 @@ async fn a_push_goes_where_the_user_is_and_nowhere_else() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn users_who_live_together_are_told_by_one_message() {
+async fn pushes_are_batched_per_home_node() {
     let nodes = nodes(3).await;
     let mut phones = Vec::new();
     for number in 0..20 {
@@ -229,11 +229,11 @@ async fn users_who_live_together_are_told_by_one_message() {
     for (_, phone) in &phones {
         phone.until("told", |frame| frame["ev"] == "read").await;
     }
-    assert_eq!(nodes.sent(&CARRIERS), [(3, 1), (1, 2)]);
+    assert_eq!(nodes.sent(&UPDATE_KINDS), [(3, 1), (1, 2)]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whoever_has_an_answer_misses_no_push_while_homes_move() {
+async fn connected_device_misses_no_push_while_homes_move() {
     let (nodes, _, bob, _) = acquainted(3).await;
     let moving = async {
         for to in [2, 3, 1, 2, 3] {
@@ -263,7 +263,7 @@ async fn whoever_has_an_answer_misses_no_push_while_homes_move() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_cannot_be_reached_keeps_no_push_from_the_others() {
+async fn pushes_bypass_unreachable_home() {
     let (nodes, _, bob, _) = acquainted(3).await;
     let phone = nodes.node(3).connect(bob).await;
     nodes.kill(1);
@@ -272,7 +272,7 @@ async fn a_home_that_cannot_be_reached_keeps_no_push_from_the_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_mention_counts_where_the_session_is_even_when_its_client_is_away() {
+async fn mention_counts_for_disconnected_session() {
     let (nodes, ada, bob, general) = acquainted(3).await;
     let phone = nodes.node(3).connect(bob).await;
     phone.disconnect();
@@ -287,12 +287,12 @@ async fn a_mention_counts_where_the_session_is_even_when_its_client_is_away() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn every_node_forgets_a_user_whom_nobody_needs() {
+async fn unused_user_is_dropped_on_every_node() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
-    assert!(!knows_nobody(nodes.node(1), bob).await, "bob lives there");
+    assert!(!knows_nobody(nodes.node(1), bob).await, "that node is bob's home");
     leave(nodes.node(3), &of_bob).await;
     of_ada.settle(3).await;
     until_nobody_knows(&nodes, bob).await;
@@ -303,7 +303,7 @@ async fn every_node_forgets_a_user_whom_nobody_needs() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn online_counts_the_people_of_every_node() {
+async fn online_count_covers_all_nodes() {
     let (nodes, ada, bob, general) = acquainted(3).await;
     let eve = nodes.node(1).user("eve").await;
     let community =
@@ -331,7 +331,7 @@ async fn online_counts_the_people_of_every_node() {
     until_online(&of_ada, 300_000, general, 1).await;
 }
 
-/// Follows again and again until so many people are said to.
+/// Resubscribes until the expected online count is reported.
 async fn until_online(phone: &Client, from_id: u32, room: RoomId, people: u64) {
     let mut seen = 0;
     for id in from_id..from_id + 400 {
@@ -345,7 +345,7 @@ async fn until_online(phone: &Client, from_id: u32, room: RoomId, people: u64) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_home_that_was_away_for_a_while_does_not_go_by_what_it_knew_before() {
+async fn returning_home_discards_stale_reports() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
@@ -370,9 +370,9 @@ async fn a_home_that_was_away_for_a_while_does_not_go_by_what_it_knew_before() {
     tokio::time::timeout(Duration::from_secs(6), gone).await.expect("the first node forgets what it knew");
 }
 
-/// A change that was taken back before it was pushed had still been told to a new watcher, who then kept it.
+/// Regression: a new watcher saw a change that was reverted before being published, and kept it.
 #[tokio::test(start_paused = true)]
-async fn a_watcher_who_begins_between_two_changes_is_told_the_last() {
+async fn watcher_added_between_changes_gets_final_presence() {
     let (nodes, ada, bob, _) = acquainted(1).await;
     let one = nodes.node(1);
     let (of_bob, first, second) = (one.connect(bob).await, one.connect(ada).await, one.connect(ada).await);
@@ -382,6 +382,6 @@ async fn a_watcher_who_begins_between_two_changes_is_told_the_last() {
     choose(3, Status::Dnd).await;
     assert_eq!(watch(&second, 2, bob).await, "dnd");
     choose(4, Status::Idle).await;
-    tokio::time::sleep(TOLD).await;
+    tokio::time::sleep(PUBLISH_DELAY).await;
     assert_eq!(pushed(&second, bob), ["idle"]);
 }

@@ -1,4 +1,4 @@
-//! Once a right is taken away, no later message reaches that user, on any node.
+//! Once a permission is taken away, no later message reaches that user, on any node.
 
 use std::{
     sync::atomic::{AtomicU64, Ordering},
@@ -17,10 +17,9 @@ use hubbub_storage::{LogStore as _, metadata::SanctionKind};
 
 use super::{cluster::Nodes, dice::Dice};
 
-const VICTIMS: usize = 50;
 const REVOCATIONS_EACH: usize = 20;
 const SENDERS: usize = 20;
-const MESSAGES: u64 = 10_000;
+const MESSAGES_PER_VICTIM: u64 = 200;
 
 /// A room that only roles can see.
 struct Stage {
@@ -30,7 +29,7 @@ struct Stage {
     room: RoomId,
     /// Revocations so far. Messages keep pace with them, so that every revocation races with some.
     revoked: AtomicU64,
-    /// Revocations that messages followed before the user was let in again.
+    /// Revocations followed by messages before the user was readmitted.
     raced: AtomicU64,
 }
 
@@ -50,15 +49,15 @@ impl Stage {
     /// Makes a user a member who sees the room by a role of their own.
     async fn admit(&self, user: Caller, role: Option<RoleId>) -> RoleId {
         let (hub, owner) = (self.nodes.node(1).hub.clone(), &self.owner);
-        let wanted = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
+        let request = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
         let role = match role {
             Some(role) => role,
-            None => hub.roles().create_role(owner, wanted).await.expect("a role").id,
+            None => hub.roles().create_role(owner, request).await.expect("a role").id,
         };
         hub.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
         hub.members().join(user, owner.community).await.expect("a member");
         let view = UpdateRole { permissions: Some(Permissions::VIEW), ..UpdateRole::default() };
-        hub.roles().update_role(owner, role, view).await.expect("a right");
+        hub.roles().update_role(owner, role, view).await.expect("a role update");
         hub.roles().set_member_role(owner, user.user, role, true).await.expect("a role");
         let roles = hub.roles();
         let neutral =
@@ -95,7 +94,7 @@ impl Stage {
         let mut ids = 2..;
         for turn in number..number + REVOCATIONS_EACH {
             let own = *role.insert(self.admit(user, role).await);
-            // A subscription that meets another change of permissions is to be repeated.
+            // Retry a subscription that races with another permission change.
             for id in &mut ids {
                 let answer = client.follow(id, self.room).await;
                 if answer["ok"].is_object() {
@@ -121,8 +120,8 @@ impl Stage {
         seqs.len()
     }
 
-    async fn send(&self, number: usize) {
-        for sent in 0..MESSAGES / SENDERS as u64 {
+    async fn send(&self, number: usize, messages: u64) {
+        for sent in 0..messages / SENDERS as u64 {
             while self.revoked.load(Ordering::SeqCst) < sent * 2 {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
@@ -131,22 +130,37 @@ impl Stage {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_thousand_revocations_race_ten_thousand_messages_on_three_nodes() {
+/// Races revocations with messages on three nodes. Returns the number of permitted deliveries, and of revocations that
+/// were followed by messages.
+async fn race(victims: usize) -> (usize, u64) {
+    let messages = victims as u64 * MESSAGES_PER_VICTIM;
     let stage = Stage::new().await;
     stage.nodes.lag(Dice::new(24));
     // A few at a time: changes of permissions in one community are serialised.
-    let victims = stream::iter(0..VICTIMS).map(|number| stage.be_revoked(number)).buffer_unordered(2);
-    let (received, _) =
-        tokio::join!(victims.collect::<Vec<_>>(), join_all((0..SENDERS).map(|number| stage.send(number))));
-    assert_eq!(stage.head().await, MESSAGES);
-    assert!(received.iter().sum::<usize>() > 100, "{received:?}");
-    let raced = stage.raced.load(Ordering::SeqCst);
+    let victims = stream::iter(0..victims).map(|number| stage.be_revoked(number)).buffer_unordered(2);
+    let (received, _) = tokio::join!(
+        victims.collect::<Vec<_>>(),
+        join_all((0..SENDERS).map(|number| stage.send(number, messages)))
+    );
+    assert_eq!(stage.head().await, messages);
+    (received.iter().sum(), stage.raced.load(Ordering::SeqCst))
+}
+
+#[tokio::test(start_paused = true)]
+async fn revocations_leak_no_messages() {
+    let (received, raced) = Box::pin(race(5)).await;
+    assert!(received > 0 && raced > 0, "{received} deliveries, {raced} races");
+}
+
+#[tokio::test(start_paused = true)]
+async fn heavy_thousand_revocations_leak_no_messages() {
+    let (received, raced) = Box::pin(race(50)).await;
+    assert!(received > 100, "only {received} messages were delivered");
     assert!(raced > 300, "only {raced} revocations were followed by messages");
 }
 
 #[tokio::test]
-async fn s3_a_member_without_history_is_not_sent_what_was_said_before() {
+async fn s3_member_without_history_gets_no_earlier_messages() {
     let stage = Stage::new().await;
     let (world, denial) =
         (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });

@@ -1,12 +1,11 @@
-//! A node whose process is stopped for a moment, as by a debugger or a host that moves it: its links stand, and the others
-//! take it for dead.
+//! A node that is briefly suspended, as by a debugger or VM migration, keeps its links but is marked down.
 
 use std::time::Duration;
 
 use super::cluster::Nodes;
 
 #[tokio::test(start_paused = true)]
-async fn who_was_removed_while_their_node_was_stopped_is_told_nothing_more() {
+async fn removal_during_node_stall_applies_when_it_continues() {
     let nodes = Nodes::new(2).await;
     let (ada, bob) = (nodes.node(1).user("ada").await, nodes.node(1).user("bob").await);
     let (community, general) = nodes.node(1).community(ada, &[bob]).await;
@@ -15,7 +14,13 @@ async fn who_was_removed_while_their_node_was_stopped_is_told_nothing_more() {
     nodes.node(1).say(ada, general, "before").await;
     client.until("told", |frame| frame["data"]["text"] == "before").await;
     nodes.hold_up(2, true);
-    nodes.node(1).hub.members().remove_member(ada, community, bob.user, None).await.expect("an owner may");
+    nodes
+        .node(1)
+        .hub
+        .members()
+        .remove_member(ada, community, bob.user, None)
+        .await
+        .expect("the owner has permission");
     nodes.hold_up(2, false);
     // For a node that was stopped, time has jumped.
     tokio::time::advance(Duration::from_secs(3)).await;

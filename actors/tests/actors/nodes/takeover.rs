@@ -1,4 +1,4 @@
-//! A client that has given an attempt to resume up, and is back elsewhere: the attempt, carried out late, takes nothing.
+//! An abandoned resume that executes late must not take the session from a newer connection.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use hubbub_protocol::{
 use super::cluster::Nodes;
 use crate::support::{Recorder, World};
 
-/// When the client asked last.
+/// The time of the client's latest resume.
 const LAST_MS: i64 = 1_000_000;
 
 /// Who resumes: Bob, who follows a room.
@@ -38,7 +38,7 @@ impl Stage {
         Self { ada, bob, general, token: phone.session().0, nodes }
     }
 
-    /// Bob resumes on a node, having asked for it at that time.
+    /// Resumes Bob's session on a node, with the given request time.
     async fn resume(&self, node: usize, asked_ms: i64) -> (Arc<Recorder>, Result<SessionHandle, CloseCode>) {
         let world: &World = self.nodes.node(node);
         let recorder = world.recorder();
@@ -51,7 +51,7 @@ impl Stage {
         (recorder, resumed)
     }
 
-    /// The session is on this connection, which is told what is said.
+    /// Asserts that this connection has the session and receives events.
     async fn assert_served(&self, by: &Recorder, handle: &SessionHandle) {
         self.nodes.node(1).say(self.ada, self.general, "#0").await;
         by.until("told of it", |frame| frame["data"]["text"] == "#0").await;
@@ -62,7 +62,7 @@ impl Stage {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_attempt_that_was_given_up_does_not_take_the_session_from_another_node() {
+async fn abandoned_resume_cannot_steal_session_from_other_node() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");
@@ -73,7 +73,7 @@ async fn an_attempt_that_was_given_up_does_not_take_the_session_from_another_nod
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_attempt_that_was_given_up_does_not_take_the_session_on_its_own_node() {
+async fn abandoned_resume_cannot_steal_session_on_same_node() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");
@@ -84,19 +84,19 @@ async fn an_attempt_that_was_given_up_does_not_take_the_session_on_its_own_node(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn clocks_that_differ_by_more_than_an_attempt_may_take_shut_nobody_out() {
+async fn large_clock_skew_does_not_block_resume() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     handle.expect("the session is known");
     let (behind, handle) = stage.resume(3, LAST_MS - 61_000).await;
-    let handle = handle.expect("it is taken up");
+    let handle = handle.expect("the session resumes");
     behind.until("resumed", |frame| frame["ev"] == "resumed").await;
     assert_eq!(phone.closed(), Some(CloseCode::TakenUp));
     stage.assert_served(&behind, &handle).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_connection_that_is_gone_holds_no_session_back() {
+async fn closed_connection_does_not_block_takeover() {
     let stage = Stage::set().await;
     let (phone, handle) = stage.resume(2, LAST_MS).await;
     let handle = handle.expect("the session is known");
@@ -104,7 +104,7 @@ async fn a_connection_that_is_gone_holds_no_session_back() {
     let gone: Arc<dyn Connection> = phone.clone();
     handle.disconnected(&gone);
     let (again, handle) = stage.resume(3, LAST_MS - 2_000).await;
-    let handle = handle.expect("it is taken up");
+    let handle = handle.expect("the session resumes");
     again.until("resumed", |frame| frame["ev"] == "resumed").await;
     stage.assert_served(&again, &handle).await;
 }

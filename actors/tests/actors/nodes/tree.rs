@@ -1,4 +1,4 @@
-//! Rooms that very many nodes follow: up to 64 the home sends to each, beyond them nodes send on to each other.
+//! Fan-out to many nodes: direct up to 64, and through a forwarding tree beyond that.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -42,8 +42,8 @@ impl Crowd {
         Self { nodes, phones, by: ada, room }
     }
 
-    /// Waits until everyone but the followers of these nodes was told of the last of `count` messages, and of each once.
-    async fn all_told(&self, count: usize, but: &[u64]) {
+    /// Waits until all followers, except those on the nodes in `but`, have received each of `count` messages once.
+    async fn all_received(&self, count: usize, but: &[u64]) {
         let last = format!("#{}", count - 1);
         for (number, phone) in (1..).zip(&self.phones).filter(|(number, _)| !but.contains(number)) {
             phone.until("told of the last", |frame| frame["data"]["text"] == *last).await;
@@ -62,12 +62,12 @@ impl Crowd {
 }
 
 #[tokio::test(start_paused = true)]
-async fn up_to_64_nodes_the_home_sends_to_each_and_beyond_no_node_sends_more_than_16_times() {
+async fn fan_out_becomes_a_tree_above_64_nodes() {
     for (count, by_home) in [(8, 7), (64, 63), (200, FAN_OUT)] {
         let crowd = Crowd::of(count).await;
         let _ = crowd.sends();
         talk(crowd.nodes.node(1), crowd.by, crowd.room, 1, Duration::ZERO).await;
-        crowd.all_told(1, &[]).await;
+        crowd.all_received(1, &[]).await;
         let sends = crowd.sends();
         assert_eq!(sends[&1].len(), by_home, "of {count}");
         assert!(sends.iter().all(|(from, to)| *from == 1 || to.len() <= FAN_OUT), "{sends:?}");
@@ -77,46 +77,45 @@ async fn up_to_64_nodes_the_home_sends_to_each_and_beyond_no_node_sends_more_tha
     }
 }
 
-/// The dead node had others behind it, and was dead for a while before anybody noticed: what was said then was lost on
-/// its way to them.
+/// A forwarder dies unnoticed, so events for its downstream nodes are lost for a while.
 #[tokio::test(start_paused = true)]
-async fn a_node_that_sends_on_dies_and_those_behind_it_miss_nothing_and_hear_nothing_twice() {
+async fn forwarder_failure_loses_and_duplicates_nothing() {
     let crowd = Crowd::of(80).await;
     let home = crowd.nodes.node(1);
     let _ = crowd.sends();
     let first = talk(home, crowd.by, crowd.room, 1, Duration::ZERO).await;
     assert_eq!(first.len(), 1);
-    crowd.all_told(1, &[]).await;
+    crowd.all_received(1, &[]).await;
     let sends = crowd.sends();
-    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("somebody sends on");
+    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     assert!(behind.len() >= 3, "{sends:?}");
-    // Silent at first, with its links standing.
+    // The node goes silent while its links stay up.
     crowd.nodes.swallow(*inner);
     talk_on(&crowd, 1..6).await;
     crowd.nodes.kill(*inner);
-    // Nothing more is said: what was missed is found all the same.
-    crowd.all_told(6, &[*inner]).await;
+    // The loss must be detected without further messages.
+    crowd.all_received(6, &[*inner]).await;
     let _ = crowd.sends();
     talk_on(&crowd, 6..9).await;
-    crowd.all_told(9, &[*inner]).await;
+    crowd.all_received(9, &[*inner]).await;
     assert!(!crowd.sends().contains_key(inner));
 }
 
-/// The link between two nodes of which one sends on to the other: neither the home nor the other hears of it.
+/// The link between a forwarder and its downstream node breaks, and only the forwarder notices.
 #[tokio::test(start_paused = true)]
-async fn a_node_that_cannot_be_sent_on_to_is_told_by_the_home() {
+async fn owner_catches_up_node_unreachable_by_forwarder() {
     let crowd = Crowd::of(80).await;
     let _ = crowd.sends();
     talk_on(&crowd, 0..1).await;
-    crowd.all_told(1, &[]).await;
+    crowd.all_received(1, &[]).await;
     let sends = crowd.sends();
-    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("somebody sends on");
+    let (inner, behind) = sends.iter().find(|(from, _)| **from != 1).expect("a node forwards events");
     crowd.nodes.cut(*inner, behind[0], true);
     talk_on(&crowd, 1..4).await;
-    crowd.all_told(4, &[]).await;
+    crowd.all_received(4, &[]).await;
     crowd.nodes.cut(*inner, behind[0], false);
     talk_on(&crowd, 4..6).await;
-    crowd.all_told(6, &[]).await;
+    crowd.all_received(6, &[]).await;
 }
 
 /// Says `#n` for each of `numbers`.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Client, World};
 
-/// What a device of `whom` that signs in is told of a room: its head, how far it is read, and the mentions.
+/// A room's head, read marker and mention count, as a new session of `whom` gets them.
 pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] {
     let device = world.connect(whom).await;
     let rooms = device.frames()[0]["ok"]["rooms"].as_array().expect("rooms").clone();
@@ -23,7 +23,12 @@ pub(crate) async fn told(world: &World, whom: Caller, room: RoomId) -> [u64; 3] 
 /// The answer to resuming the session of `client`.
 pub(crate) async fn resumed(world: &World, whom: Caller, client: &Client) -> Value {
     let (back, token) = (world.recorder(), client.session().0);
-    world.hub.sessions().resume(back.clone(), world.hub.now(), 7, whom, &token, vec![]).await.expect("it waits");
+    world
+        .hub
+        .sessions()
+        .resume(back.clone(), world.hub.now(), 7, whom, &token, vec![])
+        .await
+        .expect("the batch lingers");
     back.until("resumed", |frame| frame["re"] == 7).await["ok"].clone()
 }
 
@@ -32,7 +37,7 @@ fn thumb() -> Emoji {
 }
 
 #[tokio::test]
-async fn only_what_others_say_makes_a_room_unread() {
+async fn only_messages_from_others_make_room_unread() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -46,18 +51,18 @@ async fn only_what_others_say_makes_a_room_unread() {
     rooms.pin(ada, room, first).await.expect("a pin");
     assert_eq!(told(&world, bob, room).await, [5, 5, 0], "nothing was said");
     let device = world.connect(bob).await;
-    assert_eq!(device.follow(2, room).await["ok"]["read"], 5, "nor is there news for who opens it");
+    assert_eq!(device.follow(2, room).await["ok"]["read"], 5, "opening the room shows nothing unread");
     world.say(bob, room, "hello").await;
     assert_eq!(told(&world, bob, room).await, [6, 6, 0], "one's own");
     let gone = world.say(ada, room, "never mind").await;
     assert_eq!(told(&world, bob, room).await[1], 1);
     assert_eq!(device.follow(3, room).await["ok"]["read"], 1, "there is");
     rooms.delete(ada, room, gone, None).await.expect("her own");
-    assert_eq!(told(&world, bob, room).await, [8, 8, 0], "what is deleted is no news");
+    assert_eq!(told(&world, bob, room).await, [8, 8, 0], "deleted messages are not unread");
 }
 
 #[tokio::test]
-async fn who_joins_begins_at_the_end_of_what_was_said() {
+async fn new_member_starts_with_rooms_read() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, room) = world.community(ada, &[]).await;
@@ -78,7 +83,7 @@ async fn who_joins_begins_at_the_end_of_what_was_said() {
 }
 
 #[tokio::test]
-async fn a_private_room_that_is_opened_to_all_is_no_news() {
+async fn newly_opened_private_room_starts_read() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
@@ -99,7 +104,7 @@ async fn a_private_room_that_is_opened_to_all_is_no_news() {
 }
 
 #[tokio::test]
-async fn who_follows_a_room_for_its_count_is_told_when_somebody_else_has_said_something() {
+async fn unread_follower_is_notified_of_messages_from_others() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -111,11 +116,11 @@ async fn who_follows_a_room_for_its_count_is_told_when_somebody_else_has_said_so
     world.say(bob, room, "from another device").await;
     let news = world.say(ada, room, "news").await;
     let unread = client.until("told", |frame| frame["ev"] == "unread").await;
-    assert_eq!(unread["head"], news.0, "of the first thing that is news");
+    assert_eq!(unread["head"], news.0, "the push is for the first unread message");
 }
 
 #[tokio::test]
-async fn who_comes_back_is_told_which_rooms_have_something_to_read() {
+async fn resume_reports_unread_rooms() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, general) = world.community(ada, &[bob]).await;
@@ -132,7 +137,7 @@ async fn who_comes_back_is_told_which_rooms_have_something_to_read() {
 
     let back = world.recorder();
     let (token, sessions) = (phone.session().0, world.hub.sessions());
-    sessions.resume(back.clone(), world.hub.now(), 7, bob, &token, vec![]).await.expect("it waits");
+    sessions.resume(back.clone(), world.hub.now(), 7, bob, &token, vec![]).await.expect("the batch lingers");
     back.until("resumed", |frame| frame["ev"] == "resumed").await;
     let of = |room: RoomId| {
         let frames = back.frames();
@@ -144,8 +149,8 @@ async fn who_comes_back_is_told_which_rooms_have_something_to_read() {
 }
 
 #[tokio::test]
-async fn a_mention_counts_for_as_long_as_the_message_makes_it() {
-    // Counted in memory for who is here all the time, and by the store for who comes.
+async fn mention_counts_while_message_contains_it() {
+    // Mentions are counted in memory for connected users, and from the store at sign-in.
     for stays in [true, false] {
         let world = World::new().await;
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
@@ -170,7 +175,7 @@ async fn a_mention_counts_for_as_long_as_the_message_makes_it() {
 }
 
 #[tokio::test]
-async fn everyone_is_whoever_is_connected_and_whoever_is_not() {
+async fn everyone_mention_counts_for_online_and_offline_members() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob, eve]).await;
@@ -187,7 +192,7 @@ async fn everyone_is_whoever_is_connected_and_whoever_is_not() {
 }
 
 #[tokio::test]
-async fn one_calls_others_and_not_oneself() {
+async fn self_mentions_do_not_count() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (_, room) = world.community(ada, &[]).await;
@@ -206,7 +211,7 @@ fn words(frames: &[Value]) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn s4_deleted_words_are_sent_to_nobody_who_comes_later() {
+async fn s4_deleted_text_is_not_sent_to_later_readers() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -233,7 +238,7 @@ async fn s4_deleted_words_are_sent_to_nobody_who_comes_later() {
 }
 
 #[tokio::test]
-async fn who_has_sent_a_message_types_no_more() {
+async fn sending_message_ends_typing() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
@@ -245,9 +250,9 @@ async fn who_has_sent_a_message_types_no_more() {
     reader.until("told that nobody does", |frame| frame["ev"] == "typing" && frame["users"] == json!([])).await;
 }
 
-/// Calls of long ago counted for whoever came when something else had happened in the room since.
+/// Regression: mentions that had been read counted again at sign-in if the room had later events.
 #[tokio::test]
-async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() {
+async fn recently_read_mentions_stay_read_after_later_events() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[]).await;
@@ -261,7 +266,7 @@ async fn what_was_read_a_moment_ago_counts_no_mention_whatever_happened_since() 
 
 /// Mentions from before a sign-in were only a number, which stayed until the room was read to its end.
 #[tokio::test]
-async fn a_mention_is_read_even_when_later_messages_are_not() {
+async fn partial_read_clears_earlier_mention() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;

@@ -102,7 +102,7 @@ mod tests {
 
     fn two_nodes() -> (Arc<MemCache>, Limits, Limits) {
         let cache = Arc::new(MemCache::new());
-        let node = || Limits::shared(true, cache.clone(), Arc::new(SingleNode));
+        let node = || Limits::shared(true, cache.clone(), Arc::new(SingleNode { shard_bits: 8 }));
         (cache.clone(), node(), node())
     }
 
