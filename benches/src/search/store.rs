@@ -1,26 +1,29 @@
 //! A store that generates its messages on read, so that ten million of them take no space.
 //!
-//! It supports the calls that search makes when following logs that contain only messages, and rejects all others.
-//!
 //! # Invariants
 //! - Message `n` is always the same: it is in room `n % rooms`, at position `n / rooms`.
 //! - Messages are added, never removed.
-
-mod unasked;
 
 use std::sync::{
     Arc,
     atomic::{AtomicU64, Ordering},
 };
 
+use async_trait::async_trait;
 use hubbub_protocol::{
     event::{Event, EventBody, MessageContent},
     ids::{RoomId, Seq, ShardSeq, UserId},
+    message::MessageState,
     room::RoomKind,
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{StoredEvent, metadata::Room};
+use hubbub_search::MessageSource;
+use hubbub_storage::{
+    MessagePage, StoreError, StoredEvent, Window,
+    feed::{FeedPage, Watermark},
+    metadata::{Room, User},
+};
 
 use crate::texts::Texts;
 
@@ -100,8 +103,36 @@ impl EndlessStore {
     }
 }
 
-fn facts_of(id: RoomId) -> Room {
-    Room::new(id, None, RoomKind::Text, id.to_string(), DAWN)
+#[async_trait]
+impl MessageSource for EndlessStore {
+    async fn heads(&self, shards: &[ShardId]) -> Result<Vec<(ShardId, ShardSeq)>, StoreError> {
+        Ok(shards.iter().map(|shard| (*shard, self.head(*shard))).collect())
+    }
+
+    async fn feed(&self, shard: ShardId, after: Option<Watermark>, limit: usize) -> Result<FeedPage, StoreError> {
+        Ok(FeedPage::Events(self.feed_of(shard, after.map_or(ShardSeq(0), |after| after.shard_seq), limit)))
+    }
+
+    async fn message(&self, _: RoomId, _: Seq) -> Result<Option<MessageState>, StoreError> {
+        Err(never_reread())
+    }
+
+    async fn messages(&self, _: RoomId, _: Window, _: usize) -> Result<MessagePage, StoreError> {
+        Err(never_reread())
+    }
+
+    async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
+        Ok(ids.iter().map(|id| Room::new(*id, None, RoomKind::Text, id.to_string(), DAWN)).collect())
+    }
+
+    async fn users(&self, _: &[UserId]) -> Result<Vec<User>, StoreError> {
+        Ok(Vec::new())
+    }
+}
+
+/// Search rereads only messages that have changed.
+fn never_reread() -> StoreError {
+    StoreError::Read { what: "messages", source: "generated messages never change".into() }
 }
 
 #[cfg(test)]

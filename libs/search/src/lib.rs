@@ -14,6 +14,7 @@ pub mod query;
 mod ranking;
 mod request;
 mod searcher;
+mod source;
 mod tail;
 mod titles;
 
@@ -25,6 +26,7 @@ pub use self::{
     query::Query,
     request::{COUNTS_MAX, Correction, Counts, Found, Request, Scope, TOTAL_MAX, order},
     searcher::{SearchError, Searcher, Settings, State, Status, remove_index},
+    source::{MessageSource, StoreSource},
     titles::TitleIndex,
 };
 pub use crate::hit::{HITS_MAX, Hit};

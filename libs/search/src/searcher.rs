@@ -12,7 +12,6 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     shard::{ShardBits, ShardId},
 };
-use hubbub_storage::Store;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::{sync::Semaphore, task::JoinHandle};
@@ -25,6 +24,7 @@ use crate::{
     matching::{Plan, Sought},
     query::{Query, Sort},
     request::{Counts, Found, Request, Scope},
+    source::MessageSource,
 };
 
 /// How long a search waits for the newest messages to be read.
@@ -117,7 +117,7 @@ impl fmt::Debug for Searcher {
 impl Searcher {
     /// Opens or creates the index and follows the logs of `store`. Failure to open the index is not an error: it is
     /// retried indefinitely; see [`Searcher::status`].
-    pub async fn open(settings: Settings, store: Arc<dyn Store>, bits: ShardBits) -> Self {
+    pub async fn open(settings: Settings, store: Arc<dyn MessageSource>, bits: ShardBits) -> Self {
         let follower = Follower::open(settings.folder, settings.commit_every, store, bits).await;
         let task = Mutex::new(Some(tokio::spawn(follower.clone().run())));
         Self(Arc::new(Inner { follower, bits, turns: Arc::new(Semaphore::new(settings.searches_max)), task }))

@@ -10,7 +10,7 @@ use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 use hubbub_base::datadir::make_private;
 use hubbub_jobs::{JobError, Runner};
 use hubbub_protocol::{ids::NodeId, shard::ShardId};
-use hubbub_search::{Searcher, Settings, remove_index};
+use hubbub_search::{Searcher, Settings, StoreSource, remove_index};
 use parking_lot::Mutex;
 use tokio::{sync::OnceCell, time::Instant};
 
@@ -55,8 +55,8 @@ impl Indexing {
         let open = async || {
             // It holds what people write. Where its mode cannot be changed it is used as it is.
             let _ = make_private(&folder);
-            Searcher::open(Settings::in_folder(folder), search.hub.store().clone(), search.placement.shard_bits())
-                .await
+            let source = Arc::new(StoreSource(search.hub.store().clone()));
+            Searcher::open(Settings::in_folder(folder), source, search.placement.shard_bits()).await
         };
         let searcher = self.searcher.get_or_init(open).await;
         let live = search.placement.live_peers();

@@ -12,10 +12,13 @@ use hubbub_protocol::{
     message::MessageState,
     thread_title::RETITLED,
 };
-use hubbub_storage::{Store, StoreError, StoredEvent, Window};
+use hubbub_storage::{StoreError, StoredEvent, Window};
 
 use super::Follower;
-use crate::document::{Document, Key, Place};
+use crate::{
+    document::{Document, Key, Place},
+    source::MessageSource,
+};
 
 /// Messages read at once.
 const PAGE: usize = 100;
@@ -171,7 +174,10 @@ fn document(message: &MessageState, place: Option<&Place>, replaces: bool) -> Ch
 }
 
 /// The present state of each message.
-async fn present(store: &dyn Store, keys: BTreeSet<Key>) -> Result<Vec<(Key, Option<MessageState>)>, StoreError> {
+async fn present(
+    store: &dyn MessageSource,
+    keys: BTreeSet<Key>,
+) -> Result<Vec<(Key, Option<MessageState>)>, StoreError> {
     let keys: Vec<Key> = keys.into_iter().collect();
     let (mut present, mut rest) = (Vec::with_capacity(keys.len()), &keys[..]);
     while let Some(&(room, first)) = rest.first() {
@@ -193,7 +199,12 @@ async fn present(store: &dyn Store, keys: BTreeSet<Key>) -> Result<Vec<(Key, Opt
 }
 
 /// The messages of a room from one seq to another.
-async fn range(store: &dyn Store, room: RoomId, from: Seq, to: Seq) -> Result<Vec<MessageState>, StoreError> {
+async fn range(
+    store: &dyn MessageSource,
+    room: RoomId,
+    from: Seq,
+    to: Seq,
+) -> Result<Vec<MessageState>, StoreError> {
     let (mut messages, mut after) = (Vec::new(), Seq(from.0.saturating_sub(1)));
     loop {
         let page = store.messages(room, Window::After(after), PAGE).await?.messages;

@@ -17,7 +17,6 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::Store;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -31,6 +30,7 @@ use crate::{
     background::Background,
     document::Key,
     index::{Segments, Watermarks},
+    source::MessageSource,
 };
 
 /// How often the logs are polled while people search; each search triggers an extra poll.
@@ -50,7 +50,7 @@ const RENAMED_MAX: usize = 10_000;
 
 /// Follows the logs of a node's shards.
 pub(crate) struct Follower {
-    pub(super) store: Arc<dyn Store>,
+    pub(super) store: Arc<dyn MessageSource>,
     pub(super) bits: ShardBits,
     pub(super) commit_every: Duration,
     pub(super) committer: Arc<Committer>,
@@ -88,7 +88,7 @@ impl Follower {
     pub(crate) async fn open(
         folder: PathBuf,
         commit_every: Duration,
-        store: Arc<dyn Store>,
+        store: Arc<dyn MessageSource>,
         bits: ShardBits,
     ) -> Arc<Self> {
         let follower = Arc::new(Self {

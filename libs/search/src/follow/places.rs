@@ -3,10 +3,10 @@
 use std::collections::{BTreeSet, HashMap};
 
 use hubbub_protocol::{ids::RoomId, message::MessageState};
-use hubbub_storage::{RoomStore, StoreError, metadata::Room};
+use hubbub_storage::{StoreError, metadata::Room};
 use parking_lot::Mutex;
 
-use crate::document::Place;
+use crate::{document::Place, source::MessageSource};
 
 /// Maximum rooms cached; a thread's parent never changes.
 const ROOMS_MAX: usize = 100_000;
@@ -23,7 +23,7 @@ impl Places {
     /// The place of each message; `None` if its room is gone, since nobody can read it then.
     pub(super) async fn of(
         &self,
-        store: &(impl RoomStore + ?Sized),
+        store: &dyn MessageSource,
         messages: &[&MessageState],
     ) -> Result<Vec<Option<Place>>, StoreError> {
         let scopes = self.scopes(store, messages.iter().map(|message| message.room).collect()).await?;
@@ -41,7 +41,7 @@ impl Places {
     /// For each of `rooms` that exists, the room whose members may read it.
     async fn scopes(
         &self,
-        store: &(impl RoomStore + ?Sized),
+        store: &dyn MessageSource,
         rooms: BTreeSet<RoomId>,
     ) -> Result<HashMap<RoomId, RoomId>, StoreError> {
         let (mut scopes, mut open) = (HashMap::new(), Vec::new());

@@ -16,7 +16,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     StoreError,
-    feed::{self, FeedPage, Watermark},
+    feed::{FeedPage, Watermark},
 };
 
 use super::{Shards, changes::Changed, follower::Follower, people::NAMES_AT_ONCE};
@@ -92,7 +92,7 @@ impl Follower {
         let parents = self.store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
         let keys: Vec<Key> = parents.filter(|at| at.seq > Seq(0)).map(|at| (at.room, at.seq)).collect();
         let shards: BTreeSet<ShardId> = keys.iter().map(|key| self.bits.shard_of(key.0)).collect();
-        let heads = BTreeMap::from_iter(feed::heads(&*self.store, &Vec::from_iter(shards)).await?);
+        let heads = BTreeMap::from_iter(self.store.heads(&Vec::from_iter(shards)).await?);
         Ok(keys.into_iter().filter_map(|key| Some((key, *heads.get(&self.bits.shard_of(key.0))?))).collect())
     }
 
@@ -101,7 +101,7 @@ impl Follower {
         if ids.is_empty() {
             return Ok(false);
         }
-        let heads = feed::heads(&*self.store, &ids).await?;
+        let heads = self.store.heads(&ids).await?;
         let restored = self.shards.lock().heads(&heads);
         for shard in restored {
             self.read_again(shard);
@@ -144,7 +144,7 @@ impl Follower {
         };
         let mut feeds = Vec::with_capacity(reads.len());
         for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { FEEDS_AT_REST }) {
-            let some = some.iter().map(|(id, read)| feed::read(&*self.store, *id, *read, STEP_MAX));
+            let some = some.iter().map(|(id, read)| self.store.feed(*id, *read, STEP_MAX));
             feeds.extend(try_join_all(some).await?);
         }
         let (mut count, mut is_all, mut new, mut ends) = (0, true, Vec::new(), Vec::new());

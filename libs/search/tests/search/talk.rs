@@ -16,7 +16,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_search::{
-    Found, Request, Searcher, Settings, State,
+    Found, Request, Searcher, Settings, State, StoreSource,
     query::{Names, Query, Zone, parse},
 };
 use hubbub_storage::{
@@ -125,7 +125,7 @@ impl Talk {
     /// A searcher over all shards.
     pub(crate) async fn searcher(&self, folder: &Path, commit_every: Duration) -> Searcher {
         let settings = Settings { commit_every, ..Settings::in_folder(folder.to_owned()) };
-        let searcher = Searcher::open(settings, self.store.clone(), BITS).await;
+        let searcher = Searcher::open(settings, Arc::new(StoreSource(self.store.clone())), BITS).await;
         searcher.follow((0..BITS.count()).map(ShardId));
         searcher
     }
