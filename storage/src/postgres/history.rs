@@ -4,16 +4,14 @@
 //! alone looks at all, by an index each.
 
 use hubbub_protocol::{
-    ids::{MessageKey, RoomId, Seq, ShardSeq, UserId},
+    ids::{RoomId, Seq},
     message::MessageState,
-    shard::ShardId,
-    time::Timestamp,
 };
 
-use super::{PostgresStore, append::shard_to_sql, position::HEADS};
+use super::{PostgresStore, position::HEADS};
 use crate::{
     error::StoreError,
-    log::{MessagePage, RecentKey, StoredEvent, Window},
+    log::{MessagePage, StoredEvent, Window},
     sql::{
         Database,
         columns::Columns,
@@ -77,24 +75,24 @@ macro_rules! with_later {
     };
 }
 
-const EVENTS: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq > $2 ORDER BY seq LIMIT $3");
-const FEED: &str =
+pub(super) const EVENTS: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq > $2 ORDER BY seq LIMIT $3");
+pub(super) const FEED: &str =
     select_redacted!("message.room_id", "WHERE shard_id = $1 AND shard_seq > $2 ORDER BY shard_seq LIMIT $3");
-const CREATED: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq = $2 AND kind = 1");
-const EDITS: &str = select_redacted!(
+pub(super) const CREATED: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq = $2 AND kind = 1");
+pub(super) const EDITS: &str = select_redacted!(
     "$1",
     "WHERE room_id = $1 AND target = $2 AND seq > target AND kind = 2 ORDER BY seq LIMIT $3"
 );
 /// Pins and unpins. Purges are left in, so that the partial index says the same.
-const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
+pub(super) const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
 const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0)";
-const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
+pub(super) const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
 /// `max` takes no UUID, so it compares their text. The upper half of a UUID's seventh byte is its version.
-const LATEST_KEYS: &str = from_first_at!(
+pub(super) const LATEST_KEYS: &str = from_first_at!(
     "sender, uuid_send(max(client_msg_id::text COLLATE \"C\")::uuid)",
     "seq < $3 AND get_byte(uuid_send(client_msg_id), 6) >> 4 = 7 GROUP BY sender LIMIT $4"
 );
-const FIND_KEY: &str = from_first_at!("sender = $3 AND client_msg_id = $4::uuid LIMIT 1");
+pub(super) const FIND_KEY: &str = from_first_at!("sender = $3 AND client_msg_id = $4::uuid LIMIT 1");
 const AT: &str = with_later!(
     "page AS MATERIALIZED (SELECT room_id, seq, shard_seq, kind::bigint AS kind, sender, ts, body FROM message \
      WHERE room_id = $1 AND kind = 1 AND seq = ANY($2::bigint[]))",
@@ -162,53 +160,12 @@ impl Parts {
 }
 
 impl PostgresStore {
-    async fn events_by(&self, what: &'static str, statement: Statement) -> Result<Vec<StoredEvent>, StoreError> {
+    pub(super) async fn events_by(
+        &self,
+        what: &'static str,
+        statement: Statement,
+    ) -> Result<Vec<StoredEvent>, StoreError> {
         self.read(what, statement).await?.iter().map(redacted_event).collect()
-    }
-
-    pub(super) async fn read_events(
-        &self,
-        room: RoomId,
-        after: Seq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let page = Statement::of(EVENTS).bind(room.to_sql()).bind(after.to_sql()).bind(limit_of(limit));
-        self.events_by("events", page).await
-    }
-
-    pub(super) async fn read_feed(
-        &self,
-        shard: ShardId,
-        after: ShardSeq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let page = Statement::of(FEED).bind(i64::from(shard_to_sql(shard))).bind(after.to_sql());
-        self.events_by("the feed of a shard", page.bind(limit_of(limit)).planned_once()).await
-    }
-
-    pub(super) async fn read_edits(
-        &self,
-        room: RoomId,
-        seq: Seq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let created = Statement::of(CREATED).bind(room.to_sql()).bind(seq.to_sql());
-        let mut edits = self.events_by("edits", created).await?;
-        if !edits.is_empty() {
-            let later = Statement::of(EDITS).bind(room.to_sql()).bind(seq.to_sql()).bind(limit_of(limit));
-            edits.extend(self.events_by("edits", later).await?);
-        }
-        edits.truncate(limit);
-        Ok(edits)
-    }
-
-    pub(super) async fn read_pins(&self, room: RoomId) -> Result<Vec<Seq>, StoreError> {
-        let marks = self.events_by("pins", Statement::of(MARKS).bind(room.to_sql())).await?;
-        let pins = events::pinned_messages(&marks)?;
-        // A deleted message is no longer pinned.
-        let still_pinned = self.read_messages_at(room, &pins).await?;
-        let is_pinned = |pin: &Seq| still_pinned.iter().any(|message| message.seq == *pin && message.pinned);
-        Ok(pins.into_iter().filter(is_pinned).collect())
     }
 
     /// The messages at `seqs`, in seq order; where there is none, none.
@@ -223,40 +180,6 @@ impl PostgresStore {
         let seqs = Value::Numbers(seqs.iter().map(|seq| seq.to_sql()).collect());
         let rows = self.read("messages", Statement::of(AT).uncached().bind(room.to_sql()).bind(seqs)).await?;
         Parts::of(&rows)?.messages()
-    }
-
-    pub(super) async fn read_recent_keys(
-        &self,
-        room: RoomId,
-        since: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<RecentKey>, StoreError> {
-        let keys = Statement::of(RECENT_KEYS).bind(room.to_sql()).bind(since.0).bind(limit_of(limit));
-        Ok(self.read("keys", keys).await?.iter().filter_map(recent).collect())
-    }
-
-    pub(super) async fn read_latest_keys(
-        &self,
-        room: RoomId,
-        since: Timestamp,
-        before: Seq,
-        limit: usize,
-    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
-        let keys = Statement::of(LATEST_KEYS).bind(room.to_sql()).bind(since.0).bind(before.to_sql());
-        let rows = self.read("keys", keys.bind(limit_of(limit))).await?;
-        Ok(rows.iter().filter_map(|row| events::key_of(row.number(0), row.bytes(1))).collect())
-    }
-
-    pub(super) async fn search_key(
-        &self,
-        room: RoomId,
-        by: UserId,
-        key: MessageKey,
-        since: Timestamp,
-    ) -> Result<Option<RecentKey>, StoreError> {
-        let search = Statement::of(FIND_KEY).bind(room.to_sql()).bind(since.0).bind(by.to_sql());
-        let found = self.read("a key", search.bind(key.0.to_string().as_str())).await?;
-        Ok(found.first().and_then(recent))
     }
 
     pub(super) async fn read_heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, StoreError> {
@@ -285,8 +208,4 @@ pub(super) fn page_of(rows: &[impl Columns]) -> Result<MessagePage, StoreError> 
     let parts = Parts::of(rows)?;
     let (more_before, more_after) = parts.more;
     Ok(MessagePage { messages: parts.messages()?, more_before, more_after })
-}
-
-fn recent(row: &impl Columns) -> Option<RecentKey> {
-    events::recent(row.number(0), row.bytes(1), row.number(2), row.number(3))
 }

@@ -12,11 +12,11 @@ use sqlx::PgConnection;
 use super::{
     PostgresStore,
     activate::Activate,
-    append::{Append, Fences, SETTLED_FENCES},
+    append::{Append, Fences, SETTLED_FENCES, shard_to_sql},
     database::{Transaction, read_with, read_with_permit},
     diagnosis::with_diagnosis,
     failure::WorkError,
-    history,
+    history::{self, CREATED, EDITS, EVENTS, FEED, FIND_KEY, LATEST_KEYS, MARKS, RECENT_KEYS},
     info::ReadInfo,
     pool::{Pool, Work},
     position, read_failed, write_failed,
@@ -27,7 +27,14 @@ use crate::{
     info::StoreInfo,
     log::{Activation, LogStore, MessagePage, NewestMessage, RecentKey, StoredEvent, Window},
     pool::PoolStatus,
-    sql::{Database, events::resolved, newest, span, statement::Statement, tally},
+    sql::{
+        Database,
+        columns::Columns,
+        events::{self, resolved},
+        limit_of, newest, span,
+        statement::Statement,
+        tally,
+    },
     witness::{Position, Witness},
 };
 
@@ -123,11 +130,13 @@ impl LogStore for PostgresStore {
     }
 
     async fn events(&self, room: RoomId, after: Seq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
-        self.read_events(room, after, limit).await
+        let page = Statement::of(EVENTS).bind(room.to_sql()).bind(after.to_sql()).bind(limit_of(limit));
+        self.events_by("events", page).await
     }
 
     async fn feed(&self, shard: ShardId, after: ShardSeq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
-        self.read_feed(shard, after, limit).await
+        let page = Statement::of(FEED).bind(i64::from(shard_to_sql(shard))).bind(after.to_sql());
+        self.events_by("the feed of a shard", page.bind(limit_of(limit)).planned_once()).await
     }
 
     async fn messages(&self, room: RoomId, window: Window, limit: usize) -> Result<MessagePage, StoreError> {
@@ -146,11 +155,23 @@ impl LogStore for PostgresStore {
     }
 
     async fn edits(&self, room: RoomId, seq: Seq, limit: usize) -> Result<Vec<StoredEvent>, StoreError> {
-        self.read_edits(room, seq, limit).await
+        let created = Statement::of(CREATED).bind(room.to_sql()).bind(seq.to_sql());
+        let mut edits = self.events_by("edits", created).await?;
+        if !edits.is_empty() {
+            let later = Statement::of(EDITS).bind(room.to_sql()).bind(seq.to_sql()).bind(limit_of(limit));
+            edits.extend(self.events_by("edits", later).await?);
+        }
+        edits.truncate(limit);
+        Ok(edits)
     }
 
     async fn pins(&self, room: RoomId) -> Result<Vec<Seq>, StoreError> {
-        self.read_pins(room).await
+        let marks = self.events_by("pins", Statement::of(MARKS).bind(room.to_sql())).await?;
+        let pins = events::pinned_messages(&marks)?;
+        // A deleted message is no longer pinned.
+        let still_pinned = self.read_messages_at(room, &pins).await?;
+        let is_pinned = |pin: &Seq| still_pinned.iter().any(|message| message.seq == *pin && message.pinned);
+        Ok(pins.into_iter().filter(is_pinned).collect())
     }
 
     async fn recent_keys(
@@ -159,7 +180,8 @@ impl LogStore for PostgresStore {
         since: Timestamp,
         limit: usize,
     ) -> Result<Vec<RecentKey>, StoreError> {
-        self.read_recent_keys(room, since, limit).await
+        let keys = Statement::of(RECENT_KEYS).bind(room.to_sql()).bind(since.0).bind(limit_of(limit));
+        Ok(self.read("keys", keys).await?.iter().filter_map(recent).collect())
     }
 
     async fn latest_keys(
@@ -169,7 +191,9 @@ impl LogStore for PostgresStore {
         before: Seq,
         limit: usize,
     ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
-        self.read_latest_keys(room, since, before, limit).await
+        let keys = Statement::of(LATEST_KEYS).bind(room.to_sql()).bind(since.0).bind(before.to_sql());
+        let rows = self.read("keys", keys.bind(limit_of(limit))).await?;
+        Ok(rows.iter().filter_map(|row| events::key_of(row.number(0), row.bytes(1))).collect())
     }
 
     async fn find_key(
@@ -179,10 +203,16 @@ impl LogStore for PostgresStore {
         key: MessageKey,
         since: Timestamp,
     ) -> Result<Option<RecentKey>, StoreError> {
-        self.search_key(room, by, key, since).await
+        let search = Statement::of(FIND_KEY).bind(room.to_sql()).bind(since.0).bind(by.to_sql());
+        let found = self.read("a key", search.bind(key.0.to_string().as_str())).await?;
+        Ok(found.first().and_then(recent))
     }
 
     async fn counts(&self, rooms: &[RoomId]) -> Result<Vec<(u64, Option<Timestamp>)>, StoreError> {
         tally::counts(self, rooms).await
     }
+}
+
+fn recent(row: &impl Columns) -> Option<RecentKey> {
+    events::recent(row.number(0), row.bytes(1), row.number(2), row.number(3))
 }

@@ -190,7 +190,7 @@ async fn reads_of_all_partitions_are_planned_once() {
     store.feed(SHARD, ShardSeq(0), 10).await.expect("a read");
     store.read_heads(&rooms).await.expect("a read");
     newest::read(&store, &rooms).await.expect("a read");
-    store.read_events(ROOM, Seq(0), 10).await.expect("a read");
+    store.events(ROOM, Seq(0), 10).await.expect("a read");
 
     let plans = "SELECT sum(generic_plans)::bigint, sum(custom_plans)::bigint FROM pg_prepared_statements \
                  WHERE statement ~ 'FROM mess[a]ge '";
