@@ -111,6 +111,7 @@ macro_rules! conformance_tests {
                 nodes_that_lease_together_get_different_rows,
                 a_lock_is_taken_once_and_a_rate_limit_counts_each_request,
                 a_digest_is_due_until_its_job_is_added,
+                mailed_messages_are_compared_and_swapped,
             ;
             deleted:
                 a_deleted_message_is_told_by_no_event,

@@ -1,11 +1,16 @@
 //! Confirmed mail addresses, and what their accounts want to get there.
 
-use std::fmt::Debug;
-
 use async_trait::async_trait;
 use hubbub_protocol::{ids::UserId, time::Timestamp};
 
-use crate::{error::StoreError, jobs::Job};
+use crate::{
+    credentials::{Credential, CredentialStore},
+    error::StoreError,
+    jobs::Job,
+};
+
+/// Released stores keep the records of mailed messages in the `credential` table, under this kind.
+const MAILED_MESSAGES: &str = "mailed_messages";
 
 /// The address that an account has confirmed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,9 +27,9 @@ pub struct MailAddress {
     pub digested_at: Timestamp,
 }
 
-/// Confirmed addresses.
+/// Confirmed addresses, and the progress of their digests.
 #[async_trait]
-pub trait MailStore: Send + Sync + Debug {
+pub trait MailStore: CredentialStore {
     /// An account's address.
     async fn mail_address(&self, user: UserId) -> Result<Option<MailAddress>, StoreError>;
 
@@ -44,4 +49,30 @@ pub trait MailStore: Send + Sync + Debug {
 
     /// Atomically sets an account's `digested_at`, and adds the job that sends the digest.
     async fn set_digested(&self, user: UserId, at: Timestamp, job: Option<&Job>) -> Result<(), StoreError>;
+
+    /// The record of the messages that have been mailed to `user`, as JSON. It is erased with the account.
+    async fn mailed_messages(&self, user: UserId) -> Result<Option<String>, StoreError> {
+        Ok(self.credential(MAILED_MESSAGES, &user.to_string()).await?.map(|row| row.body))
+    }
+
+    /// Sets that record to `after` if it is still `before`, where `None` means absent. Returns whether it did.
+    async fn swap_mailed_messages(
+        &self,
+        user: UserId,
+        before: Option<&str>,
+        after: &str,
+    ) -> Result<bool, StoreError> {
+        let row = Credential {
+            kind: MAILED_MESSAGES.to_owned(),
+            name: user.to_string(),
+            user: Some(user),
+            body: after.to_owned(),
+            expires_at: None,
+        };
+        match before {
+            Some(before) => self.replace_credential(&row, before).await,
+            // These rows never expire, so the time has no effect.
+            None => self.add_credential(&row, Timestamp(0)).await,
+        }
+    }
 }

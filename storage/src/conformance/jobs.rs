@@ -127,3 +127,14 @@ pub async fn a_digest_is_due_until_its_job_is_added(store: Arc<dyn Store>) {
     apply(&store, &[Effect::EraseUser(ADA)]).await;
     assert_eq!(store.mail_address(ADA).await.expect("a read"), None);
 }
+
+pub async fn mailed_messages_are_compared_and_swapped(store: Arc<dyn Store>) {
+    let swaps = [(None, "1", true), (None, "2", false), (Some("2"), "3", false), (Some("1"), "4", true)];
+    for (before, after, expected) in swaps {
+        assert_eq!(store.swap_mailed_messages(ADA, before, after).await.expect("a write"), expected);
+    }
+    assert_eq!(store.mailed_messages(ADA).await.expect("a read").as_deref(), Some("4"));
+    assert_eq!(store.mailed_messages(BOB).await.expect("a read"), None);
+    apply(&store, &[Effect::EraseUser(ADA)]).await;
+    assert_eq!(store.mailed_messages(ADA).await.expect("a read"), None);
+}
