@@ -322,6 +322,9 @@ mod tests {
         ("notifications", include_str!("conformance/notifications.rs")),
         ("threads", include_str!("conformance/threads.rs")),
         ("markers", include_str!("conformance/markers.rs")),
+        ("crowds", include_str!("conformance/crowds.rs")),
+        ("jobs", include_str!("conformance/jobs.rs")),
+        ("retention", include_str!("conformance/retention.rs")),
     ];
 
     #[test]
