@@ -1,5 +1,7 @@
-//! One database per test, copied from a template that has the schema, because creating 330 tables and indexes takes
-//! a second.
+//! Databases for tests.
+//!
+//! Creating 330 tables and indexes takes a second, so a [`Database`] is copied from a template. Even that takes longer
+//! than most tests, so a test that only changes rows can [`lease`] the emptied database of an earlier test.
 
 use std::{
     hash::{DefaultHasher, Hash, Hasher},
@@ -15,8 +17,16 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, PostgresUrl},
 };
 
-/// A lock used only by the tests.
-const LOCK: i64 = 4_711;
+/// Key of the advisory lock that guards the template, and first key of those that guard leases.
+const LOCK: i32 = 4_711;
+
+/// Truncates the tables that have been written to. Truncating all of them would cost as much as a new database.
+const TRUNCATE_USED: &str = "DO $$ DECLARE used text; BEGIN
+    SELECT string_agg(oid::regclass::text, ', ') INTO used FROM pg_class
+    WHERE relkind = 'r' AND relnamespace = current_schema()::regnamespace
+        AND relname <> 'schema_version' AND pg_relation_size(oid) > 0;
+    IF used IS NOT NULL THEN EXECUTE 'TRUNCATE ' || used || ' RESTART IDENTITY'; END IF;
+END $$";
 
 /// The database of an empty store. Dropping it takes half a second, so that is skipped if the server is discarded
 /// after the test run.
@@ -46,10 +56,15 @@ async fn template(connection: &mut PgConnection) -> String {
     let mut hasher = DefaultHasher::new();
     MIGRATIONS.hash(&mut hasher);
     let name = format!("hubbub_template_{:016x}", hasher.finish());
-    let made = sqlx::query("SELECT count(*) FROM pg_database WHERE datname = $1").bind(&name);
-    if made.fetch_one(&mut *connection).await.expect("a count").get::<i64, _>(0) > 0 {
-        return name;
+    run(connection, format!("SELECT pg_advisory_lock({LOCK})")).await;
+    if !exists(connection, &name).await {
+        create_template(connection, &name).await;
     }
+    run(connection, format!("SELECT pg_advisory_unlock({LOCK})")).await;
+    name
+}
+
+async fn create_template(connection: &mut PgConnection, name: &str) {
     let part = format!("{name}_part");
     run(connection, format!("DROP DATABASE IF EXISTS {part}")).await;
     run(connection, format!("CREATE DATABASE {part}")).await;
@@ -57,20 +72,51 @@ async fn template(connection: &mut PgConnection) -> String {
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.close().await;
     // A closed session remains visible for a moment.
-    run(
-        connection,
-        format!("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{part}'"),
-    )
-    .await;
+    end_sessions(connection, &part).await;
     run(connection, format!("ALTER DATABASE {part} RENAME TO {name}")).await;
-    name
+}
+
+async fn exists(connection: &mut PgConnection, database: &str) -> bool {
+    let query = sqlx::query("SELECT 1 FROM pg_database WHERE datname = $1").bind(database);
+    query.fetch_optional(connection).await.expect("a read").is_some()
+}
+
+async fn end_sessions(connection: &mut PgConnection, database: &str) {
+    let sql = format!("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{database}'");
+    run(connection, sql).await;
+}
+
+async fn try_lock_slot(connection: &mut PgConnection, slot: i32) -> bool {
+    let query = sqlx::query("SELECT pg_try_advisory_lock($1, $2)").bind(LOCK).bind(slot);
+    query.fetch_one(connection).await.expect("a read").get::<bool, _>(0)
+}
+
+/// A database with empty tables, which is the caller's alone until the returned connection is dropped. The caller must
+/// not change its schema or settings. The server keeps as many of them as tests have run concurrently.
+pub(crate) async fn lease() -> (PostgresUrl, PgConnection) {
+    let mut guard = admin().await;
+    let template = template(&mut guard).await;
+    let mut slot = 0;
+    while !try_lock_slot(&mut guard, slot).await {
+        slot += 1;
+    }
+    let name = format!("{template}_lease_{slot}");
+    let url = database_of(shared(), &name);
+    if exists(&mut guard, &name).await {
+        // The previous test may have been killed in the middle of a write.
+        end_sessions(&mut guard, &name).await;
+        let mut connection = PgConnection::connect(&url).await.expect("plain PostgreSQL");
+        run(&mut connection, TRUNCATE_USED.to_owned()).await;
+    } else {
+        run(&mut guard, format!("CREATE DATABASE {name} TEMPLATE {template}")).await;
+    }
+    (url.parse().expect("a URL"), guard)
 }
 
 impl Database {
     /// An empty database with our tables.
     pub(crate) async fn fresh() -> Self {
         let mut connection = admin().await;
-        run(&mut connection, format!("SELECT pg_advisory_lock({LOCK})")).await;
         let template = template(&mut connection).await;
         let made = Self::named(name());
         run(&mut connection, format!("CREATE DATABASE {} TEMPLATE {template}", made.name)).await;

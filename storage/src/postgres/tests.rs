@@ -12,15 +12,19 @@ mod way;
 use std::sync::Arc;
 
 use hubbub_protocol::ids::NodeId;
+use sqlx::PgConnection;
 
-use super::{PostgresConfig, PostgresStore, testing::Database};
+use super::{
+    PostgresConfig, PostgresStore,
+    testing::{Database, lease},
+};
 pub(super) use crate::sql::testing::{EPOCH, ROOM, SHARD, messages};
 use crate::{LogStore, Store};
 
-async fn fresh() -> (Arc<dyn Store>, Database) {
-    let database = Database::fresh().await;
-    let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("a fresh store opens");
-    (Arc::new(store), database)
+async fn fresh() -> (Arc<dyn Store>, PgConnection) {
+    let (url, guard) = lease().await;
+    let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
+    (Arc::new(store), guard)
 }
 
 crate::conformance_tests!(fresh);

@@ -1,13 +1,37 @@
 //! The embedded store: it meets the contract of every store, and explains clearly why it cannot be opened.
 
-use std::sync::Arc;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use hubbub_storage::{SqliteStore, Store, StoreError};
 use tempfile::TempDir;
 
+/// An empty store, created once per build of this program: the migrations take longer than most cases.
+async fn template() -> PathBuf {
+    let modified = |path: &Path| fs::metadata(path).and_then(|metadata| metadata.modified()).ok();
+    let program = std::env::current_exe().expect("the test program");
+    let cache = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let template = cache.join(program.file_name().expect("a file name")).with_extension("sqlite");
+    if modified(&template) <= modified(&program) {
+        fs::create_dir_all(cache).expect("a writable folder");
+        let folder = TempDir::new_in(cache).expect("a temporary folder");
+        let (file, compact) = (folder.path().join("new.sqlite"), folder.path().join("compact.sqlite"));
+        SqliteStore::open(&file).await.expect("a fresh store opens").close().await;
+        SqliteStore::copy(&file, &compact).await.expect("a copy");
+        // Atomic, since other tests may be creating or reading the template.
+        fs::rename(&compact, &template).expect("a writable folder");
+    }
+    template
+}
+
 async fn fresh() -> (Arc<dyn Store>, TempDir) {
     let folder = TempDir::new().expect("a temporary folder");
-    let store = SqliteStore::open(&folder.path().join("hubbub.sqlite")).await.expect("a fresh store opens");
+    let file = folder.path().join("hubbub.sqlite");
+    fs::copy(template().await, &file).expect("a copy");
+    let store = SqliteStore::open(&file).await.expect("a fresh store opens");
     (Arc::new(store), folder)
 }
 
@@ -24,7 +48,7 @@ async fn refusal(folder: &TempDir) -> String {
 #[tokio::test]
 async fn a_damaged_file_is_named_with_the_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
-    std::fs::write(folder.path().join("hubbub.sqlite"), [7_u8; 8192]).expect("a writable folder");
+    fs::write(folder.path().join("hubbub.sqlite"), [7_u8; 8192]).expect("a writable folder");
     let sentence = refusal(&folder).await;
     assert!(sentence.contains("damaged") && sentence.contains("backup"), "{sentence}");
 }
