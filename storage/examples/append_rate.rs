@@ -1,4 +1,4 @@
-//! Measures the embedded store: what an append costs, and what a page of history costs beside it.
+//! Measures appends and history reads on the embedded store.
 //!
 //! ```text
 //! cargo run --release --workspace --example append_rate -- [FOLDER]
@@ -28,13 +28,13 @@ const RUNS: [(usize, usize); 3] = [(1, 5_000), (100, 500), (256, 800)];
 const PAGES: usize = 500;
 const PAGE: usize = 50;
 
-/// An owner of all shards: counts as an owner does.
+/// Assigns seqs like the owner of all shards.
 struct Owner {
     store: SqliteStore,
     heads: Vec<ShardSeq>,
     rooms: Vec<Seq>,
     sent: u64,
-    /// How many of the rooms are talked in.
+    /// The number of active rooms.
     busy: u64,
 }
 

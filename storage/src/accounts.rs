@@ -14,7 +14,6 @@ use hubbub_protocol::{
 
 use crate::{StoredEvent, error::StoreError, metadata::User};
 
-/// Accounts and their passwords.
 #[async_trait]
 pub trait AccountStore: Send + Sync + Debug {
     /// Creates an account, with a password hash unless it signs in through another provider.
@@ -26,7 +25,6 @@ pub trait AccountStore: Send + Sync + Debug {
     async fn password_hash(&self, user: UserId) -> Result<Option<String>, StoreError>;
     /// Replaces the password hash.
     async fn set_password_hash(&self, user: UserId, hash: &str) -> Result<(), StoreError>;
-    /// An account.
     async fn user(&self, id: UserId) -> Result<Option<User>, StoreError> {
         Ok(self.users(&[id]).await?.pop())
     }
@@ -46,8 +44,8 @@ pub trait AccountStore: Send + Sync + Debug {
     /// Replaces `before` with `after`, except for the name, if the stored account still equals `before`. Returns whether it did.
     async fn replace_user(&self, before: &User, after: &User) -> Result<bool, StoreError>;
 
-    /// The events of `user` in a stretch of a shard's feed, in order; `with_references`, also those of others that have
-    /// the user's id in them, such as mentions and forwards.
+    /// The events of `user` in a range of a shard's feed, in order. `with_references` adds other people's events that
+    /// contain the user's id, such as mentions and forwards.
     async fn written_by(
         &self,
         shard: ShardId,
@@ -57,7 +55,7 @@ pub trait AccountStore: Send + Sync + Debug {
         with_references: bool,
     ) -> Result<Vec<StoredEvent>, StoreError>;
 
-    /// Replaces stored events with these, which differ from them only in their words.
+    /// Replaces stored events with these, which differ only in their text.
     async fn rewrite_events(&self, events: &[Event]) -> Result<(), StoreError>;
 
     /// Removes the reasons that `user` gave in reports, sanctions and audit logs, and what reports quote of the user.

@@ -16,11 +16,10 @@ use crate::effect::Effect;
 /// An event about to be stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewEvent {
-    /// The room.
     pub room: RoomId,
-    /// The room's next seq, as its owner counts.
+    /// The room's next seq, assigned by its owner.
     pub seq: Seq,
-    /// The shard's next seq, as its owner counts.
+    /// The shard's next seq, assigned by its owner.
     pub shard_seq: ShardSeq,
     /// Who did it.
     pub by: UserId,
@@ -57,7 +56,6 @@ impl NewEvent {
 /// The part of a batch that belongs to one shard.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ShardAppend {
-    /// The shard.
     pub shard: ShardId,
     /// The epoch under which its owner was activated.
     pub epoch: Epoch,

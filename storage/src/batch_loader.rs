@@ -26,13 +26,13 @@ use tokio::{sync::oneshot, time::Instant};
 
 use crate::error::StoreError;
 
-/// Most keys of one batch.
+/// Maximum keys of one batch.
 const KEYS_MAX: usize = 1_000;
 /// A batch is read once no new key has arrived for this long.
 const QUIET_FOR: Duration = Duration::from_millis(3);
 /// The same in a [patient](BatchLoader::patient) loader.
 const PATIENT_QUIET_FOR: Duration = Duration::from_millis(8);
-/// From this many keys on it is a rush; a rush comes in waves, so its quiet period is longer.
+/// This many keys count as a burst. Bursts come in waves, so their quiet period is longer.
 const RUSH_KEYS: usize = 300;
 const RUSH_QUIET_FOR: Duration = Duration::from_millis(15);
 /// After a batch of this many requests more are expected, so the next one is not read alone.
@@ -93,8 +93,8 @@ where
         Self::with(Box::new(read), QUIET_FOR)
     }
 
-    /// A loader that waits a little longer for more keys. For the reads of a client that connects: a cluster divides
-    /// a storm of those among its nodes, each of which would otherwise read a few keys at a time.
+    /// A loader that waits a little longer for more keys. Meant for connecting clients: a reconnect storm is spread
+    /// over all nodes, each of which would otherwise read only a few keys at a time.
     pub fn patient(
         read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
     ) -> Self {
@@ -251,10 +251,10 @@ mod tests {
 
     use super::*;
 
-    /// How long a read takes that is not instant.
+    /// The duration of a slow read.
     const READ_TAKES: Duration = Duration::from_millis(2);
 
-    /// Doubles even numbers, when let; counts the keys of each read.
+    /// A gated loader that doubles even keys and records the size of each batch.
     fn doubles(permits: Arc<Semaphore>, sizes: Arc<Mutex<Vec<usize>>>, takes: Duration) -> BatchLoader<u32, u32> {
         BatchLoader::new(move |keys: Vec<u32>| {
             let (permits, sizes) = (permits.clone(), sizes.clone());

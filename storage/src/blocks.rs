@@ -7,12 +7,11 @@ use hubbub_protocol::ids::{RoomId, UserId};
 
 use crate::error::StoreError;
 
-/// The users that a user has blocked.
 #[async_trait]
 pub trait BlockStore: Send + Sync + Debug {
     /// Records whether `user` blocks `other`.
     async fn set_block(&self, user: UserId, other: UserId, is_blocked: bool) -> Result<(), StoreError>;
-    /// Those whom `user` has blocked, by id after `after`, at most `limit`.
+    /// The users that `user` has blocked, by id after `after`, at most `limit`.
     async fn blocked_by(
         &self,
         user: UserId,
@@ -21,7 +20,7 @@ pub trait BlockStore: Send + Sync + Debug {
     ) -> Result<Vec<UserId>, StoreError>;
     /// Those among `users` who have blocked `blocked`, by id.
     async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
-    /// All who have blocked `blocked`, by id, at most `limit`. It reads every block there is.
+    /// The users who have blocked `blocked`, by id, at most `limit`. Scans all blocks.
     async fn all_blockers(&self, blocked: UserId, limit: usize) -> Result<Vec<UserId>, StoreError>;
     /// Whether one member of a conversation has blocked another, or is banned for good from a community of the other
     /// and shares none with them.

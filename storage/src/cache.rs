@@ -2,15 +2,15 @@
 //!
 //! * [`breaker`] the circuit breaker: stops calls to a cache that does not answer.
 //! * [`seal`] the format of a value: version, MAC, body; a value with a wrong MAC is ignored.
-//! * [`redis`] the cache in Redis; [`url`] where that is.
+//! * [`redis`] the Redis implementation; [`url`] its address.
 //! * [`mem`] a cache in memory for tests, which can return stale entries.
 //!
 //! # Invariants
 //!
 //! * No call fails, and none takes longer than [`ANSWER_WITHIN`]: without an answer it returns `None`.
-//! * Nothing is true because the cache says so. Whoever uses a hint checks it against the store, or would do the same
-//!   thing without it, only later. See docs/decisions/0012-redis-hints.md.
-//! * Every key names the installation and lives for a bounded time; every value is of a bounded size.
+//! * The cache is never authoritative. A caller either verifies a hint against the store, or would do the same without
+//!   it, only later. See docs/decisions/0012-redis-hints.md.
+//! * Every key is scoped to the installation and has a TTL; every value has a size limit.
 
 pub mod breaker;
 pub mod mem;
@@ -26,21 +26,21 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use hubbub_protocol::ids::{RoomId, SessionId};
 
-/// Longest wait for an answer. One on the same network comes within 1 ms; a database's would be there by then.
+/// The timeout of a call. A nearby server responds within 1 ms; beyond this, the database would be faster.
 pub const ANSWER_WITHIN: Duration = Duration::from_millis(50);
-/// Bytes of one hint: the tail of a room of 256 events is about 100 KB, and is cut to fit.
+/// Maximum bytes per hint. A room's tail of 256 events is about 100 KB, and is truncated to fit.
 pub const HINT_BYTES_MAX: usize = 64 * 1024;
-/// Bytes put by one call: at 100 MB/s they are on their way for 3 ms of the 50 that an answer may take.
+/// Maximum bytes per put: at 100 MB/s they take 3 ms of the 50 ms timeout.
 pub const PUT_BYTES_MAX: usize = 256 * 1024;
-/// Buckets that one call counts in.
+/// Maximum buckets per call.
 pub const USAGE_MAX: usize = 512;
 
-/// What an entry is about.
+/// The key of an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Hint {
     /// The newest events of a room.
     Tail(RoomId),
-    /// What a session followed.
+    /// A session's subscriptions.
     Session(SessionId),
 }
 
@@ -54,13 +54,13 @@ impl Hint {
         }
     }
 
-    /// How long it is kept after it was put.
+    /// Its time to live.
     #[must_use]
     pub const fn kept_for(self) -> Duration {
         match self {
-            // A room that is silent for longer is hot no more.
+            // A room that is idle for longer is no longer hot.
             Self::Tail(_) => Duration::from_hours(1),
-            // Who is away for longer comes back to a node that has to read everything anyway.
+            // After a longer absence, the node has to read everything anyway.
             Self::Session(_) => Duration::from_hours(12),
         }
     }
@@ -69,11 +69,11 @@ impl Hint {
 /// What was consumed from one rate-limit bucket since the last report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BucketUsage {
-    /// Which bucket: any bytes; the cache is shown a digest of them.
+    /// The bucket's key. Only its digest is sent to the cache.
     pub bucket: Vec<u8>,
-    /// How much it was filled by, in milliseconds that it takes to empty again.
+    /// The usage, as the milliseconds that it takes to drain.
     pub cost_ms: u64,
-    /// When it is full.
+    /// The bucket's capacity, in the same unit.
     pub full_ms: u64,
 }
 
@@ -96,14 +96,13 @@ pub struct CacheStatus {
     pub skipped: u64,
 }
 
-/// The cache.
 #[async_trait]
 pub trait HintCache: Send + Sync + Debug {
-    /// What is kept, if anything is.
+    /// The cached value, if any.
     async fn get(&self, hint: Hint) -> Option<Bytes>;
 
-    /// Keeps hints in place of what was kept before, those of more than [`HINT_BYTES_MAX`] left out; `None` when it is
-    /// not known whether it did. All together may be [`PUT_BYTES_MAX`].
+    /// Stores hints, skipping any larger than [`HINT_BYTES_MAX`]; `None` if the outcome is unknown. Their total size
+    /// may be up to [`PUT_BYTES_MAX`].
     async fn put(&self, hints: &[(Hint, Bytes)]) -> Option<()>;
 
     /// Adds usage to at most [`USAGE_MAX`] buckets; returns how many milliseconds each now takes to empty, with the usage
@@ -117,7 +116,7 @@ pub trait HintCache: Send + Sync + Debug {
     fn status(&self) -> CacheStatus;
 }
 
-/// No cache.
+/// The implementation used when no cache is configured.
 #[derive(Debug, Clone, Copy)]
 pub struct NoCache;
 

@@ -39,7 +39,6 @@ pub struct Claim {
 /// Rights that a claim has handed over.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Rights {
-    /// Roles.
     pub roles: BTreeSet<RoleId>,
     /// Personal permissions.
     pub permissions: Permissions,
@@ -52,7 +51,6 @@ pub struct Rights {
 /// The one valid link to an imported person.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClaimLink {
-    /// The community.
     pub community: CommunityId,
     /// The imported person.
     pub person: UserId,
@@ -65,21 +63,17 @@ pub struct ClaimLink {
 /// A request for a claim, which waits for the community's owner.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClaimRequest {
-    /// Its id.
     pub id: EntryId,
-    /// The community.
     pub community: CommunityId,
     /// The imported person.
     pub person: UserId,
-    /// Who asks.
+    /// The requester.
     pub user: UserId,
     /// What they wrote to the owner.
     pub note: String,
-    /// When.
     pub created_at: Timestamp,
 }
 
-/// Imported people and who has claimed them.
 #[async_trait]
 pub trait ClaimStore: Send + Sync + Debug {
     /// A community's imported people with their names in the archive, by id after `after`, at most `limit`. That name

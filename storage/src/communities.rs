@@ -9,10 +9,8 @@ use hubbub_protocol::ids::{CommunityId, UserId};
 
 use crate::{error::StoreError, metadata::Community};
 
-/// Communities.
 #[async_trait]
 pub trait CommunityStore: Send + Sync + Debug {
-    /// A community.
     async fn community(&self, id: CommunityId) -> Result<Option<Community>, StoreError> {
         Ok(self.communities(&[id]).await?.pop())
     }

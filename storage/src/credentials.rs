@@ -1,5 +1,5 @@
-//! What people and nodes prove themselves with, apart from passwords: second factors, identities at other providers,
-//! certificates. The node defines each kind and its body; an account's are erased with it.
+//! Credentials other than passwords: second factors, identities at other providers, and certificates. The node defines
+//! each kind and its body. An account's credentials are erased with it.
 
 use std::fmt::Debug;
 
@@ -11,18 +11,16 @@ use crate::error::StoreError;
 /// The kind of credential that an account has, under its id, exactly while it has a second factor.
 pub const SECOND_FACTOR: &str = "second_factor";
 
-/// One credential.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credential {
-    /// Its kind.
     pub kind: String,
-    /// What identifies it within its kind.
+    /// Unique within its kind.
     pub name: String,
     /// Its account, unless it belongs to the installation.
     pub user: Option<UserId>,
     /// Its content, as JSON.
     pub body: String,
-    /// When it ends. It may be returned for some time after that.
+    /// Reads may still return it for some time after it expires.
     pub expires_at: Option<Timestamp>,
 }
 
@@ -33,7 +31,7 @@ impl Debug for Credential {
 }
 
 impl Credential {
-    /// Whether it has not ended at `now`.
+    /// Whether it is unexpired at `now`.
     #[must_use]
     pub fn is_valid(&self, now: Timestamp) -> bool {
         self.expires_at.is_none_or(|end| end > now)
@@ -51,10 +49,8 @@ pub enum CredentialChange {
     Delete(&'static str, String),
 }
 
-/// Credentials.
 #[async_trait]
 pub trait CredentialStore: Send + Sync + Debug {
-    /// One credential.
     async fn credential(&self, kind: &str, name: &str) -> Result<Option<Credential>, StoreError>;
 
     /// The credentials of a kind, optionally only those of `user`; by name after `after`, at most `limit`.
@@ -78,6 +74,6 @@ pub trait CredentialStore: Send + Sync + Debug {
     /// Replaces a credential if its body is still `before`. Returns whether it did.
     async fn replace_credential(&self, credential: &Credential, before: &str) -> Result<bool, StoreError>;
 
-    /// Deletes up to `limit` credentials that have ended at `now`. Returns how many.
+    /// Deletes up to `limit` credentials that have expired at `now`. Returns how many.
     async fn prune_credentials(&self, now: Timestamp, limit: usize) -> Result<u64, StoreError>;
 }

@@ -11,7 +11,7 @@ use hubbub_protocol::{
 
 use crate::error::StoreError;
 
-/// Removed drafts of a user whose time of removal is kept.
+/// Maximum tombstones of removed drafts per user.
 pub(crate) const REMOVALS_MAX: usize = 20;
 
 /// Drafts. They are deleted with their room, and when their user is erased.

@@ -41,37 +41,17 @@ pub enum Effect {
     /// the nickname unless another is given.
     PutMember(Member),
     /// Removes a user from a community and from those of its rooms that have their own membership.
-    RemoveMember {
-        /// The community.
-        community: CommunityId,
-        /// The user.
-        user: UserId,
-    },
+    RemoveMember { community: CommunityId, user: UserId },
     /// Adds a user to a room that has its own membership.
-    PutRoomMember {
-        /// The room.
-        room: RoomId,
-        /// The user.
-        user: UserId,
-    },
+    PutRoomMember { room: RoomId, user: UserId },
     /// Removes a user from a room that has its own membership.
-    RemoveRoomMember {
-        /// The room.
-        room: RoomId,
-        /// The user.
-        user: UserId,
-    },
+    RemoveRoomMember { room: RoomId, user: UserId },
     /// Creates or replaces an invite.
     PutInvite(Box<Invite>),
     /// Revokes an invite.
     DeleteInvite(String),
     /// Clears a thread's name if it is still `name`, because the name came from a message that has been deleted.
-    ForgetName {
-        /// The room.
-        room: RoomId,
-        /// The name.
-        name: String,
-    },
+    ForgetName { room: RoomId, name: String },
     /// Removes a thread's accepted answer, and marks it as not solved. Only the thread's own actor uses it.
     ClearAnswer(RoomId),
     /// Replaces a thread title that was taken from the parent message. Updates the thread's room and the
@@ -91,7 +71,6 @@ pub enum Effect {
     AddMention {
         /// Who is mentioned.
         user: Option<UserId>,
-        /// The room.
         room: RoomId,
         /// The event with the mention: the message or an edit of it.
         seq: Seq,
@@ -100,16 +79,13 @@ pub enum Effect {
     RemoveMention {
         /// Who was mentioned.
         user: Option<UserId>,
-        /// The room.
         room: RoomId,
         /// The event with the mention.
         seq: Seq,
     },
     /// Moves a read marker forward; an older seq changes nothing.
     PutMarker {
-        /// The user.
         user: UserId,
-        /// The room.
         room: RoomId,
         /// The newest seq read.
         seq: Seq,
@@ -117,9 +93,7 @@ pub enum Effect {
     /// Sets the initial read markers of a community's members when a room is opened to them. Skips those who
     /// already have a marker there or were members of the room.
     StartMarkers {
-        /// The community.
         community: CommunityId,
-        /// The room.
         room: RoomId,
         /// Events up to here count as read.
         seq: Seq,
@@ -128,7 +102,6 @@ pub enum Effect {
     PutImported {
         /// The community it was imported into.
         community: CommunityId,
-        /// What kind of name.
         kind: ImportKind,
         /// The name in the archive.
         ext: String,
@@ -145,7 +118,7 @@ pub enum Effect {
     PutClaim(Box<Claim>),
     /// Deletes the claim of this imported person, and their link and requests.
     DeleteClaim(UserId),
-    /// Deletes what an account keeps for itself: its password, sessions, markers, settings and lists.
+    /// Deletes an account's private data: its password, sessions, markers, settings and lists.
     EraseUser(UserId),
     /// Erases an account and deletes its public part too. Only for one that no community or message refers to.
     DeleteUser(UserId),
@@ -159,7 +132,6 @@ pub enum Effect {
     DeleteImported {
         /// The community it was imported into.
         community: CommunityId,
-        /// What kind of name.
         kind: ImportKind,
         /// The name in the archive.
         ext: String,

@@ -1,4 +1,4 @@
-//! What can go wrong between us and the database, said so that a caller can act on it.
+//! Store errors, classified so that callers can act on them.
 
 use std::{
     error::Error,
@@ -8,10 +8,10 @@ use std::{
 
 use hubbub_protocol::ids::{RoomId, Seq};
 
-/// The cause below a [`StoreError`], whatever the store.
+/// The backend's error behind a [`StoreError`].
 pub type Cause = Box<dyn Error + Send + Sync>;
 
-/// A failure of the store's. A refused append is no failure: see [`crate::AppendOutcome`].
+/// A store failure. A refused append is not one: see [`crate::AppendOutcome`].
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
     /// The append may or may not have happened.
@@ -22,7 +22,6 @@ pub enum StoreError {
     Read {
         /// What was to be read.
         what: &'static str,
-        /// Why not.
         source: Cause,
     },
     /// A write of metadata failed and was rolled back.
@@ -30,23 +29,20 @@ pub enum StoreError {
     Write {
         /// What was to be written.
         what: &'static str,
-        /// Why not.
         source: Cause,
     },
     /// A row collides with an existing one.
     #[error("{what} is taken")]
     Taken {
-        /// What is.
+        /// Describes the value that is taken.
         what: &'static str,
     },
     /// Stored bytes that we cannot read.
     #[error("event {seq} of room {room} is stored in a form we cannot read")]
     Undecodable {
-        /// The room.
         room: RoomId,
         /// The event.
         seq: Seq,
-        /// Why not.
         source: Cause,
     },
     /// The store cannot be opened: the sentence says what is wrong and what to do.
@@ -65,14 +61,14 @@ pub struct Diagnosis {
     pub(crate) source: Cause,
 }
 
-/// What is true of the database after a failure.
+/// The state of the database after a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Aftermath {
     /// Nothing was written; trying again is safe.
     Unchanged,
     /// The write may or may not have happened; reload before deciding anything else.
     Unknown,
-    /// Trying again will fail in the same way; a person has to look.
+    /// A retry will fail in the same way; an operator must intervene.
     NeedsRepair,
 }
 
@@ -83,7 +79,7 @@ impl StoreError {
         self.source().and_then(|source| source.downcast_ref())
     }
 
-    /// Whether there is no way to the database, unlike to one that is busy: who asks again at once is refused again.
+    /// Whether the database is unreachable rather than busy, so that an immediate retry would fail too.
     #[must_use]
     pub fn is_unavailable(&self) -> bool {
         let mut cause = self.source();
@@ -96,7 +92,7 @@ impl StoreError {
         false
     }
 
-    /// What is true of the database now.
+    /// The state of the database after this error.
     #[must_use]
     pub const fn aftermath(&self) -> Aftermath {
         match self {

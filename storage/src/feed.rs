@@ -25,7 +25,6 @@ use crate::{
 pub struct Watermark {
     /// The event's position in the shard's feed.
     pub shard_seq: ShardSeq,
-    /// Its room.
     pub room: RoomId,
     /// Its position in the room.
     pub seq: Seq,

@@ -1,4 +1,4 @@
-//! What is known about uploaded files, and which messages they are in. Their bytes are kept elsewhere.
+//! Metadata of uploaded files, and the messages that use them. The content is stored elsewhere.
 
 use std::fmt::Debug;
 
@@ -15,7 +15,7 @@ use crate::error::StoreError;
 /// An uploaded file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct File {
-    /// What a message says about it.
+    /// The metadata that messages carry.
     pub attachment: Attachment,
     /// Who uploaded it.
     pub owner: UserId,
@@ -25,15 +25,15 @@ pub struct File {
     pub upload_sha256: Option<String>,
     /// The SHA-256 of the bytes that are served, under which they are stored.
     pub sha256: Option<String>,
-    /// The raw id of the user or community whose avatar or emoji it was made.
+    /// The raw id of the user or community that uses it as an avatar or emoji.
     pub holder: Option<u64>,
     /// Whether it has ever been in a message.
     pub was_attached: bool,
-    /// Since when it is known to be in no message and to be nobody's picture.
+    /// Since when no message, avatar or emoji is known to use it.
     pub unused_since: Option<Timestamp>,
-    /// When a node is to continue with it. A node that works on it keeps moving this time, as a lease.
+    /// When processing is next due. The node that processes it keeps extending this time, as a lease.
     pub due_at: Option<Timestamp>,
-    /// How often its current step has been begun.
+    /// Attempts at its current step.
     pub attempts: u32,
     /// When its upload began.
     pub created_at: Timestamp,
@@ -71,10 +71,9 @@ impl File {
     }
 }
 
-/// A file's place in a message.
+/// A file's use in a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileUse {
-    /// The file.
     pub file: FileId,
     /// The message's room.
     pub room: RoomId,
@@ -86,7 +85,7 @@ pub struct FileUse {
     pub ts: Timestamp,
     /// The size that counts against the community's quota.
     pub size: u64,
-    /// The state that the room's log last told.
+    /// The state last recorded in the room's log.
     pub state: FileState,
 }
 
@@ -96,9 +95,9 @@ pub struct FileUse {
 pub enum FileEffect {
     /// A message with a file was sent.
     Attach(FileUse),
-    /// The log has told another state.
+    /// The log has recorded a new state.
     Update { file: FileId, room: RoomId, seq: Seq, state: FileState },
-    /// A file has left a message.
+    /// A file was removed from a message.
     Detach { file: FileId, room: RoomId, seq: Seq },
     /// Messages were deleted: those of one author, or all.
     DetachAll { room: RoomId, by: Option<UserId>, from: Seq, to: Seq },
@@ -134,8 +133,8 @@ pub trait FileStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<File>, StoreError>;
 
-    /// Stores what checking and processing have found, if the file is still in the state `from`. Its name, description
-    /// and use stay as they are.
+    /// Stores the results of checking and processing, if the file is still in the state `from`. Its name, description
+    /// and use are unchanged.
     async fn advance_file(&self, file: &File, from: FileState) -> Result<bool, StoreError>;
 
     /// Rejects a file and notes the removal of its content. All its uses become stale.
@@ -153,7 +152,7 @@ pub trait FileStore: Send + Sync + Debug {
     /// Sets since when a file is unused.
     async fn set_file_unused(&self, id: FileId, since: Timestamp) -> Result<(), StoreError>;
 
-    /// Up to `limit` files that are due at `now`, longest first.
+    /// Up to `limit` files that are due at `now`, most overdue first.
     async fn due_files(&self, now: Timestamp, limit: usize) -> Result<Vec<File>, StoreError>;
 
     /// Makes a file due at `until` if it is due at `seen`, so that only one of several nodes succeeds.
@@ -162,7 +161,7 @@ pub trait FileStore: Send + Sync + Debug {
     /// Up to `limit` uses of a file, by room and seq.
     async fn file_uses(&self, id: FileId, limit: usize) -> Result<Vec<FileUse>, StoreError>;
 
-    /// Up to `limit` uses after `after` whose log has not told the file's state yet, by file, room and seq.
+    /// Up to `limit` uses after `after` whose log lacks the file's current state, by file, room and seq.
     async fn stale_file_uses(&self, after: Option<FileUse>, limit: usize) -> Result<Vec<FileUse>, StoreError>;
 
     /// The bytes of a user's files that are not rejected, and how many of them are still being uploaded.
@@ -174,6 +173,6 @@ pub trait FileStore: Send + Sync + Debug {
     /// Up to `limit` noted removals from `from` on, by SHA-256.
     async fn file_removals(&self, from: &str, limit: usize) -> Result<Vec<String>, StoreError>;
 
-    /// Notes a removal, or with `is_done` forgets it.
+    /// Records a pending removal, or clears it if `is_done`.
     async fn note_file_removal(&self, sha256: &str, is_done: bool) -> Result<(), StoreError>;
 }

@@ -9,7 +9,6 @@ use hubbub_protocol::ids::{CommunityId, RoomId, Seq};
 
 use crate::{effect::ImportKind, error::StoreError};
 
-/// The mapping from an archive's external names to local ids.
 #[async_trait]
 pub trait ImportStore: Send + Sync + Debug {
     /// The raw id and seq that each of the external names `exts` was imported as. Unknown names are left out.

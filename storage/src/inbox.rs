@@ -1,4 +1,4 @@
-//! Notifications: the stored decisions that a message concerns a user, and how far the logs have been decided.
+//! Stored notifications, and how far the logs have been processed to produce them.
 
 use std::{collections::BTreeMap, fmt::Debug};
 
@@ -12,7 +12,7 @@ use hubbub_protocol::{
 
 use crate::{Effect, error::StoreError, jobs::Lease, threads::Follow};
 
-/// The decision that a message concerns somebody.
+/// A notification about a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Notification {
     /// The user; for a mention of everyone, the number of the community.
@@ -34,7 +34,6 @@ pub struct Notification {
 }
 
 impl Notification {
-    /// What identifies it.
     #[must_use]
     pub const fn key(&self) -> (RoomId, Seq, UserId, Cause) {
         (self.room, self.seq, self.recipient, self.cause)
@@ -47,10 +46,10 @@ impl Notification {
     }
 }
 
-/// The order of an inbox.
+/// The sort key of an inbox.
 pub type InboxPlace = (Timestamp, RoomId, Seq);
 
-/// An event that is decided apart from its shard's feed, because it may concern many people.
+/// An event that is processed separately from its shard's feed, because it may notify many people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Deferred {
     /// The event's room.
@@ -61,31 +60,31 @@ pub struct Deferred {
     pub messages: (Seq, Seq),
 }
 
-/// What follows from some events. It is stored in one transaction, and storing it twice changes nothing.
+/// The results of processing some events. Storing them is atomic and idempotent.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Decisions {
     /// Notifications to remove, before any are added.
     pub withdrawn: Vec<Notification>,
     /// Notifications to add, unless they exist.
     pub added: Vec<Notification>,
-    /// The changes of badges that go with both.
+    /// The badge changes for added and withdrawn notifications.
     pub effects: Vec<Effect>,
     /// New followers of threads.
     pub follows: Vec<Follow>,
     /// The time of the newest message of threads.
     pub activity: BTreeMap<RoomId, Timestamp>,
-    /// Events that `positions` pass without their being decided.
+    /// Events that `positions` skip and that are still to be processed.
     pub deferred: Vec<Deferred>,
-    /// The deferred event that is decided with this.
+    /// The deferred event that this completes.
     pub finished: Option<Deferred>,
-    /// How far the feeds of shards are decided with this. A position never moves back.
+    /// The new feed positions. A position never moves back.
     pub positions: BTreeMap<ShardId, ShardSeq>,
 }
 
 /// Notifications.
 #[async_trait]
 pub trait InboxStore: Send + Sync + Debug {
-    /// How far the feed of each shard has been decided; shards that are left out, not at all.
+    /// How far each shard's feed has been processed. Unprocessed shards are omitted.
     async fn notification_positions(&self) -> Result<BTreeMap<ShardId, ShardSeq>, StoreError>;
 
     /// The deferred events that are not finished, by room and seq.
@@ -111,7 +110,7 @@ pub trait InboxStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<Notification>, StoreError>;
 
-    /// When the first notification is to be pushed that is due later than `after`.
+    /// The earliest push time after `after`.
     async fn next_push_at(&self, after: Timestamp) -> Result<Option<Timestamp>, StoreError>;
 
     /// Leases notifications that are due to be pushed, and returns them in any order.

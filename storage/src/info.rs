@@ -2,10 +2,8 @@
 
 use hubbub_protocol::time::Timestamp;
 
-/// Durability, clock and schema of a store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoreInfo {
-    /// What it does before it acknowledges a write.
     pub durability: Durability,
     /// The database server's clock; `None` for a store on this machine.
     pub clock: Option<Timestamp>,
@@ -15,23 +13,23 @@ pub struct StoreInfo {
     pub schema_known: usize,
 }
 
-/// What a store does before it acknowledges a write.
+/// The guarantees behind an acknowledged write.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Durability {
-    /// Nothing: it ends with the process.
+    /// None: the data is lost when the process ends.
     Memory,
-    /// The embedded store, as its writing connection is set.
+    /// The settings of the embedded store's writing connection.
     Sqlite {
         /// `PRAGMA synchronous`: 2 syncs the journal at each commit, 3 its directory too.
         synchronous: i64,
         /// `PRAGMA journal_mode`.
         journal: String,
     },
-    /// A PostgreSQL server, as our sessions are set.
+    /// The settings of our PostgreSQL sessions.
     Postgres {
         /// Whether writes are synced at all.
         fsync: bool,
-        /// Whether a page that was half written when the power went is mended.
+        /// Whether torn pages are repaired after a power failure.
         full_page_writes: bool,
         /// What a commit waits for.
         synchronous_commit: String,

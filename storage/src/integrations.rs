@@ -23,18 +23,14 @@ use crate::{error::StoreError, jobs::Lease};
 pub struct Integration {
     /// Its id. An incoming webhook and a bot have an account with the same number.
     pub id: EntryId,
-    /// Its community.
     pub community: CommunityId,
-    /// Its name.
     pub name: String,
     /// Who created it, or has taken it over.
     pub by: UserId,
     /// Whether that member was banned or erased. It then does nothing until somebody takes it over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub orphaned: bool,
-    /// When.
     pub created_at: Timestamp,
-    /// What it does.
     pub kind: IntegrationKind,
 }
 
@@ -44,7 +40,6 @@ pub struct Integration {
 pub enum IntegrationKind {
     /// Writes what is posted to it into a room.
     Incoming {
-        /// The room.
         room: RoomId,
         /// The hash of the secret in its address.
         secret_hash: String,
@@ -71,7 +66,7 @@ pub struct Outgoing {
     pub filter: WebhookFilter,
     /// When it was created or last resumed. Earlier events are not sent.
     pub since: Timestamp,
-    /// The heads of all shards at that time, which count instead, as clocks can go back. Older releases store none.
+    /// The heads of all shards at that time. They override `since`, as clocks can go back. Older releases store none.
     #[serde(default)]
     pub after: Vec<ShardSeq>,
     /// Why it is paused, if it is.
@@ -98,9 +93,7 @@ impl Integration {
 /// One event for one outgoing webhook.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delivery {
-    /// Its id.
     pub id: EntryId,
-    /// The webhook.
     pub webhook: EntryId,
     /// The event's room.
     pub room: RoomId,
@@ -120,7 +113,6 @@ pub struct Delivery {
     pub error: Option<String>,
 }
 
-/// Webhooks and bots, and the deliveries of outgoing webhooks.
 #[async_trait]
 pub trait IntegrationStore: Send + Sync + Debug {
     /// A webhook or a bot.

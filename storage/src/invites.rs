@@ -12,7 +12,6 @@ use hubbub_protocol::{
 
 use crate::{error::StoreError, metadata::Invite};
 
-/// Invites and the count of their uses.
 #[async_trait]
 pub trait InviteStore: Send + Sync + Debug {
     /// An invite, used up or not.

@@ -22,12 +22,9 @@ pub const WEB_PUSH: &str = "web_push";
 /// The kind of [`Backlog`] for the deliveries of webhooks.
 pub const WEBHOOK_DELIVERY: &str = "webhook_delivery";
 
-/// A job.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Job {
-    /// Its id.
     pub id: EntryId,
-    /// Its kind.
     pub kind: String,
     /// Unique within its kind: a job with the key of a stored one is not added.
     pub key: String,
@@ -78,7 +75,7 @@ impl Job {
     }
 }
 
-/// A request for due rows of a subject's own table. Whoever gets them has them alone until the lease ends.
+/// A request to lease due rows from a subject's own table. The caller has them exclusively until the lease ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Lease {
     /// Takes only rows that became due later than this.
@@ -87,7 +84,7 @@ pub struct Lease {
     pub now: Timestamp,
     /// When they are due again, unless they are finished first.
     pub until: Timestamp,
-    /// Takes at most so many.
+    /// Maximum rows to lease.
     pub limit: usize,
 }
 
@@ -102,7 +99,6 @@ impl Lease {
 /// The unfinished work of one kind.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Backlog {
-    /// The kind.
     pub kind: String,
     /// The key, if this is one periodic job.
     pub periodic_key: Option<String>,
@@ -116,10 +112,8 @@ pub struct Backlog {
     pub error: Option<String>,
 }
 
-/// Background jobs.
 #[async_trait]
 pub trait JobStore: Send + Sync + Debug {
-    /// One job.
     async fn job(&self, id: EntryId) -> Result<Option<Job>, StoreError>;
 
     /// The job with this kind and key.
@@ -134,7 +128,7 @@ pub trait JobStore: Send + Sync + Debug {
     /// Those of `kinds` that have a job that is due at `now`.
     async fn due_job_kinds(&self, kinds: &[String], now: Timestamp) -> Result<Vec<String>, StoreError>;
 
-    /// Up to `limit` jobs of a kind that are due at `now`, longest first.
+    /// Up to `limit` jobs of a kind that are due at `now`, most overdue first.
     async fn due_jobs(&self, kind: &str, now: Timestamp, limit: usize) -> Result<Vec<Job>, StoreError>;
 
     /// Stores a job's times, node, attempts, error and version, if it still has `version`. Returns whether it did.

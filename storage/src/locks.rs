@@ -22,7 +22,7 @@ pub trait LockStore: Send + Sync + Debug {
     /// When a bucket is empty; time 0 for one that is not stored.
     async fn rate_limit(&self, name: &str) -> Result<Timestamp, StoreError>;
 
-    /// Sets when a bucket is empty, unless it is stored with another time than `before`. Returns whether it did.
+    /// Sets when a bucket will be empty, unless its stored time differs from `before`. Returns whether it did.
     async fn set_rate_limit(&self, name: &str, before: Timestamp, after: Timestamp) -> Result<bool, StoreError>;
 
     /// Empties a bucket.

@@ -41,17 +41,14 @@ pub enum Activation {
 /// An event as it was stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredEvent {
-    /// The room.
     pub room: RoomId,
     /// Its position in the room.
     pub seq: Seq,
     /// Its position in the shard's feed.
     pub shard_seq: ShardSeq,
-    /// Its kind.
     pub kind: EventKind,
     /// Who did it.
     pub by: UserId,
-    /// When.
     pub ts: Timestamp,
     /// The encoded push as it was appended; once its message is deleted, without the text
     /// ([`hubbub_protocol::event::redaction`]).
@@ -111,11 +108,9 @@ impl NewestMessage {
 pub struct RecentKey {
     /// The author.
     pub by: UserId,
-    /// The key.
     pub key: MessageKey,
     /// The message that it created.
     pub seq: Seq,
-    /// When.
     pub ts: Timestamp,
 }
 
@@ -135,7 +130,6 @@ pub enum Window {
 /// Messages in seq order, each folded with every later event about it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct MessagePage {
-    /// The messages.
     pub messages: Vec<MessageState>,
     /// Whether the room has messages before the positions asked for.
     pub more_before: bool,
@@ -198,7 +192,7 @@ pub trait LogStore: Send + Sync + Debug {
         None
     }
 
-    /// How far the logs go, with the heads of `rooms`.
+    /// The current position of the logs, with the heads of `rooms`.
     ///
     /// # Errors
     /// [`StoreError::Read`], also from a standby, which may be behind without having lost anything.

@@ -1,4 +1,4 @@
-//! Confirmed mail addresses, and what their accounts want to get there.
+//! Confirmed mail addresses and their digest settings.
 
 use async_trait::async_trait;
 use hubbub_protocol::{ids::UserId, time::Timestamp};
@@ -17,13 +17,12 @@ const MAILED_MESSAGES: &str = "mailed_messages";
 pub struct MailAddress {
     /// The account.
     pub user: UserId,
-    /// The address.
     pub address: String,
     /// The language tag for its mails.
     pub language: String,
     /// Whether it gets digests.
     pub digests: bool,
-    /// Messages up to this time are in no further digest.
+    /// Future digests exclude messages up to this time.
     pub digested_at: Timestamp,
 }
 
@@ -44,7 +43,7 @@ pub trait MailStore: CredentialStore {
         language: Option<String>,
     ) -> Result<(), StoreError>;
 
-    /// Up to `limit` addresses that get digests and are digested up to `before` at most, oldest first.
+    /// Up to `limit` addresses that get digests and whose `digested_at` is at most `before`, oldest first.
     async fn due_digests(&self, before: Timestamp, limit: usize) -> Result<Vec<MailAddress>, StoreError>;
 
     /// Atomically sets an account's `digested_at`, and adds the job that sends the digest.

@@ -21,7 +21,7 @@ use crate::{
     metadata::{Member, Room, User},
 };
 
-/// What a member has been given in a community.
+/// A member's roles and personal permissions.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Grants {
     /// The member's roles, sorted.
@@ -31,7 +31,6 @@ pub struct Grants {
 }
 
 impl Grants {
-    /// Those of `member`.
     #[must_use]
     pub fn of(member: &Member) -> Self {
         Self { roles: member.roles.clone(), personal: member.extra_permissions }
@@ -41,7 +40,7 @@ impl Grants {
 /// Which members to list, and in which order. A field that is set must match.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MemberFilter {
-    /// The order; by user id without one, and among equals.
+    /// The order. User id is the default and breaks ties.
     pub sort: Option<MemberSort>,
     /// The start of the name, display name or nickname, ignoring ASCII case.
     pub prefix: Option<String>,
@@ -97,7 +96,6 @@ pub struct Person {
     pub rooms: Vec<RoomId>,
 }
 
-/// Members of communities, private rooms and conversations.
 #[async_trait]
 pub trait MemberStore: Send + Sync + Debug {
     /// All memberships of these users, ordered by community.
@@ -158,8 +156,8 @@ pub trait MemberStore: Send + Sync + Debug {
         limit: usize,
     ) -> Result<Vec<(UserId, Grants)>, StoreError>;
 
-    /// Up to `limit` members whose name starts with `prefix` and as many each by display name and nickname,
-    /// ignoring ASCII case: the first by that name. A member may come more than once.
+    /// The first `limit` members whose name starts with `prefix`, ignoring ASCII case, and likewise for display names
+    /// and nicknames. A member may appear more than once.
     async fn members_by_name(
         &self,
         community: CommunityId,

@@ -19,7 +19,6 @@ pub use self::room::{RequestState, Requests, Room};
 /// An account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct User {
-    /// Its id.
     pub id: UserId,
     /// Its unique name, 3–32 of `a-z 0-9 _ . -`.
     pub name: String,
@@ -51,7 +50,6 @@ pub struct User {
     /// What the person says about themselves. Only [`crate::Effect::UpdateProfile`] and an erasure change it.
     #[serde(skip)]
     pub profile: Profile,
-    /// When it was created.
     pub created_at: Timestamp,
 }
 
@@ -91,7 +89,7 @@ impl User {
     }
 }
 
-/// What a person says about themselves.
+/// A user's self-description.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Profile {
     /// A few lines of text.
@@ -107,7 +105,6 @@ pub struct Profile {
 pub struct Session {
     /// The family's id, `sid` in access tokens.
     pub id: DeviceId,
-    /// The user.
     pub user: UserId,
     /// The client's description of itself.
     pub device: String,
@@ -160,7 +157,6 @@ impl Session {
 pub struct Community {
     /// Its id; its own log has the same number.
     pub id: CommunityId,
-    /// Its name.
     pub name: String,
     /// A short description.
     pub description: String,
@@ -171,9 +167,8 @@ pub struct Community {
     pub owner: UserId,
     /// Whether anyone may join without an invite.
     pub public: bool,
-    /// The permissions of the role of everyone.
+    /// The permissions of the `@everyone` role.
     pub member_permissions: Permissions,
-    /// When it was created.
     pub created_at: Timestamp,
     /// Days after which messages are removed; `None` for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -201,9 +196,7 @@ impl Community {
 /// A membership of a community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Member {
-    /// The community.
     pub community: CommunityId,
-    /// The user.
     pub user: UserId,
     /// Personal permissions, in addition to those of roles.
     pub extra_permissions: Permissions,
@@ -212,7 +205,7 @@ pub struct Member {
     /// The end of a timeout. Until then the member may only read.
     #[serde(default)]
     pub timed_out_until: Option<Timestamp>,
-    /// The member's roles, sorted, without that of everyone.
+    /// The member's roles, sorted, excluding `@everyone`.
     #[serde(default)]
     pub roles: Vec<RoleId>,
     /// The code of the invite that the user joined with.
@@ -266,7 +259,6 @@ pub struct Invite {
     /// The roles that it gives, sorted.
     #[serde(default)]
     pub roles: Vec<RoleId>,
-    /// When it was created.
     pub created_at: Timestamp,
 }
 
@@ -291,9 +283,7 @@ impl Invite {
 /// second.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ResumeState {
-    /// The session.
     pub session: SessionId,
-    /// The user.
     pub user: UserId,
     /// Subscriptions and modes, in the session's own encoding.
     pub state: Vec<u8>,

@@ -127,7 +127,6 @@ pub trait ModerationStore: Send + Sync + Debug {
         user: UserId,
         limit: usize,
     ) -> Result<Vec<Report>, StoreError>;
-    /// One report.
     async fn report(&self, community: CommunityId, id: EntryId) -> Result<Option<Report>, StoreError>;
     /// How many reports of a reporter are waiting; `None` counts those of automod.
     async fn report_count(&self, community: CommunityId, reporter: Option<UserId>) -> Result<u64, StoreError>;

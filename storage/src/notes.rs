@@ -25,7 +25,6 @@ pub enum NoteFilter {
     Unacknowledged(UserId),
 }
 
-/// See the module.
 #[async_trait]
 pub trait NoteStore: Send + Sync + Debug {
     /// Notes and warnings by id after `after`, at most `limit`.

@@ -1,4 +1,4 @@
-//! What users want to be notified of: levels for communities, rooms and threads, keywords and quiet hours.
+//! Notification settings: levels for communities, rooms and threads, keywords and quiet hours.
 //!
 //! A community's level is stored under the id of its log. A level is deleted with its room.
 
@@ -17,11 +17,8 @@ use crate::StoreError;
 /// A level that a user has chosen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChosenLevel {
-    /// The user.
     pub user: UserId,
-    /// The room.
     pub room: RoomId,
-    /// The level.
     pub level: NotificationLevel,
     /// When it ends, if ever.
     pub until: Option<Timestamp>,

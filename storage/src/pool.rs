@@ -3,19 +3,19 @@
 /// State of one pool.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PoolStatus {
-    /// What they are for: `lanes`, `readers` or `writers`.
+    /// The pool's purpose: `lanes`, `readers` or `writers`.
     pub name: &'static str,
-    /// Most that may be open.
+    /// Maximum open connections.
     pub max: usize,
     /// Open now.
     pub open: usize,
     /// Open and not in use.
     pub idle: usize,
-    /// How often somebody had to wait for one, since the start.
+    /// How many requests have had to wait for a connection.
     pub waits: u64,
     /// How long they waited altogether, in milliseconds.
     pub waited_ms: u64,
-    /// How often one was lost: it failed, or the server did not answer in time.
+    /// How many connections have failed or timed out.
     pub lost: u64,
 }
 

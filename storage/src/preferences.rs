@@ -1,5 +1,4 @@
-//! What a user has chosen for a room (favourite, marked as unread), whether the user is invisible, and all of a user's
-//! choices in one read.
+//! Room preferences (favourite, marked as unread), invisibility, and a combined read of all a user's preferences.
 
 use std::{collections::HashMap, fmt::Debug};
 
@@ -12,7 +11,7 @@ use hubbub_protocol::{
 
 use crate::{error::StoreError, notifications::ChosenLevel};
 
-/// What a user has chosen. Each list is sorted by id.
+/// A user's preferences. Each list is sorted by id.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoredPreferences {
     /// The blocked users.
@@ -25,13 +24,12 @@ pub struct StoredPreferences {
     pub rooms: Vec<RoomPreference>,
     /// The followed threads that were active last.
     pub followed_threads: Vec<RoomId>,
-    /// The drafts.
     pub drafts: Vec<Draft>,
     /// Whether one of the user's communities has a warning that the user has not acknowledged.
     pub has_warnings: bool,
 }
 
-/// How long the lists of [`StoredPreferences`] get at most.
+/// Maximum lengths of the lists in [`StoredPreferences`].
 #[derive(Debug, Clone, Copy)]
 pub struct PreferenceLimits {
     /// Blocks, levels and rooms, each.

@@ -15,7 +15,6 @@ use crate::error::StoreError;
 pub struct PushSubscription {
     /// The signed-in device.
     pub device: DeviceId,
-    /// Its user.
     pub user: UserId,
     /// The address at the browser's push service.
     pub endpoint: String,
@@ -27,7 +26,6 @@ pub struct PushSubscription {
     pub origin: Option<String>,
 }
 
-/// Web Push subscriptions.
 #[async_trait]
 pub trait PushStore: Send + Sync + Debug {
     /// The subscriptions of these users whose sessions are valid at `now`.

@@ -32,7 +32,6 @@ pub struct MentionedRoom {
     pub seqs: Vec<Seq>,
 }
 
-/// Read markers and unread mentions.
 #[async_trait]
 pub trait ReadStateStore: Send + Sync + Debug {
     /// Read markers of a user, by room.
@@ -55,8 +54,8 @@ pub trait ReadStateStore: Send + Sync + Debug {
     /// Moves markers like [`Effect::PutMarker`]. Faster if none of them exists yet, and slower
     /// otherwise.
     async fn put_new_markers(&self, markers: &[(UserId, RoomId, Seq)]) -> Result<(), StoreError>;
-    /// The state of each of `users`, in one read. It has the mentions by name, and those of everyone that others wrote
-    /// in the user's communities and conversations. Does not check whether the user may see a room.
+    /// The state of each of `users`, in one read. Includes direct mentions, and other people's `@everyone` mentions in
+    /// the user's communities and conversations. Does not check room access.
     async fn read_states(&self, users: &[UserId]) -> Result<HashMap<UserId, ReadState>, StoreError>;
 }
 

@@ -7,7 +7,6 @@ use hubbub_protocol::{ids::SessionId, time::Timestamp};
 
 use crate::{error::StoreError, metadata::ResumeState};
 
-/// The state that lets a client session resume on any node.
 #[async_trait]
 pub trait ResumeStore: Send + Sync + Debug {
     /// Stores these states, replacing earlier ones of the same sessions.

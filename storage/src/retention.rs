@@ -1,4 +1,4 @@
-//! What fills the store, and how the oldest events leave it.
+//! Storage usage, and removal of the oldest events.
 
 use std::fmt::Debug;
 
@@ -13,9 +13,7 @@ use crate::error::StoreError;
 /// A number of messages or files, and their size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Amount {
-    /// How many.
     pub count: u64,
-    /// Their bytes.
     pub bytes: u64,
 }
 
@@ -28,7 +26,6 @@ pub struct FileUsage {
     pub by_owner: Vec<(UserId, Amount)>,
 }
 
-/// See the module.
 #[async_trait]
 pub trait RetentionStore: Send + Sync + Debug {
     /// Deletes up to `limit` of the oldest events of `room`, none after `to`, with the mentions, notifications and uses

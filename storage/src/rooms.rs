@@ -12,10 +12,8 @@ use crate::{
     metadata::{Requests, Room},
 };
 
-/// Rooms, threads and conversations, without their logs.
 #[async_trait]
 pub trait RoomStore: Send + Sync + Debug {
-    /// A room.
     async fn room(&self, id: RoomId) -> Result<Option<Room>, StoreError> {
         Ok(self.rooms(&[id]).await?.pop())
     }

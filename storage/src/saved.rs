@@ -15,7 +15,6 @@ use crate::{error::StoreError, jobs::Lease};
 pub struct Saved {
     /// Who saved it.
     pub user: UserId,
-    /// Its room.
     pub room: RoomId,
     /// Its position in that room.
     pub seq: Seq,
@@ -25,7 +24,6 @@ pub struct Saved {
     pub remind_at: Option<Timestamp>,
 }
 
-/// Saved messages.
 #[async_trait]
 pub trait SavedStore: Send + Sync + Debug {
     /// All messages that `user` has saved, in any order.
@@ -37,9 +35,9 @@ pub trait SavedStore: Send + Sync + Debug {
     /// Removes a saved message with its reminder.
     async fn delete_saved(&self, user: UserId, room: RoomId, seq: Seq) -> Result<(), StoreError>;
 
-    /// Leases reminders that are due and have not been given, and returns them in any order.
+    /// Leases due, undelivered reminders, and returns them in any order.
     async fn lease_reminders(&self, lease: Lease) -> Result<Vec<Saved>, StoreError>;
 
-    /// Records that a reminder was given, unless it has been moved since.
+    /// Marks a reminder as delivered, unless it has been rescheduled since.
     async fn finish_reminder(&self, saved: Saved) -> Result<(), StoreError>;
 }

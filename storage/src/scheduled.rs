@@ -1,4 +1,4 @@
-//! Messages that wait for the time at which they are to be sent.
+//! Messages scheduled to be sent later.
 
 use std::fmt::Debug;
 
@@ -16,13 +16,11 @@ use crate::{error::StoreError, jobs::Lease};
 pub struct Scheduled {
     /// Its author.
     pub user: UserId,
-    /// The message.
     pub message: ScheduledMessage,
     /// The time of the next attempt, or the end of its lease; none after a failure.
     pub due_at: Option<Timestamp>,
 }
 
-/// Scheduled messages.
 #[async_trait]
 pub trait ScheduledStore: Send + Sync + Debug {
     /// All scheduled messages of `user`, in any order.

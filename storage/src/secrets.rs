@@ -6,7 +6,6 @@ use async_trait::async_trait;
 
 use crate::error::StoreError;
 
-/// Named secrets that all nodes share, such as signing keys.
 #[async_trait]
 pub trait SecretStore: Send + Sync + Debug {
     /// The secret `name`, which is set to `fresh` if it does not exist. Atomic, so two nodes that start together get the

@@ -6,7 +6,6 @@ use async_trait::async_trait;
 
 use crate::error::StoreError;
 
-/// One entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SecurityEntry {
     /// Its number.
@@ -17,7 +16,6 @@ pub struct SecurityEntry {
     pub hash: String,
 }
 
-/// The security log.
 #[async_trait]
 pub trait SecurityLogStore: Send + Sync + Debug {
     /// The entries after `after`, oldest first, at most `limit`.

@@ -10,7 +10,6 @@ use hubbub_protocol::{
 
 use crate::{error::StoreError, metadata::Session};
 
-/// Signed-in devices and API tokens.
 #[async_trait]
 pub trait SessionStore: Send + Sync + Debug {
     /// Stores a new session.

@@ -90,13 +90,13 @@ pub(crate) trait Database: Send + Sync + Debug {
     /// A query for the bytes that the database takes on its disk.
     const SIZE: &'static str;
 
-    /// What follows a query to lock its rows, and leave out those that others have locked.
+    /// The query suffix that locks rows and skips those already locked.
     const SKIP_LOCKED: &'static str = "";
 
     /// Exposes a list parameter as a table `wanted` with one column, `value`.
     fn list(parameter: usize, of: ListOf) -> String;
 
-    /// What follows a column to say that its value is in a list parameter.
+    /// The SQL after a column that tests for membership in a list parameter.
     fn in_list(parameter: usize, of: ListOf) -> String {
         format!("IN (SELECT wanted.value FROM {})", Self::list(parameter, of))
     }

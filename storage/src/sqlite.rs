@@ -155,7 +155,6 @@ impl From<sqlx::Error> for WorkError {
 
 /// Work inside a transaction.
 pub(crate) trait AsyncWork<T>: Send + 'static {
-    /// Runs the work.
     fn run(self, connection: &mut SqliteConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
 

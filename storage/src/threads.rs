@@ -10,7 +10,7 @@ use hubbub_protocol::{
 
 use crate::{error::StoreError, metadata::Room};
 
-/// Where a list of threads goes on: after the thread with this time of activity and this id.
+/// The activity time and id of the last thread on the previous page.
 pub type ThreadCursor = Option<(Timestamp, RoomId)>;
 
 /// Which threads of a room to list.
@@ -29,9 +29,7 @@ pub struct ThreadFilter {
 /// Whether a user follows a thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Follow {
-    /// The thread.
     pub thread: RoomId,
-    /// The user.
     pub user: UserId,
     /// False after the user has stopped following.
     pub following: bool,

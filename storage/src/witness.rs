@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::SetOnce;
 
-/// Commits of other nodes that are kept between two checks. A store loses its newest commits first.
+/// Maximum remote commits kept between checks. A store loses its newest commits first.
 const HEARD_MAX: usize = 256;
 
 /// Identifies one unbroken history of a database. All zero for the embedded store.
@@ -31,7 +31,7 @@ pub struct Lineage {
     pub objects: (u32, u32),
 }
 
-/// How far a store's logs go.
+/// The current position of a store's logs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Position {
     /// The history that they are part of.
@@ -88,7 +88,6 @@ impl Seen {
 #[error("the store has gone back in time, and the node restarts")]
 pub struct RolledBack;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct Witness {
     seen: Mutex<Seen>,
@@ -111,7 +110,7 @@ impl Witness {
         heard.push_back((shard, room, head));
     }
 
-    /// All that it knows.
+    /// The commits seen so far.
     #[must_use]
     pub fn seen(&self) -> Seen {
         self.seen.lock().clone()

@@ -44,7 +44,7 @@ impl Background {
         Self(started.is_ok().then_some(sender))
     }
 
-    /// Runs `work` there; `None` when it panics or the queue is full. It is skipped if nobody waits for it any more.
+    /// Runs `work` on the thread, unless the caller is cancelled first; `None` if it panics or the queue is full.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let Some(jobs) = &self.0 else { return tokio::task::spawn_blocking(work).await.ok() };
         let (answer, answered) = oneshot::channel();

@@ -1,6 +1,6 @@
-//! What must be true of a message besides its text: that the reader may see it, and the filters of the search.
+//! Conditions other than text: the reader's access, and the query's filters.
 //!
-//! Messages in the index and those in memory are judged by the same code, each by its own [`Facts`].
+//! The same code checks indexed and in-memory messages, through [`Facts`].
 
 use std::{
     collections::HashSet,
@@ -20,17 +20,13 @@ use crate::{
     request::Request,
 };
 
-/// What is known of a message. Each is read when it is asked for.
+/// A message's metadata. Each field is read on demand.
 pub(crate) trait Facts {
-    /// Its room.
     fn room(&self) -> RoomId;
-    /// Its place there.
     fn seq(&self) -> Seq;
-    /// The room whose members read it.
+    /// The room that governs access to it.
     fn scope(&self) -> RoomId;
-    /// When it was sent.
     fn ts(&self) -> Timestamp;
-    /// Its author.
     fn by(&self) -> UserId;
     /// A bit for each attribute.
     fn attributes(&self) -> u64;
@@ -62,7 +58,7 @@ impl Facts for Document {
     }
 }
 
-/// Ids are as good as random in their lower bits after one multiplication.
+/// A fast hasher: one multiplication mixes an id well enough.
 #[derive(Debug, Default, Clone)]
 pub(crate) struct IdHasher(u64);
 
@@ -81,22 +77,21 @@ impl Hasher for IdHasher {
     }
 }
 
-/// A set of ids or keys that is asked for each message.
+/// A set of ids or keys that is probed for each message.
 pub(crate) type IdSet<T> = HashSet<T, BuildHasherDefault<IdHasher>>;
 
-/// The conditions of a search.
 #[derive(Debug)]
 pub(crate) struct Conditions {
     readable: IdSet<RoomId>,
     shards: Option<(ShardBits, Vec<Range<u32>>)>,
-    /// Of each of these, one is enough.
+    /// Groups of alternatives: one match in each group is enough.
     pub(crate) any_of: [Vec<FilterKind>; 3],
     all_of: Vec<FilterKind>,
     none_of: Vec<FilterKind>,
 }
 
 impl Conditions {
-    /// Those of `request`, on a node with so many shards.
+    /// The conditions of `request`.
     pub(crate) fn of(request: &Request, bits: ShardBits) -> Self {
         let mut conditions = Self {
             readable: request.scope.rooms().iter().copied().collect(),
@@ -123,7 +118,7 @@ impl Conditions {
         &self.readable
     }
 
-    /// Whether the message may be read and the filters let it through.
+    /// Whether the message is readable and passes the filters.
     pub(crate) fn accept(&self, facts: &impl Facts) -> bool {
         self.readable.contains(&facts.scope())
             && self.any_of.iter().all(|any| any.is_empty() || any.iter().any(|filter| holds(filter, facts)))

@@ -1,4 +1,4 @@
-//! A message as it is searched: its tokens, and what filters ask for.
+//! The searchable form of a message: its tokens and filterable fields.
 
 use std::collections::HashSet;
 
@@ -13,19 +13,19 @@ use crate::{
     query::Attribute,
 };
 
-/// What a message is known by.
+/// Identifies a message.
 pub(crate) type Key = (RoomId, Seq);
 
-/// Words of the text and of the title are so far apart that no phrase has both.
+/// The position gap between text and title, so that no phrase spans both.
 pub(crate) const TITLE_GAP: u32 = 100;
 
-/// Names messages of an archive that say nothing, such as people coming and going.
+/// Kinds of imported messages that are not indexed, such as join notices.
 const UNSEARCHED: [&str; 3] = ["join", "system", "deleted"];
 
-/// What the facts know of where a message is.
+/// A message's context, from room metadata.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Place {
-    /// The room whose members read it: that in which the thread began, or its own.
+    /// The room that governs access: the thread's parent room, or else the message's own.
     pub(crate) scope: RoomId,
     /// The title of the thread that it began.
     pub(crate) title: Option<String>,
@@ -34,31 +34,28 @@ pub(crate) struct Place {
 /// A message that can be found.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Document {
-    /// Its room and its place there.
     pub(crate) key: Key,
-    /// The room whose members read it.
+    /// The room that governs access to it.
     pub(crate) scope: RoomId,
-    /// The room where the conversation goes on: the thread that it began, or its own.
+    /// The thread that the message started, or else its own room.
     pub(crate) conversation: RoomId,
     /// Whether it began a thread that still exists, and so is found by the title.
     pub(crate) has_title: bool,
     /// When it was written: for an imported message, the time that its archive gives.
     pub(crate) ts: Timestamp,
-    /// Its author.
     pub(crate) by: UserId,
     /// A bit for each [`Attribute`].
     pub(crate) attributes: u64,
-    /// Whom it mentions, by raw id; everyone is [`EVERYONE`].
+    /// The raw ids of mentioned users, or [`EVERYONE`].
     pub(crate) mentions: Vec<u64>,
-    /// The tokens of its text, then those of its title, which stand for no characters of the text.
+    /// The tokens of its text, then those of its title, which have no character range in the text.
     pub(crate) tokens: Vec<Token>,
 }
 
-/// Stands for everyone among those who are mentioned. No account has the id 0.
+/// Represents a mention of everyone. No account has the id 0.
 pub(crate) const EVERYONE: u64 = 0;
 
 impl Attribute {
-    /// Every attribute.
     pub(crate) const ALL: [Self; 9] = [
         Self::Link,
         Self::Code,
@@ -91,7 +88,7 @@ impl Attribute {
 }
 
 impl Document {
-    /// The message as it is searched; `None` when there is nothing to find: it is deleted, or says nothing.
+    /// The searchable form of a message; `None` if it is deleted or has no searchable content.
     pub(crate) fn of(message: &MessageState, place: &Place) -> Option<Self> {
         let kind = message.imported.as_ref().and_then(|from| from.kind.as_deref());
         let text = message.words();
@@ -123,7 +120,7 @@ impl Document {
     }
 }
 
-/// The tokens of a text and of a title that says more than the text.
+/// The tokens of a text, and of its title unless that only repeats the text.
 pub(crate) fn tokens_of(text: &str, title: Option<&str>) -> Vec<Token> {
     let mut found = tokens(text);
     let title = title.filter(|title| !text.contains(title.trim_end_matches(['…', '.', ' '])));
@@ -134,7 +131,7 @@ pub(crate) fn tokens_of(text: &str, title: Option<&str>) -> Vec<Token> {
     found
 }
 
-/// Whether an address stands in `text`.
+/// Whether `text` contains a URL.
 fn has_link(text: &str) -> bool {
     text.match_indices("://").any(|(at, sign)| {
         let scheme = text[..at].rsplit(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default();
@@ -143,7 +140,7 @@ fn has_link(text: &str) -> bool {
     })
 }
 
-/// Whether code stands in `text`: a fenced block, or words between two equal runs of backticks of one paragraph.
+/// Whether `text` contains a fenced code block, or inline code within one paragraph.
 fn has_code(text: &str) -> bool {
     if !text.contains('`') && !text.contains("~~~") {
         return false;

@@ -1,21 +1,21 @@
-//! Marks what matches in the text of a hit, and tells whether it still matches.
+//! Highlights matches in a hit's text, and checks that it still matches.
 
 use hubbub_protocol::message::MessageState;
 
 use crate::{analysis::tokens, document::tokens_of, matching::Plan, query::Query, request::Correction};
 
-/// Finds a search in texts.
+/// Locates a query's matches in texts.
 #[derive(Debug, Clone)]
 pub struct Highlighter(Plan);
 
 impl Highlighter {
-    /// For `query`, with the `corrections` that came with its answer.
+    /// A highlighter for `query`, with the `corrections` from its response.
     #[must_use]
     pub fn new(query: &Query, corrections: &[Correction]) -> Self {
         Self(Plan::of(query, corrections))
     }
 
-    /// What matches in `text`: from one character up to another, in order, counted in Unicode scalar values.
+    /// The matching ranges of `text`, in order, counted in Unicode scalar values.
     #[must_use]
     pub fn ranges(&self, text: &str) -> Vec<[usize; 2]> {
         let marks = self.0.marks(&tokens(text));
@@ -29,7 +29,7 @@ impl Highlighter {
         message.thread.is_some() || self.matches_text(&message.words(), None)
     }
 
-    /// Whether a message with this text matches, and with the title of the thread that it began.
+    /// Whether a message with this text and thread title matches.
     #[must_use]
     pub fn matches_text(&self, text: &str, title: Option<&str>) -> bool {
         self.0.matches(&tokens_of(text, title))

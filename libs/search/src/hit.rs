@@ -12,7 +12,6 @@ pub const HITS_MAX: usize = 1_000;
 /// A message that matches.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Hit {
-    /// Its room.
     pub room: RoomId,
     /// Its position in the room.
     pub seq: Seq,

@@ -81,7 +81,6 @@ pub(crate) struct Segments {
 pub(crate) struct Batch {
     /// Shards to remove entirely.
     pub(crate) dropped: BTreeSet<ShardId>,
-    /// Messages.
     pub(crate) changes: Vec<(Key, Change)>,
     /// Rooms to remove entirely, including their entries in `changes`.
     pub(crate) deleted_rooms: BTreeSet<RoomId>,

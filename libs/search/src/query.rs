@@ -1,4 +1,4 @@
-//! What is searched for: as somebody types it ([`parse()`]), and as plain data that nodes send each other ([`Query`]).
+//! Search queries: the syntax ([`parse()`]), and the plain data that nodes exchange ([`Query`]).
 //!
 //! ```text
 //! "connection refused" from:ana in:#help after:monday nginx OR caddy -apache
@@ -6,8 +6,8 @@
 //!
 //! # Invariants
 //!
-//! * Parsing takes time in proportion to the text, and never panics.
-//! * An error names the place in the text, in characters.
+//! * Parsing takes linear time, and never panics.
+//! * An error has its position in the text, in characters.
 
 mod dates;
 mod filters;
@@ -31,26 +31,25 @@ pub use self::{
     zone::Zone,
 };
 
-/// Longest text of a search, in characters: several times what anybody types, and a pasted line of a log.
+/// Maximum query length in characters: enough for a pasted log line.
 pub const TEXT_CHARS_MAX: usize = 1_000;
-/// Most words, phrases and filters of one search. Each costs a look into the index.
+/// Maximum words, phrases and filters per query. Each costs an index lookup.
 pub const PIECES_MAX: usize = 60;
 
-/// What is searched for.
+/// A parsed query with its names resolved.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Query {
     /// What the text contains, or must not contain.
     pub clauses: Vec<Clause>,
-    /// What else is true of the message.
+    /// Conditions other than text.
     pub filters: Vec<Filter>,
-    /// In which order the messages are answered.
     pub sort: Sort,
-    /// Names by which mentions are found. They are not part of the form in which nodes send a query.
+    /// Names by which mentions match. Not serialised with the query.
     #[serde(skip)]
     pub aliases: Vec<Alias>,
 }
 
-/// What readers see in place of a mention.
+/// The name that is displayed for a mention.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alias {
     pub(crate) mention: String,
@@ -71,10 +70,10 @@ impl Alias {
     }
 }
 
-/// One condition on the text. Words on their own are weighed against each other: see [`crate::matching`].
+/// One condition on the text. Standalone words are scored: see [`crate::matching`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clause {
-    /// Whether the text must not fulfil it (`-word`).
+    /// Whether it is negated (`-word`).
     pub excluded: bool,
     /// One of these is enough (`this OR that`).
     pub any_of: Vec<Term>,
@@ -85,7 +84,7 @@ pub struct Clause {
 pub enum Term {
     /// A word, in any of its forms.
     Word(String),
-    /// A word that begins so.
+    /// A word with this prefix.
     Prefix(String),
     /// These words, as they are written and in this order.
     Phrase(String),
@@ -94,14 +93,12 @@ pub enum Term {
 /// A condition on something other than the text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Filter {
-    /// Whether the message must not fulfil it (`-from:ana`).
+    /// Whether it is negated (`-from:ana`).
     pub excluded: bool,
-    /// The condition.
     pub kind: FilterKind,
 }
 
-/// What a message has one of (its author, room and time) may be given several times, and one of them is enough; all
-/// other conditions must be true together.
+/// Repeated filters on the author, room or time are combined with OR, and all others with AND.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FilterKind {
     /// Written by this user.
@@ -118,16 +115,16 @@ pub enum FilterKind {
     Mentions(UserId),
     /// Mentions everyone.
     MentionsEveryone,
-    /// Has something to it.
+    /// Has this attribute.
     Has(Attribute),
     /// Mentions one of these: a user, and imported people whom the user has claimed.
     MentionsAny([UserId; 8]),
 }
 
-/// What a message may have to it.
+/// A filterable property of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Attribute {
-    /// An address in its text (`has:link`).
+    /// A URL in its text (`has:link`).
     Link,
     /// Code in its text (`has:code`).
     Code,
@@ -135,7 +132,7 @@ pub enum Attribute {
     Reaction,
     /// It is pinned (`is:pinned`).
     Pinned,
-    /// It began a thread or stands in one (`is:thread`).
+    /// It started a thread or is in one (`is:thread`).
     Thread,
     /// It answers another message (`is:reply`).
     Reply,
@@ -147,47 +144,46 @@ pub enum Attribute {
     Video,
 }
 
-/// The order of an answer.
+/// The order of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sort {
     /// The best match first. One of the words is enough; messages with more of them come first.
     #[default]
     Relevance,
-    /// The newest first. All words are wanted.
+    /// The newest first. All words are required.
     Newest,
 }
 
-/// Why a text cannot be searched for.
+/// Why a query is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct QueryError {
     /// Where, in characters of the text.
     pub at: Range<usize>,
-    /// What is wrong there and how to write it, as a sentence for whoever typed it.
+    /// The problem and its fix, as a sentence for the user.
     pub message: String,
 }
 
-/// Whom and what the names in a text mean to the reader. Keys are as [`Parsed::people`] and [`Parsed::rooms`] give them.
+/// Resolves the names in a query for one reader. Keys come from [`Parsed::people`] and [`Parsed::rooms`].
 #[derive(Debug, Clone, Default)]
 pub struct Names {
     /// The reader: `from:me`.
     pub me: Option<UserId>,
-    /// People by name; several may have one.
+    /// People by name, which need not be unique.
     pub people: HashMap<String, Vec<UserId>>,
-    /// Rooms by name; several may have one.
+    /// Rooms by name, which need not be unique.
     pub rooms: HashMap<String, Vec<RoomId>>,
 }
 
 impl Query {
-    /// Whether nothing is asked for.
+    /// Whether it has no conditions.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.clauses.is_empty() && self.filters.is_empty()
     }
 
-    /// The order in which messages are answered: without words to weigh, the newest come first whatever
-    /// [`Query::sort`] says.
+    /// The effective order: without words to score, the newest come first regardless of [`Query::sort`].
     #[must_use]
     pub fn order(&self) -> Sort {
         if self.clauses.iter().all(|clause| clause.excluded) { Sort::Newest } else { self.sort }

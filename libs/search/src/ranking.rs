@@ -32,7 +32,6 @@ const ROOM_REACH_MS: u64 = 30 * 60 * 1_000;
 /// A message that matches.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Candidate {
-    /// The message.
     pub(crate) hit: Hit,
     /// The room where its conversation continues.
     pub(crate) conversation: RoomId,

@@ -17,7 +17,7 @@ use crate::{
 
 /// Counting stops here. More matches are reported as `total: 10000` and take no longer.
 pub const TOTAL_MAX: u64 = 10_000;
-/// Most rooms and authors in [`Counts`].
+/// Maximum rooms and authors in [`Counts`].
 pub const COUNTS_MAX: usize = 20;
 
 /// The rooms whose messages a user may currently read. Threads are not listed: they inherit access from their
@@ -51,7 +51,6 @@ impl Scope {
 /// A search.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
-    /// What is searched for.
     pub query: Query,
     /// The rooms that may be searched.
     pub scope: Scope,
@@ -74,7 +73,7 @@ impl Request {
     }
 }
 
-/// The answer of a node, or of several.
+/// The results from one or more nodes.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Found {
     /// The hits in order.

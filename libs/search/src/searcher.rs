@@ -31,7 +31,7 @@ use crate::{
 const CATCH_UP_WITHIN: Duration = Duration::from_millis(150);
 /// How long a search may run; it then returns what it has found.
 const SEARCH_WITHIN: Duration = Duration::from_millis(250);
-/// How long it waits for its turn.
+/// How long a search waits for a permit.
 const TURN_WITHIN: Duration = Duration::from_millis(200);
 
 /// Search settings.
@@ -69,7 +69,6 @@ pub enum SearchError {
 /// Search status, for operators.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Status {
-    /// The current state.
     pub state: State,
     /// Messages that can be found.
     pub documents: u64,
@@ -202,7 +201,6 @@ impl Searcher {
         Err(SearchError::Unavailable("the search index cannot be read now".into()))
     }
 
-    /// The current status.
     #[must_use]
     pub fn status(&self) -> Status {
         let follower = &self.0.follower;
@@ -286,7 +284,7 @@ pub fn remove_index(folder: &Path) -> io::Result<()> {
     Index::remove(folder)
 }
 
-/// The answer when there is nothing to look for.
+/// The result of an empty query.
 fn nothing(request: &Request) -> Found {
     Found { complete: true, counts: request.counts.then(Counts::default), ..Found::default() }
 }

@@ -1,6 +1,6 @@
-//! What is not in the index yet: the newest state of each message that changed since the last commit.
+//! The tail: the current state of each message that changed since the last commit.
 //!
-//! It is searched in memory, and what it has stands in place of what the index has of the same messages.
+//! It is searched in memory, and its entries override those in the index.
 
 use std::{
     collections::{HashMap, hash_map::Entry},
@@ -22,7 +22,7 @@ pub(crate) struct Change {
     pub(crate) document: Option<Arc<Document>>,
     /// Whether the index may have an older state of it.
     pub(crate) replaces: bool,
-    /// Counts the changes of the tail, so that what changes during a commit stays.
+    /// Orders the tail's changes, so that those made during a commit are kept.
     version: u64,
 }
 
@@ -30,7 +30,7 @@ pub(crate) struct Change {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Tail {
     changes: HashMap<Key, Change, BuildHasherDefault<IdHasher>>,
-    /// How many of them replace what the index may have.
+    /// How many of them may override an indexed message.
     replacing: usize,
     version: u64,
 }
@@ -56,12 +56,12 @@ impl Tail {
         self.changes.insert(key, change);
     }
 
-    /// Whether anything that the index has is out of date.
+    /// Whether any indexed message is out of date.
     pub(crate) const fn hides_any(&self) -> bool {
         self.replacing > 0
     }
 
-    /// Whether what the index has of the message is out of date.
+    /// Whether the indexed version of this message is out of date.
     pub(crate) fn hides(&self, key: Key) -> bool {
         self.changes.get(&key).is_some_and(|change| change.replaces)
     }
@@ -76,7 +76,7 @@ impl Tail {
         self.changes.iter().map(|(key, change)| (*key, change.clone())).collect()
     }
 
-    /// Forgets what is committed, unless it has changed again.
+    /// Removes committed entries, unless they have changed again.
     pub(crate) fn committed(&mut self, changes: &[(Key, Change)]) {
         for (key, committed) in changes {
             if let Entry::Occupied(mut slot) = self.changes.entry(*key) {

@@ -11,14 +11,14 @@ use std::{
 
 use crate::analysis::{Language, is_function_word, tokens, typed, typed_word::Typed};
 
-/// The weight of a word that only begins as the last typed one does.
+/// The weight of a prefix match on the last typed word.
 const PREFIX_WEIGHT: f32 = 0.7;
 /// A shorter prefix matches too much.
 const PREFIX_CHARS_MIN: usize = 3;
 /// Each word of a title lowers its score by about this share, so that the closer of two matches comes first.
 const LENGTH_PENALTY: f32 = 0.04;
 
-/// An inverted index of titles, which are known by their positions.
+/// An inverted index of titles, identified by position.
 #[derive(Debug, Default)]
 pub struct TitleIndex {
     by_stem: HashMap<Arc<str>, Vec<usize>>,

@@ -1,4 +1,4 @@
-//! Makes the history of claimed people their claimants' in a search. The index has it under the imported accounts.
+//! Attributes claimed people's messages to their claimants. The index stores them under the imported accounts.
 
 use hubbub_actors::{claims::Claims, metadata_cache::MetadataCache};
 use hubbub_protocol::{error::Refusal, ids::UserId, message::MessageState};

@@ -2,8 +2,8 @@
 //!
 //! # Order of effects
 //!
-//! open → follow the partitions that are this node's → search. A partition that becomes another node's is searched here until
-//! all who take it over have its messages. When the node stops, what was read is put on disk, and then the store may close.
+//! Open the index, follow this node's partitions, then serve searches. A reassigned partition is served here until all
+//! its new holders have indexed it. At shutdown the index is committed before the store closes.
 
 use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
@@ -19,7 +19,7 @@ use super::{
     partitions::{PARTITIONS, RecentNodes, holders, shards_of},
 };
 
-/// How often the node looks which others there are.
+/// How often the set of live nodes is checked.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
 /// The kind of job that keeps the index. The index reads the logs itself, since it stores its own positions.
@@ -53,7 +53,7 @@ impl Indexing {
             return Ok(Duration::MAX);
         }
         let open = async || {
-            // It holds what people write. Where its mode cannot be changed it is used as it is.
+            // The index holds message content. If its mode cannot be changed, it is used anyway.
             let _ = make_private(&folder);
             let source = Arc::new(StoreSource(search.hub.store().clone()));
             Searcher::open(Settings::in_folder(folder), source, search.placement.shard_bits()).await
@@ -63,14 +63,14 @@ impl Indexing {
         let nodes = live.iter().copied().chain([search.placement.this_node()]);
         let nodes = self.recent.lock().update(nodes, Instant::now());
         search.place(searcher, nodes).await;
-        // Set once; from now on it is searched.
+        // Set once, which makes the index available to searches.
         let _ = search.searcher.set(searcher.clone());
         let status = search.status();
         search.hub.jobs().meter(KIND).set_lag(status.behind, search.hub.now());
         status.failure.map_or(Ok(LOOK_EVERY), |failure| Err(JobError::transient(failure)))
     }
 
-    /// Puts what was read on disk.
+    /// Commits and closes the index.
     pub async fn close(&self) {
         if let Some(searcher) = self.searcher.get() {
             searcher.close().await;
@@ -79,7 +79,7 @@ impl Indexing {
 }
 
 impl SearchService {
-    /// Has `searcher` follow what this node is to search, now that these nodes are there.
+    /// Makes `searcher` follow this node's partitions, given the current nodes.
     async fn place(&self, searcher: &Searcher, nodes: Vec<NodeId>) {
         let (me, bits) = (self.placement.this_node(), self.placement.shard_bits());
         let mine = |partition: &u32| holders(*partition, &nodes).contains(&me);
@@ -90,7 +90,7 @@ impl SearchService {
                 here.insert(partition);
             }
         }
-        // What is given up is no longer promised to others before it is gone.
+        // Stop offering a partition to other nodes before dropping it.
         self.spread.write().here.retain(|partition| here.contains(partition));
         searcher.follow(here.iter().flat_map(|partition| shards_of(*partition, bits)).map(ShardId));
         *self.spread.write() = Spread { nodes, here };

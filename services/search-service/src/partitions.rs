@@ -1,19 +1,18 @@
-//! Which nodes search which shards: two for each partition of them.
+//! Assigns each partition of the shards to two searching nodes.
 //!
-//! Nothing is agreed on. Every node knows the others, and works out the same from their numbers; where two do not agree for a
-//! moment, whoever is asked for what it does not have says so, and the other one is asked.
+//! There is no consensus: every node computes the assignment from the node ids. While views differ, a node declines
+//! requests for partitions that it lacks, and the caller tries the other holder.
 
 use std::{cmp::Reverse, collections::BTreeMap, ops::Range, time::Duration};
 
 use hubbub_protocol::{ids::NodeId, shard::ShardBits};
 use tokio::time::Instant;
 
-/// Parts that the shards are divided into: few enough to ask for in one message, and enough for some dozen nodes.
+/// Few enough partitions to request in one message, and enough for a dozen or so nodes.
 pub(super) const PARTITIONS: u32 = 16;
-/// Nodes that search a partition: one may be lost.
+/// Replicas per partition, so that one node may fail.
 const HOLDERS: usize = 2;
-/// How long a node is counted on after it was last heard of. One that is started again is back sooner, and nobody indexes
-/// its messages meanwhile.
+/// How long a silent node keeps its partitions. A restart takes less, and so causes no reindexing.
 const GONE_AFTER: Duration = Duration::from_mins(2);
 
 /// The shards of a partition.
@@ -38,12 +37,12 @@ const fn hash(partition: u32, node: NodeId) -> u64 {
     mixed ^ (mixed >> 31)
 }
 
-/// The nodes that were heard of lately.
+/// When each node was last seen.
 #[derive(Debug, Default)]
 pub(super) struct RecentNodes(BTreeMap<NodeId, Instant>);
 
 impl RecentNodes {
-    /// Those that count at `now`, when `live` are heard of.
+    /// Records that `live` were seen at `now`, and returns the nodes that have not expired.
     pub(super) fn update(&mut self, live: impl IntoIterator<Item = NodeId>, now: Instant) -> Vec<NodeId> {
         self.0.extend(live.into_iter().map(|node| (node, now)));
         self.0.retain(|_, heard| now.duration_since(*heard) < GONE_AFTER);

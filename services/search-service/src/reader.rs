@@ -30,7 +30,7 @@ use super::{
 const COMMUNITIES_MAX: usize = 50;
 /// The most people that one name resolves to.
 const NAMESAKES_MAX: usize = 10;
-/// Members who are compared with a name that nobody has exactly, for each of its beginnings.
+/// Maximum members compared per prefix when a name has no exact match.
 const CANDIDATES_MAX: usize = 100;
 
 /// The user who searches.
@@ -135,8 +135,8 @@ impl<'a> Reader<'a> {
         fitting.collect::<BTreeSet<_>>().into_iter().take(limit).cloned().collect()
     }
 
-    /// The members whose display name or nickname, or its first word, is `name` apart from accents and apostrophes.
-    /// The store compares beginnings literally, so ever shorter ones are tried.
+    /// The members whose display name or nickname, or its first word, is `name` apart from accents and apostrophes. The
+    /// store matches prefixes literally, so progressively shorter ones are tried.
     async fn people_loosely_called(&self, name: &str) -> Result<Vec<UserId>, Refusal> {
         let wanted = loosely_folded(name);
         let is_called = |seen: &str| {

@@ -1,9 +1,9 @@
-//! Asks all nodes that search, side by side, and makes one answer of theirs.
+//! Queries the searching nodes concurrently, and merges their results.
 //!
 //! # Failure
 //!
-//! Who does not answer in time, or is behind, is replaced by the other node that searches the same partition. When that does
-//! not help either, the answer says that it is not complete, and what is missing.
+//! If a node times out or lags, the partition's other holder is tried. If that fails too, the response is marked as
+//! incomplete and says what is missing.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -27,19 +27,19 @@ use super::{
     },
 };
 
-/// How long one node is waited for: its own search takes 0.4 s at most.
+/// The timeout for one node, whose own search takes at most 0.4 s.
 const NODE_WITHIN: Duration = Duration::from_millis(500);
-/// After this time nobody else is asked.
+/// No further node is tried after this time.
 const ASKED_WITHIN: Duration = Duration::from_millis(600);
-/// Events that a node may have to index yet while it counts as up to date: a second of a busy one.
+/// The largest backlog of events that counts as up to date: one second's worth on a busy node.
 const BEHIND_MAX: u64 = 1_000;
-/// Whom to ask for a partition, by rank among its nodes, and whether its answer counts although it is behind.
+/// The attempts for a partition: the holder's rank, and whether a lagging result is accepted.
 const TRIES: [(usize, bool); 4] = [(0, false), (1, false), (0, true), (1, true)];
-/// A connection of its own, so that no message of a room waits behind an answer.
+/// A separate connection, so that room traffic never queues behind search results.
 const STREAM: Stream = Class::Bulk.stream_for(0);
 
 impl SearchService {
-    /// What matches, on all nodes.
+    /// Searches on all nodes.
     ///
     /// # Errors
     /// `busy`, `unavailable`.
@@ -91,7 +91,7 @@ impl SearchService {
         holders
     }
 
-    /// Asks a node for its partitions; `None` when it does not answer, or not for all of them.
+    /// Queries a node; `None` unless it responds for all the requested partitions.
     async fn ask(&self, node: NodeId, question: SearchPartitions) -> (Vec<u32>, Option<Found>) {
         let partitions = question.partitions.clone();
         let found = if node == self.placement.this_node() {
@@ -128,7 +128,7 @@ impl SearchService {
         }
     }
 
-    /// Words that begin so, of all nodes.
+    /// Completions of a prefix, from all nodes.
     pub(super) async fn words(&self, beginning: &str, scope: Scope, limit: usize) -> Result<Vec<String>, Refusal> {
         let mut words =
             self.searcher()?.completions(beginning, scope.clone(), limit).await.map_err(|e| refused(&e))?;
@@ -145,7 +145,7 @@ impl SearchService {
         Ok(words)
     }
 
-    /// Whether all who shall search a partition do so, and have all of its messages.
+    /// Whether all holders of a partition have fully indexed it.
     pub(super) async fn is_searched_by_all(&self, partition: u32, nodes: &[NodeId]) -> bool {
         let asked = holders(partition, nodes).into_iter().map(|node| async move {
             let status = self.request::<PartitionStatus>(node, &GetPartitionStatus { partition }).await;
@@ -154,7 +154,7 @@ impl SearchService {
         join_all(asked.collect::<Vec<_>>()).await.into_iter().all(|searched| searched)
     }
 
-    /// Searches partitions of this node; `None` when it does not have all of them, or is behind and that matters.
+    /// Searches local partitions; `None` if one is missing, or if the index lags and the request does not allow that.
     async fn search_partitions(&self, question: SearchPartitions) -> Option<Found> {
         let SearchPartitions { partitions, request, although_behind } = question;
         let searcher = self.searcher.get()?;
@@ -168,7 +168,7 @@ impl SearchService {
         found.inspect_err(|error| tracing::debug!(%error, "a search was not carried out")).ok()
     }
 
-    /// Answers another node.
+    /// Handles a request from another node.
     pub async fn take_request(&self, envelope: &Envelope) -> Result<Envelope, Rejection> {
         let version = self.placement.map_version();
         let packed = match envelope.kind {

@@ -1,4 +1,4 @@
-//! How far the index of a node is, for operators.
+//! The status of a node's index, for operators.
 
 use hubbub_search::{State, Status};
 use serde::{Deserialize, Serialize};
@@ -41,7 +41,6 @@ pub struct SearchStatus {
 }
 
 impl SearchService {
-    /// How the index of this node is.
     #[must_use]
     pub fn status(&self) -> SearchStatus {
         let closed = SearchStatus {
@@ -56,7 +55,7 @@ impl SearchService {
         self.searcher.get().map_or(closed, |searcher| searcher.status().into())
     }
 
-    /// Forgets the index of this node and makes it again, in the background. `false` when it is not open.
+    /// Rebuilds this node's index in the background. Returns `false` if it is not open.
     pub fn rebuild(&self) -> bool {
         self.searcher.get().inspect(|searcher| searcher.rebuild()).is_some()
     }
@@ -82,7 +81,7 @@ impl SearchStatus {
         Some(format!("new messages cannot be searched for until this is mended, all else goes on: {why}"))
     }
 
-    /// The same as a person reads it, in a line.
+    /// A one-line, human-readable summary.
     #[must_use]
     pub fn described(&self) -> String {
         let Self { documents, shards, behind, .. } = self;

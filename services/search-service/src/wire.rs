@@ -1,5 +1,5 @@
-//! What the searches of two nodes send each other: kinds from 200 on, each for ever. A message that is to say more gets a new
-//! number; a node that does not know it is treated as one that does not answer.
+//! Search messages between nodes. Kinds start at 200 and never change: a new layout gets a new number, and a node that
+//! does not know it is treated as unresponsive.
 
 use std::sync::Arc;
 
@@ -13,17 +13,16 @@ use serde::{Deserialize, Serialize};
 
 use super::SearchService;
 
-/// The first kind that is the search's.
+/// The first message kind reserved for search.
 const KINDS: u16 = 200;
 
-/// To a node that searches these partitions: what matches there? Answered by [`FoundInPartitions`].
+/// Requests a search of these partitions. The response is [`FoundInPartitions`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct SearchPartitions {
-    /// The partitions.
     pub(super) partitions: Vec<u32>,
-    /// What is searched for. Its shards follow from the partitions.
+    /// Its shards are derived from the partitions.
     pub(super) request: Request,
-    /// Whether the answer is wanted although many messages are not indexed yet.
+    /// Whether to respond even if the index lags.
     pub(super) although_behind: bool,
 }
 
@@ -31,10 +30,9 @@ impl PeerMessage for SearchPartitions {
     const KIND: u16 = 200;
 }
 
-/// What was found; nothing when the sender does not search all of them, or is behind.
+/// The results; none if the responder lacks a partition or lags.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct FoundInPartitions {
-    /// The answer.
     pub(super) found: Option<Found>,
 }
 
@@ -42,14 +40,12 @@ impl PeerMessage for FoundInPartitions {
     const KIND: u16 = 201;
 }
 
-/// To a node that searches: which words begin so? Answered by [`Words`].
+/// Requests completions of a prefix. The response is [`Words`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct GetWords {
-    /// The beginning.
     pub(super) beginning: String,
-    /// Where the words must stand.
+    /// The rooms to take words from.
     pub(super) scope: Scope,
-    /// How many.
     pub(super) limit: u32,
 }
 
@@ -60,7 +56,6 @@ impl PeerMessage for GetWords {
 /// The words, the most frequent first.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Words {
-    /// The words.
     pub(super) words: Vec<String>,
 }
 
@@ -68,10 +63,9 @@ impl PeerMessage for Words {
     const KIND: u16 = 203;
 }
 
-/// To a node that shall search a partition: does it? Answered by [`PartitionStatus`].
+/// Asks whether a node has indexed a partition. The response is [`PartitionStatus`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct GetPartitionStatus {
-    /// The partition.
     pub(super) partition: u32,
 }
 
@@ -79,10 +73,9 @@ impl PeerMessage for GetPartitionStatus {
     const KIND: u16 = 204;
 }
 
-/// Whether the sender searches it, and has all of its messages.
+/// Whether the responder serves the partition and has fully indexed it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct PartitionStatus {
-    /// Whether it does.
     pub(super) searched: bool,
 }
 
@@ -93,7 +86,6 @@ impl PeerMessage for PartitionStatus {
 /// [`SearchPartitions`] for a query with aliases, which that message leaves out. Answered by [`FoundInPartitions`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct SearchWithAliases {
-    /// The search.
     pub(super) search: SearchPartitions,
     /// The aliases of its query.
     pub(super) aliases: Vec<Alias>,
@@ -103,7 +95,7 @@ impl PeerMessage for SearchWithAliases {
     const KIND: u16 = 206;
 }
 
-/// The inbox of a node: hands over what is for the search, and leaves the rest to the actors.
+/// A node's inbox: handles search messages, and forwards all others to the actors.
 #[derive(Debug)]
 pub struct SearchInbox {
     search: Arc<SearchService>,
@@ -111,7 +103,7 @@ pub struct SearchInbox {
 }
 
 impl SearchInbox {
-    /// The inbox before `actors`.
+    /// Wraps the inbox of `actors`.
     #[must_use]
     pub fn before(actors: HubInbox, search: Arc<SearchService>) -> Arc<Self> {
         Arc::new(Self { search, actors })
@@ -156,7 +148,7 @@ mod tests {
 
     use super::*;
 
-    /// As released: whoever changes a message gives it a new number.
+    /// The released encoding. A changed message needs a new kind.
     const ASKED: &str = "AQIAAAAAAAAAAQAAAAIAAAADAAAAAAAAAAACAAAAAAAAAAAAAAAFAAAAAAAAAHRpZGVzAgAAAAoAAAAAAAAAaGlnaCB3YXRl\
         cgABAAAAAAAAAAEAAAAEAAAAAAAAAG1vb24BAQAAAAAAAAAAAAAAAwAAAAAAAABzdW4CAAAAAAAAAAAHAAAAAAAAAAAEAAAA\
         GAAAAAAAAAAxOTY5LTEyLTI5VDAwOjAwOjAwLjAwMFoAAAAAAQAAAAAAAAANAAAAAAAAADAwMDAwMDAwMDAwMDUAAAAAAAAA\
@@ -165,7 +157,7 @@ mod tests {
     const FOUND: &str = "AQEBAAAAAAAAAA0AAAAAAAAAMDAwMDAwMDAwMDAwNQMAAAAAAAAADQAAAAAAAAAwMDAwMDAwMDAwMDA1GAAAAAAAAAAxOTcw\
         LTAxLTAxVDAwOjAwOjAwLjAwMVoNAAAAAAAAADAwMDAwMDAwMDAwMDcAAAA/AQAAAAAAAAAAAAAAAAAAAAABAAAAAAAAAAA=";
 
-    /// Nodes of two releases understand each other as long as this holds.
+    /// Guards compatibility between releases.
     #[test]
     fn a_search_reads_back_on_another_node() {
         let (room, by) = (RoomId::from_raw(5), UserId::from_raw(7));

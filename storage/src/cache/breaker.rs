@@ -10,14 +10,14 @@ use std::time::Duration;
 
 /// Failures in a row that open the breaker: at 50 ms each, a quarter of a second of slowness.
 pub const FAILURES_MAX: u32 = 5;
-/// The first wait.
+/// The initial backoff.
 pub const WAIT_MIN: Duration = Duration::from_millis(250);
-/// The longest one.
+/// The maximum backoff.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);
 /// A probe without a result after this time was cancelled; an answer takes 50 ms at most.
 const ASKED_FOR_MAX: Duration = Duration::from_secs(1);
 
-/// See the module. Times are since any fixed moment.
+/// Times are measured from an arbitrary fixed instant.
 #[derive(Debug, Default)]
 pub struct Breaker {
     failures: u32,
@@ -35,18 +35,16 @@ struct Open {
 /// Whether a call may be made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Decision {
-    /// Yes.
     Ask,
-    /// Yes, as the probe that finds out whether the cache is back.
+    /// Make the call as a probe of whether the cache has recovered.
     Probe,
-    /// No.
     Skip,
 }
 
 /// The effect of a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum After {
-    /// None.
+    /// The breaker did not open.
     Same,
     /// It opened the breaker.
     Opened,
@@ -67,7 +65,7 @@ impl Breaker {
     /// Records an answer; returns whether it closed the breaker.
     pub fn answered(&mut self, decision: Decision) -> bool {
         self.failures = 0;
-        // A late answer from before says nothing of now.
+        // A late response to an earlier call does not prove recovery.
         decision == Decision::Probe && self.open.take().is_some()
     }
 

@@ -1,4 +1,4 @@
-//! A cache in memory, for tests: what is put can be taken back, put by hand, or frozen.
+//! An in-memory cache for tests, which can be flushed, frozen or edited directly.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 
 use super::{BucketUsage, CacheStatus, HINT_BYTES_MAX, Hint, HintCache};
 
-/// See the module. Its buckets never empty by themselves.
+/// Unlike in Redis, its buckets never drain.
 #[derive(Debug, Default)]
 pub struct MemCache(Mutex<State>);
 
@@ -22,7 +22,6 @@ struct State {
 }
 
 impl MemCache {
-    /// An empty one.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -35,19 +34,19 @@ impl MemCache {
         state.filled.clear();
     }
 
-    /// From now on nothing that is put is kept; what is there grows old.
+    /// Ignores further puts, so that entries become stale.
     pub fn freeze(&self) {
         self.0.lock().frozen = true;
     }
 
-    /// Answers nothing from now on, or answers again.
+    /// Starts or ends a simulated outage.
     pub fn set_unavailable(&self, away: bool) {
         let mut state = self.0.lock();
         state.away = away;
         state.status.open = away;
     }
 
-    /// What is kept, seen by nobody.
+    /// Reads an entry without counting a hit or miss.
     #[must_use]
     pub fn peek(&self, hint: Hint) -> Option<Bytes> {
         self.0.lock().hints.get(&hint).cloned()

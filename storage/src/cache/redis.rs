@@ -2,9 +2,8 @@
 //!
 //! # Failure
 //!
-//! A call that fails, is late, or is skipped returns `None` and is counted. The log has a line when the breaker opens and
-//! when it closes, not for each call. A connection that gives no answer is replaced before the next try: its other
-//! end may be gone without a word.
+//! A call that fails, times out or is skipped returns `None` and is counted. Only the opening and closing of the
+//! breaker are logged. An unresponsive connection is replaced before the next attempt, since it may be half-open.
 
 use std::{
     fmt,
@@ -34,17 +33,17 @@ use super::{
     url::RedisUrl,
 };
 
-/// Most concurrent calls; the next is skipped. At 1 ms a call they are 64,000 calls a second.
+/// Maximum concurrent calls; the next is skipped. At 1 ms a call they are 64,000 calls a second.
 const CALLS_MAX: usize = 64;
-/// How long a new connection may take. Nobody waits for it for longer than for an answer.
+/// The timeout for connecting. Callers still wait no longer than for a response.
 const CONNECTS_WITHIN: Duration = Duration::from_secs(1);
-/// How long a probe by an operator, or at the start, waits.
+/// The timeout of a probe at startup or by an operator.
 const PROBE_WITHIN: Duration = Duration::from_secs(1);
-/// Tries to connect again by itself; after them the next call tries.
+/// Automatic reconnection attempts; after these, the next call reconnects.
 const CONNECT_TRIES: usize = 1;
 
-/// Fills buckets, each by its cost and never over its brim by more than one cost, and tells how long each takes to be
-/// empty. The server's clock is the one that counts. A bucket that is empty is no key.
+/// Adds each cost to its bucket, exceeding the capacity by at most one cost, and returns the drain times. Uses the
+/// server's clock. The key of an empty bucket expires.
 const ADD_USAGE: &str = "
 local t = redis.call('TIME')
 local now = t[1] * 1000 + math.floor(t[2] / 1000)
@@ -91,7 +90,7 @@ impl fmt::Debug for RedisCache {
 }
 
 impl RedisCache {
-    /// A cache for the installation that `secret` belongs to, of `cluster`. Connects when it is asked for something.
+    /// A cache scoped to `cluster` and the installation's `secret`. Connects on first use.
     ///
     /// # Errors
     /// A sentence, when the driver refuses the URL.
@@ -115,7 +114,7 @@ impl RedisCache {
         })
     }
 
-    /// Where it is, without a password.
+    /// The server's URL, which is displayed without its password.
     #[must_use]
     pub const fn url(&self) -> &RedisUrl {
         &self.url
@@ -125,7 +124,7 @@ impl RedisCache {
         format!("{}{}", self.prefix, hint.name())
     }
 
-    /// Asks, within all bounds.
+    /// Sends a request, subject to the concurrency limit, breaker and timeout.
     async fn ask<T: FromRedisValue>(&self, question: Question<'_>) -> Option<T> {
         let Ok(_call) = self.calls.try_acquire() else {
             count(&self.counts.skipped);
@@ -175,7 +174,7 @@ fn connects(client: &Client) -> Result<ConnectionManager, RedisError> {
     ConnectionManager::new_lazy_with_config(client.clone(), config)
 }
 
-/// One command, or several whose answers come together.
+/// A single command or a pipeline.
 enum Question<'a> {
     One(&'a Cmd),
     Many(&'a Pipeline),
@@ -195,7 +194,7 @@ impl HintCache for RedisCache {
     async fn get(&self, hint: Hint) -> Option<Bytes> {
         let key = self.key(hint);
         let bytes_max = HEAD_BYTES + HINT_BYTES_MAX;
-        // A value of any length may stand there; what is read of it has a bound.
+        // The stored value may have any length, so read a bounded range.
         let mut command = Cmd::new();
         command.arg("GETRANGE").arg(&key).arg(0).arg(bytes_max);
         let value = Bytes::from(self.ask::<Vec<u8>>(Question::One(&command)).await?);

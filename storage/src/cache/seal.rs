@@ -2,33 +2,33 @@
 //!
 //! # Invariants
 //!
-//! * Only who holds the installation's secret can make a value that opens, and it opens under its own key alone: a
-//!   value that was tampered with, moved, or made by another installation reads as nothing.
-//! * An outdated value of ours does open; its user has to detect that it is outdated.
+//! * A value is bound to the installation's secret and to its key. One that was modified, moved or written by another
+//!   installation is ignored.
+//! * A stale value still verifies; the caller must detect staleness.
 
 use bytes::Bytes;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
 
-/// The form that this release writes and reads; another release's reads as nothing.
+/// The format version. Values with another version are ignored.
 const VERSION: u8 = 1;
-/// Version and seal.
+/// The size of the version and MAC.
 pub(super) const HEAD_BYTES: usize = 1 + 32;
-/// Bytes of a digest that names something: 128 bits do not meet by chance.
+/// The size of a hashed name: 128 bits make collisions negligible.
 const NAME_BYTES: usize = 16;
 
-/// What is sealed, so that nothing can stand for something else.
+/// Domain separators for the MAC.
 const VALUE: &[u8] = b"value";
 const NAME: &[u8] = b"name";
 
-/// Seals and opens values, and hides names.
+/// Signs and verifies values, and hashes names.
 #[derive(Clone)]
 pub(super) struct Sealer(Hmac<Sha256>);
 
 impl Sealer {
     /// Takes the installation's secret.
     pub(super) fn new(secret: &[u8]) -> Self {
-        // HMAC fills its key up with zeros to a block of SHA-256, 64 bytes.
+        // HMAC pads its key with zeros to the SHA-256 block size of 64 bytes.
         let mut block = [0; 64];
         block[..32].copy_from_slice(&Sha256::digest(secret));
         Self(Hmac::new(&block.into()))
@@ -44,7 +44,7 @@ impl Sealer {
         mac
     }
 
-    /// The value of `body` under `key`.
+    /// Signs `body` for storage under `key`.
     pub(super) fn seal(&self, key: &str, body: &[u8]) -> Vec<u8> {
         let mut value = Vec::with_capacity(HEAD_BYTES + body.len());
         value.push(VERSION);
@@ -53,7 +53,7 @@ impl Sealer {
         value
     }
 
-    /// The body of a value that was kept under `key`, if it is one of ours.
+    /// The body of a value stored under `key`, if it verifies.
     pub(super) fn open(&self, key: &str, value: &Bytes) -> Option<Bytes> {
         let (head, body) = value.split_at_checked(HEAD_BYTES)?;
         let (version, seal) = head.split_first()?;
@@ -64,7 +64,7 @@ impl Sealer {
         Some(value.slice(HEAD_BYTES..))
     }
 
-    /// A name that does not tell what it stands for.
+    /// A keyed hash of a name.
     pub(super) fn hidden(&self, name: &[u8]) -> String {
         let digest = self.mac(NAME, &[], name).finalize().into_bytes();
         digest[..NAME_BYTES].iter().map(|byte| format!("{byte:02x}")).collect()

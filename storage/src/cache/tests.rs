@@ -1,4 +1,4 @@
-//! What a cache promises, on a real Redis and in memory; and how it behaves when Redis does not.
+//! The cache contract on Redis and in memory, and the behaviour when Redis fails.
 
 use std::{
     sync::Arc,
@@ -15,7 +15,7 @@ use super::{
 
 const TAIL: Hint = Hint::Tail(RoomId::from_raw(7));
 const SESSION: Hint = Hint::Session(SessionId::from_raw(7));
-/// What a busy machine may add to a bound on time.
+/// Allowance for scheduling delays on a busy machine.
 const SLACK: Duration = Duration::from_millis(450);
 
 fn redis(url: &str, secret: &[u8]) -> RedisCache {
@@ -28,7 +28,7 @@ fn fresh() -> RedisCache {
     redis(shared(), secret.as_bytes())
 }
 
-/// A first call may have to wait for the connection, and on a busy machine for longer than a call may take.
+/// Connects first: on a busy machine, that can take longer than a call's timeout.
 async fn warm(cache: &RedisCache) {
     let begun = Instant::now();
     while let Err(why) = cache.probe().await {
@@ -161,7 +161,7 @@ async fn a_value_that_somebody_else_wrote_reads_as_nothing() {
     assert_eq!(cache.get(TAIL).await.as_deref(), Some(&b"three"[..]));
 }
 
-/// Asks until an answer comes; how long that took.
+/// Polls until the cache responds; returns how long that took.
 async fn until_it_answers(cache: &RedisCache) -> Duration {
     let begun = Instant::now();
     while cache.put(&[(TAIL, Bytes::from_static(b"back"))]).await.is_none() {

@@ -1,10 +1,10 @@
-//! Where a Redis is, and who we are there: parsed once, and shown without the password.
+//! A Redis address with credentials: parsed once, and displayed without the password.
 
 use std::{fmt, str::FromStr};
 
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
 
-/// How a URL is written.
+/// The syntax hint in error messages.
 const FORM: &str = "write it as redis://USER:PASSWORD@HOST:PORT/NUMBER";
 
 /// The URL of a Redis: `redis://USER:PASSWORD@HOST:PORT/NUMBER`.
@@ -21,7 +21,7 @@ impl FromStr for RedisUrl {
     type Err = String;
 
     /// # Errors
-    /// A sentence that names the remedy and repeats no part of a password.
+    /// The error gives the remedy and contains no part of the password.
     fn from_str(text: &str) -> Result<Self, String> {
         if text.starts_with("rediss://") {
             return Err(

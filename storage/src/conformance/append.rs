@@ -1,5 +1,4 @@
-//! What an append leaves: dense rooms and feeds, the very bytes, the effects, and a clear answer
-//! later about a batch in doubt.
+//! Appends: dense seqs, exact bytes, atomic effects, and the resolution of ambiguous batches.
 
 use std::sync::Arc;
 
@@ -106,7 +105,7 @@ pub async fn every_kind_of_event_comes_back_byte_for_byte(store: Arc<dyn Store>)
     }
 }
 
-/// More rows than a statement takes parameters in some databases, and texts of the largest size.
+/// Exceeds some databases' limit on parameters per statement, with texts of maximum size.
 pub async fn a_large_batch_is_taken_whole(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut other = Owner::of(&store, OTHER_SHARD).await;
@@ -169,7 +168,7 @@ pub async fn a_batch_in_doubt_is_resolved(store: Arc<dyn Store>) {
     assert_eq!(resolved(&store, &batch).await, deposed);
 }
 
-/// A caller that gives up on an append (its future is dropped) still gets a true answer later.
+/// An append whose future is dropped can still be resolved correctly.
 pub async fn an_append_given_up_on_is_resolved(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for round in 0..30 {
@@ -184,7 +183,7 @@ pub async fn an_append_given_up_on_is_resolved(store: Arc<dyn Store>) {
         }
         appending.abort();
         let _given_up = appending.await;
-        // An append on its way may still land: sending it again settles it either way.
+        // An append in flight may still commit; resending settles it either way.
         let sent = store.append(&batch).await.expect("the store appends");
         assert!(matches!(sent[0], AppendOutcome::Committed | AppendOutcome::Conflict { .. }), "{sent:?}");
         assert_eq!(resolved(&store, &batch).await, [AppendOutcome::Committed]);

@@ -1,4 +1,4 @@
-//! Communities, their members, and who knows whom.
+//! Communities, members and acquaintance.
 
 use std::sync::Arc;
 

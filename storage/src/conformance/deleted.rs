@@ -1,4 +1,4 @@
-//! What a deletion leaves of a message: its events, and none of its words.
+//! Deletion keeps a message's events but removes their text.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use crate::{Store, Window};
 
 const SECRET: &str = "SWORDFISH";
 
-/// A room in which Ada has said the secret, changed it, and Bob has begun a thread called by it.
+/// A room in which Ada has sent and edited the secret, and Bob has started a thread named after it.
 async fn room_with_a_secret(store: &Arc<dyn Store>) -> Owner {
     let mut owner = Owner::of(store, SHARD).await;
     owner.stage_keyed(ROOM, ADA, Some(key(1)), says(&format!("<@{BOB}> it is {SECRET}")));
@@ -24,7 +24,7 @@ async fn room_with_a_secret(store: &Arc<dyn Store>) -> Owner {
     owner
 }
 
-/// Compares every way to read events and says whether one tells the secret.
+/// Cross-checks every way of reading events, and returns whether any reveals the secret.
 async fn is_told(owner: &Owner) -> bool {
     let store = &owner.store;
     let events = store.events(ROOM, Seq(0), MANY).await.expect("a read");

@@ -16,7 +16,7 @@ fn traced(owner: &mut Owner, room: RoomId) -> ShardAppend {
     owner.part()
 }
 
-/// Nothing of `room` but what `owner` knows is stored, and no marker of the last test's was moved.
+/// Asserts that `room` has only the events that `owner` committed, and that no marker has moved.
 async fn assert_untouched(owner: &Owner, room: RoomId) {
     let store = &owner.store;
     let events = store.events(room, Default::default(), MANY).await;

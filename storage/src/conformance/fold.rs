@@ -1,4 +1,4 @@
-//! A message as a store gives it equals all events of its room folded by hand.
+//! A stored message equals the reference fold of its room's events.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use super::{
 };
 use crate::Store;
 
-/// Every message of `room`, alone and in pages, is what one gets by hand.
+/// Asserts that every message of `room`, alone and in pages, matches the reference fold.
 async fn assert_folded(owner: &Owner, room: RoomId) {
     for seq in (0..=owner.room_head(room).0).map(Seq) {
         let message = owner.store.message(room, seq).await.expect("a read");
@@ -184,7 +184,7 @@ pub async fn counts_keep_up_with_a_room_that_grows(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let (mut messages, mut newest) = (0, None);
     for round in 0..12_u64 {
-        // Some rounds bring more than a store may care to count anew, some nothing that counts.
+        // Some rounds add enough events for a new stored tally, and some add no message.
         for number in 0..(round * 37) % 150 {
             owner.now = owner.now.plus_ms(1);
             if number % 3 == 2 {

@@ -1,4 +1,4 @@
-//! Pages of history: in every window, at every edge, a page is what one would pick by hand.
+//! History pages match a reference implementation for every window and boundary.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use super::world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, append, deletes, edits, pins, reacts, says};
 use crate::{AppendOutcome, MessagePage, Store, StoreError, Window};
 
-/// Every seq that could make a difference in a room with `head`.
+/// The boundary seqs of a room with `head`.
 fn edges(head: Seq) -> impl Iterator<Item = Seq> {
     let beyond = [i64::MAX as u64 - 1, i64::MAX as u64, 1 << 63, u64::MAX];
     (0..=head.0 + 2).chain(beyond).map(Seq)
@@ -23,7 +23,7 @@ fn windows(head: Seq) -> impl Iterator<Item = Window> {
     edges(head).flat_map(around).chain(std::iter::once(Window::Newest))
 }
 
-/// The page, picked out of all messages of the room.
+/// The expected page, selected from all messages of the room.
 fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePage {
     let (split, before_max, after_max) = match window {
         Window::Newest => (all.len(), limit, 0),
@@ -36,7 +36,7 @@ fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePa
     MessagePage { messages: all[from..until].to_vec(), more_before: from > 0, more_after: until < all.len() }
 }
 
-/// Compares every page of `room` with the one picked by hand.
+/// Compares every page of `room` with the expected one.
 pub(super) async fn assert_pages(owner: &Owner, room: RoomId, limits: &[usize]) {
     let head = owner.room_head(room);
     let all: Vec<MessageState> = (1..=head.0).filter_map(|seq| owner.by_hand(room, Seq(seq))).collect();
@@ -70,7 +70,7 @@ pub async fn a_room_of_messages_alone_is_paged(store: Arc<dyn Store>) {
     assert_pages(&owner, ROOM, &[1, 2, 3, 4, 5, 8, 9, 10, 100]).await;
 }
 
-/// Events that are no messages leave holes in the seqs of messages, at either end and between.
+/// Other events leave gaps in the seqs of messages, at both ends and in between.
 pub async fn holes_between_messages_do_not_show_in_pages(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, EventBody::MemberJoined { user: ADA });

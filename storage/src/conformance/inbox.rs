@@ -1,4 +1,4 @@
-//! Notifications, their pushes, and what decides about them.
+//! Notifications, pushes and notification settings.
 
 use std::{
     collections::{BTreeMap, HashMap},

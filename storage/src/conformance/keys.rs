@@ -1,4 +1,4 @@
-//! A key is found again for as long as its room is: in the hot window and far behind it.
+//! Idempotency keys can be found for the lifetime of their room, inside and outside the hot window.
 
 use std::sync::Arc;
 
@@ -105,7 +105,7 @@ pub async fn a_key_that_was_never_used_is_not_found(store: Arc<dyn Store>) {
     }
 }
 
-/// A wrong clock, or an archive, dates a message in the future; later ones have the time of now again.
+/// A wrong clock or an archive can date a message in the future; later messages have correct times again.
 pub async fn a_message_from_the_future_hides_no_key(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut keys = Vec::new();

@@ -60,7 +60,7 @@ pub async fn grants_are_paged_and_rules_are_accepted(store: Arc<dyn Store>) {
 const COMMON: RoleId = RoleId::from_raw(7);
 const RARE: RoleId = RoleId::from_raw(8);
 
-/// Many share a name or the time of joining, so that pages end among equals.
+/// Many members share a name or join time, so that page boundaries fall on ties.
 fn one_of_a_crowd(id: u64) -> (Member, User) {
     let account = User::new(UserId::from_raw(id), format!("u{id}"), Timestamp(1));
     let member = Member {

@@ -1,4 +1,4 @@
-//! Which messages of a room are the newest, by which people are told what is unread.
+//! The newest messages of a room, which determine its unread state.
 
 use std::sync::Arc;
 
@@ -71,7 +71,7 @@ pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
         }
         owner.commit().await;
     };
-    // Twice, since a store may remember what it found out the first time.
+    // Read twice, since a store may cache the first result.
     let expect = async |wanted: NewestMessage| {
         for _ in 0..2 {
             assert_eq!(

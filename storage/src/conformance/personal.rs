@@ -1,4 +1,4 @@
-//! What users keep for themselves: preferences, followed threads, saved and scheduled messages.
+//! Personal data: preferences, followed threads, saved and scheduled messages.
 
 use std::{collections::BTreeMap, sync::Arc};
 

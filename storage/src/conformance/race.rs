@@ -18,12 +18,12 @@ use crate::{Activation, AppendOutcome, Effect, NewEvent, ShardAppend, Store};
 
 /// Owners that race.
 const OWNERS: u64 = 6;
-/// Times each of them takes the shard over.
+/// Takeovers per owner.
 const TERMS: u64 = 8;
-/// Appends it tries each time, unless it is fenced before.
+/// Appends per takeover, unless the owner is fenced first.
 const APPENDS: u64 = 5;
 
-/// What one term of one owner came to.
+/// The outcome of one owner's term.
 #[derive(Debug)]
 struct Term {
     epoch: Epoch,
@@ -31,7 +31,7 @@ struct Term {
     accepted: Vec<ShardSeq>,
 }
 
-/// The only event of a batch: the epoch stands in its author, so the log tells who wrote what.
+/// A single event whose author encodes the epoch, so that the log shows which owner wrote it.
 fn one_event(epoch: Epoch, old_head: ShardSeq) -> ShardAppend {
     let event = Event {
         room: ROOM,
@@ -145,7 +145,7 @@ pub async fn a_batch_sent_twice_at_once_is_written_once(store: Arc<dyn Store>) {
     assert_eq!(events, owner.stored(ROOM));
 }
 
-/// Appends of many shards at once neither wait for each other for ever nor mix.
+/// Concurrent appends to many shards neither deadlock nor interfere.
 pub async fn shards_append_side_by_side(store: Arc<dyn Store>) {
     let mut owners = JoinSet::new();
     for shard in 0..8 {

@@ -1,4 +1,4 @@
-//! Long random histories: after each stretch, every read equals what one would say by hand.
+//! Long random histories: at each checkpoint, every read matches a reference model.
 
 use std::sync::Arc;
 
@@ -27,9 +27,9 @@ fn pick<T: Copy>(dice: &mut Dice, of: &[T]) -> T {
     of[usize::try_from(dice.roll(of.len() as u64)).expect("small")]
 }
 
-/// Some event or other, about a message or about none.
+/// A random event, with or without a target message.
 fn event(dice: &mut Dice, head: u64) -> EventBody {
-    // Mostly an event that is there, message or not; now and then none at all.
+    // Usually an existing event of any kind, occasionally a missing one.
     let target = match dice.roll(12) {
         0 => Seq(head + 1_000),
         _ => Seq(1 + dice.roll(head.max(1))),
@@ -52,7 +52,7 @@ fn event(dice: &mut Dice, head: u64) -> EventBody {
     }
 }
 
-/// The same message is pinned again only after it was unpinned, as rooms see to.
+/// The expected pins. Rooms ensure that a message is pinned again only after it was unpinned.
 fn pins_by_hand(owner: &Owner, room: RoomId) -> Vec<Seq> {
     let mut pinned: Vec<Seq> = Vec::new();
     for (at, event) in owner.log.iter().enumerate() {

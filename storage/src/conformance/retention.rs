@@ -1,4 +1,4 @@
-//! The oldest events leave the store, and what fills it is counted.
+//! Storage usage, and removal of the oldest events.
 
 use std::sync::Arc;
 

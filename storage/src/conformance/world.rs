@@ -1,6 +1,6 @@
-//! Who acts in the cases: people, and an owner that counts as the owner of a shard does.
+//! Fixtures: users, and a simulated shard owner that assigns seqs.
 //!
-//! The owner remembers each event it had stored, so a case can fold them by hand and compare.
+//! The owner records every stored event, and so serves as the reference model.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ pub(super) const OTHER_SHARD: ShardId = ShardId(8);
 pub(super) const NODE: NodeId = NodeId(1);
 /// When the first event of an owner happens.
 pub(super) const DAWN: Timestamp = Timestamp(1_795_435_200_000);
-/// No case makes an event beyond this many.
+/// More events than any case creates.
 pub(super) const MANY: usize = 1_000_000;
 
 /// The owner of one shard.
@@ -45,7 +45,7 @@ pub(super) struct Owner {
 }
 
 impl Owner {
-    /// Activates a shard that nobody had before.
+    /// Activates a shard for the first time.
     pub(super) async fn of(store: &Arc<dyn Store>, shard: ShardId) -> Self {
         let epoch = Epoch(1);
         let active = activate(store, shard, epoch).await;
@@ -95,7 +95,7 @@ impl Owner {
         self.effects.push(effect);
     }
 
-    /// What is staged, as it would be sent.
+    /// The staged events and effects as an append.
     pub(super) fn part(&self) -> ShardAppend {
         ShardAppend {
             shard: self.shard,
@@ -106,14 +106,14 @@ impl Owner {
         }
     }
 
-    /// Counts what is staged as stored.
+    /// Marks the staged events as stored.
     pub(super) fn committed(&mut self) {
         self.head = self.part().new_head();
         self.log.extend(self.staged.drain(..).map(|(event, _)| event));
         self.effects.clear();
     }
 
-    /// Stores what is staged.
+    /// Appends the staged events and effects.
     pub(super) async fn commit(&mut self) {
         let outcome = append(&self.store, self.part()).await;
         assert_eq!(outcome, AppendOutcome::Committed, "{:?}", self.shard);
@@ -158,7 +158,7 @@ impl Owner {
         stored.collect()
     }
 
-    /// Whether `event` has words of a message that is deleted, or was purged after them.
+    /// Whether `event` contains the text of a deleted or subsequently purged message.
     fn is_gone(&self, event: &Event) -> bool {
         let message = event.target().unwrap_or(event.seq);
         let here = || self.log.iter().filter(|other| other.room == event.room);
@@ -241,7 +241,7 @@ pub(super) fn key(number: u128) -> MessageKey {
     MessageKey(uuid::Uuid::from_u128(number))
 }
 
-/// Dice that fall the same way each time: splitmix64.
+/// A deterministic random number generator: splitmix64.
 #[derive(Debug)]
 pub(super) struct Dice(pub(super) u64);
 

@@ -21,15 +21,15 @@ use crate::error::StoreError;
 /// What happens to one append.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AppendFault {
-    /// Nothing is written, and [`StoreError::Append`] is the answer.
+    /// Writes nothing and returns [`StoreError::Append`].
     FailBefore,
-    /// All is written that may be, and [`StoreError::Append`] is the answer.
+    /// Writes as usual, but returns [`StoreError::Append`].
     FailAfter,
-    /// Nothing is written, and the answer is `Ambiguous` for each shard.
+    /// Writes nothing and returns `Ambiguous` for each shard.
     AmbiguousBefore,
-    /// All is written that may be, and the answer is `Ambiguous` for each shard.
+    /// Writes as usual, but returns `Ambiguous` for each shard.
     AmbiguousAfter,
-    /// Another owner takes each shard over before, so that nothing is written.
+    /// Another owner takes over each shard first, so nothing is written.
     TakenOver,
 }
 
@@ -54,7 +54,7 @@ impl fmt::Debug for Delay {
 pub struct Faults {
     appends: Mutex<VecDeque<AppendFault>>,
     pause: watch::Sender<Pause>,
-    /// Appends that still pass the pause.
+    /// How many more appends bypass the pause.
     free_appends: AtomicU64,
     message_pause: watch::Sender<Pause>,
     reads: AtomicBool,
@@ -81,7 +81,7 @@ impl Default for Faults {
 }
 
 impl Faults {
-    /// Lets the next append that has no fault yet meet `fault`.
+    /// Queues `fault` for an upcoming append.
     pub fn next_append(&self, fault: AppendFault) {
         self.appends.lock().push_back(fault);
     }
@@ -97,7 +97,7 @@ impl Faults {
         self.pause.send_modify(|pause| pause.paused = true);
     }
 
-    /// Lets held appends go on, and later ones through.
+    /// Resumes held appends and stops holding new ones.
     pub fn release_appends(&self) {
         self.pause.send_modify(|pause| pause.paused = false);
     }
@@ -124,7 +124,7 @@ impl Faults {
         self.reads.store(fail, Ordering::SeqCst);
     }
 
-    /// Lets only the reads of `what` fail, as [`StoreError::Read`] names it.
+    /// Fails only reads whose [`StoreError::Read`] label is `what`.
     pub fn fail_reads_of(&self, what: Option<&'static str>) {
         *self.reads_of.lock() = what;
     }
@@ -134,12 +134,12 @@ impl Faults {
         self.writes.store(fail, Ordering::SeqCst);
     }
 
-    /// From now on every operation takes as long as `delay` says; at once without it. The first call counts.
+    /// Delays every operation by the result of `delay`. Only the first call has an effect.
     pub fn delay(&self, delay: impl Fn() -> Duration + Send + Sync + 'static) {
         let _ = self.delay.set(Delay(Box::new(delay)));
     }
 
-    /// Takes the time of one operation.
+    /// Sleeps for the injected delay.
     pub(super) async fn take_time(&self) {
         if let Some(Delay(delay)) = self.delay.get() {
             tokio::time::sleep(delay()).await;
@@ -160,7 +160,7 @@ impl Faults {
         wait_while_paused(&self.message_pause).await;
     }
 
-    /// Reads asked for so far.
+    /// The number of reads so far.
     pub fn reads(&self) -> u64 {
         self.asked.load(Ordering::SeqCst)
     }

@@ -1,4 +1,4 @@
-//! Files and their uses in memory, and how effects change it.
+//! Files and their uses in memory, and how effects change them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -75,7 +75,7 @@ pub(super) struct Metadata {
     pub(super) room_preferences: BTreeMap<(UserId, RoomId), RoomPreference>,
     pub(super) follows: BTreeMap<(RoomId, UserId), Follow>,
     pub(super) activity: BTreeMap<RoomId, Timestamp>,
-    /// Each with the time of a reminder that has not been given.
+    /// Each with the time of its pending reminder.
     pub(super) saved: BTreeMap<(UserId, RoomId, Seq), (Saved, Option<Timestamp>)>,
     pub(super) scheduled: BTreeMap<(UserId, MessageKey), Scheduled>,
     pub(super) drafts: BTreeMap<(UserId, RoomId), Draft>,

@@ -12,7 +12,6 @@ use crate::{
     moderation::{EARLIER_REASONS_CHARS_MAX, ModerationEffect, RENAME_ACTION},
 };
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct ModerationMetadata {
     policy: Option<Policy>,

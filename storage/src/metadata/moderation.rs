@@ -1,4 +1,4 @@
-//! The metadata by which a community governs itself.
+//! A community's moderation metadata.
 
 use hubbub_protocol::{
     automod::AutomodRule,
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Policy {
-    /// The roles, sorted by id, without that of everyone.
+    /// The roles, sorted by id, excluding `@everyone`.
     pub roles: Vec<Role>,
     /// The categories that were created or given overwrites. Rooms may name others.
     pub categories: Vec<Category>,
@@ -36,7 +36,7 @@ impl Policy {
         self.roles.get(self.roles.binary_search_by_key(&id, |role| role.id).ok()?)
     }
 
-    /// The same with exactly these roles marked as self-assignable. Stores keep that apart from the document.
+    /// Marks exactly these roles as self-assignable. Stores keep that flag outside the document.
     pub(crate) fn with_self_assignable(mut self, roles: &[RoleId]) -> Self {
         self.roles.iter_mut().for_each(|role| role.self_assignable = roles.contains(&role.id));
         self
@@ -68,9 +68,7 @@ pub enum SanctionKind {
 /// A ban or a timeout. It outlasts the membership, so leaving and joining again does not end it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sanction {
-    /// The community.
     pub community: CommunityId,
-    /// Which of the two it is.
     pub kind: SanctionKind,
     /// The sanctioned user.
     pub user: UserId,
@@ -101,9 +99,7 @@ impl Sanction {
 /// A report that waits for a moderator. Once it is resolved, only its entry in the audit log remains.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The community.
     pub community: CommunityId,
-    /// Its id.
     pub id: EntryId,
     /// Who reported; none for automod.
     pub reporter: Option<UserId>,
@@ -117,7 +113,6 @@ pub struct Report {
     pub reason: String,
     /// The start of a refused message. A stored message is never copied, so that deleting it removes its text.
     pub excerpt: Option<String>,
-    /// When it was made.
     pub created_at: Timestamp,
 }
 
@@ -132,9 +127,7 @@ impl Report {
 /// A moderator's note about a person, or a warning to them. It outlasts the membership.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Note {
-    /// The community.
     pub community: CommunityId,
-    /// Its id.
     pub id: EntryId,
     /// Whom it is about.
     pub user: UserId,
@@ -144,7 +137,6 @@ pub struct Note {
     pub by: Option<UserId>,
     /// The moderator's words.
     pub text: String,
-    /// When it was made.
     pub created_at: Timestamp,
     /// When the person acknowledged a warning.
     pub acknowledged_at: Option<Timestamp>,

@@ -27,15 +27,12 @@ pub enum RequestState {
 /// A room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Room {
-    /// Its id.
     pub id: RoomId,
     /// The community it belongs to; none for conversations.
     pub community: Option<CommunityId>,
     /// What it is for.
     pub kind: RoomKind,
-    /// Its name.
     pub name: String,
-    /// Its topic.
     pub topic: String,
     /// Whether only its own members see it.
     pub private: bool,
@@ -55,7 +52,7 @@ pub struct Room {
     /// Its overwrites, sorted by id. A thread has none and uses its parent's.
     #[serde(default)]
     pub overwrites: Vec<Overwrite>,
-    /// Of a forum, the tags that it offers; of a post, those that it has.
+    /// The tags that a forum offers, or that a post has.
     #[serde(default)]
     pub tags: Vec<String>,
     /// Whether a forum's posts need a tag.
@@ -76,13 +73,12 @@ pub struct Room {
     /// Seconds without a message after which its threads are listed as archived; 0 for never.
     #[serde(default)]
     pub auto_archive_s: Option<u32>,
-    /// Days after which its messages are removed, 0 for never; `None` for as in its community.
+    /// Days after which its messages are removed; 0 for never, `None` to inherit from the community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retention_days: Option<u32>,
     /// Whether links in its messages, and in those of its threads, get previews.
     #[serde(default)]
     pub link_previews: bool,
-    /// When it was created.
     pub created_at: Timestamp,
 }
 

@@ -68,7 +68,6 @@ impl PageCoalescer {
     }
 }
 
-/// One request.
 struct Waiter<'a> {
     all: &'a PageCoalescer,
     key: PageKey,

@@ -87,7 +87,7 @@ pub(super) fn batched(effects: &[Effect]) -> Vec<Statement> {
     statements
 }
 
-/// Takes memberships without roles, a nickname or a timeout into a statement, if there are any.
+/// Drains memberships without roles, a nickname or a timeout into one statement, if there are any.
 fn put_members(members: &mut BTreeMap<(CommunityId, UserId), &Member>) -> Option<Statement> {
     let members = Some(std::mem::take(members)).filter(|members| !members.is_empty())?;
     let column = |of: fn(&Member) -> i64| -> Vec<i64> { members.values().map(|member| of(member)).collect() };

@@ -1,7 +1,6 @@
 //! Reads of the log. A page, with every later event about its messages, is one statement.
 //!
-//! Each statement names the room, so that one partition of the table is looked at; the feed of a shard
-//! alone looks at all, by an index each.
+//! Each statement filters by room, so it reads one partition. Only a shard's feed reads all of them, by index.
 
 use hubbub_protocol::{
     ids::{RoomId, Seq},
@@ -37,8 +36,8 @@ macro_rules! select_redacted {
     };
 }
 
-/// The seq of the room's first event at `$2` or later, as `start`, by bisection: seqs are dense. Where times go
-/// back after one that was too late, it may be one before it.
+/// Selects from the room's first event at `$2` or later, found by bisecting the dense seqs. After an event dated in the
+/// future, it may start earlier.
 macro_rules! from_first_at {
     ($rest:literal) => {
         from_first_at!("sender, uuid_send(client_msg_id), seq, ts", $rest)
@@ -83,7 +82,7 @@ pub(super) const EDITS: &str = select_redacted!(
     "$1",
     "WHERE room_id = $1 AND target = $2 AND seq > target AND kind = 2 ORDER BY seq LIMIT $3"
 );
-/// Pins and unpins. Purges are left in, so that the partial index says the same.
+/// Pins and unpins. Purges are included so that the condition matches the partial index.
 pub(super) const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
 const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0)";
 pub(super) const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
@@ -111,8 +110,8 @@ const PAGE: &str = with_later!(
      AND seq > coalesce((SELECT max(seq) FROM page), $7)) THEN 1 ELSE 0 END, 0, 0, 0, ''::bytea, 2::bigint"
 );
 
-/// Where a page is looked for: at most `.1` before `.0`, and from `.2` on as many as make up `.3`; and
-/// what stands for its first and last seq when it is empty.
+/// The parameters of `PAGE`: up to `[1]` messages before seq `[0]`, then messages from seq `[2]` up to a total of
+/// `[3]`. The last two replace the first and last seq of an empty page.
 fn bounds(window: Window, limit: i64) -> [i64; 6] {
     const END: i64 = i64::MAX;
     match window {
@@ -132,7 +131,7 @@ fn bounds(window: Window, limit: i64) -> [i64; 6] {
     }
 }
 
-/// What a read of messages gave, by what its last column says.
+/// The rows of a message query, grouped by their last column.
 #[derive(Default)]
 struct Parts {
     created: Vec<StoredEvent>,
@@ -168,7 +167,7 @@ impl PostgresStore {
         self.read(what, statement).await?.iter().map(redacted_event).collect()
     }
 
-    /// The messages at `seqs`, in seq order; where there is none, none.
+    /// The messages that exist at `seqs`, in seq order.
     pub(super) async fn read_messages_at(
         &self,
         room: RoomId,
@@ -187,7 +186,7 @@ impl PostgresStore {
         let many = || Statement::of(HEADS).bind(rooms.iter().map(|room| room.to_sql()).collect::<Vec<i64>>());
         let statement = match rooms {
             [] => return Ok(Vec::new()),
-            // It opens one partition; the other, all of them.
+            // This statement opens one partition, while the batched one opens all.
             [room] => one(room),
             _ => many().planned_once(),
         };

@@ -16,9 +16,9 @@ use tokio::{
     time::{Instant, timeout, timeout_at},
 };
 
-/// How long the last primary is tried alone, and how long a later one is waited for once a primary has answered.
+/// How long only the last primary is tried, and how long to wait for a newer one once a primary has responded.
 const HEAD_START: Duration = Duration::from_secs(1);
-/// How long a primary is looked for before a standby is settled for. Less than the timeout of a connection.
+/// How long to look for a primary before falling back to a standby. Shorter than the connection timeout.
 const PRIMARY_WITHIN: Duration = Duration::from_secs(3);
 /// Stands for "no server has been found yet".
 const NONE: usize = usize::MAX;
@@ -77,7 +77,7 @@ impl Hosts {
         }
     }
 
-    /// The same, but settles for a standby. Says whether the server is the only one or a primary.
+    /// The same, but falls back to a standby. Also returns whether the server is the only one or a primary.
     pub(super) async fn connect_to_best(&self) -> Result<(PgConnection, bool), sqlx::Error> {
         if let [only] = &*self.all {
             return Ok((connect_to(only).await?, true));
@@ -109,7 +109,7 @@ impl Hosts {
                         deadline = Some(begun + wait.min(PRIMARY_WITHIN));
                     }
                 }
-                // A server's refusal says more than another's silence.
+                // A refusal is more informative than a timeout.
                 Some((_, Err(error))) if !matches!(failure, Some(sqlx::Error::Database(_))) => {
                     failure = Some(error);
                 }
@@ -140,7 +140,7 @@ async fn ranked(options: &PgConnectOptions) -> Result<(Rank, PgConnection), sqlx
     Ok((Rank { is_primary: role.get(0), is_writable: role.get(1), timeline }, connection))
 }
 
-/// The server's timeline; 0 on a standby, and on a managed server that does not tell.
+/// The server's timeline; 0 on a standby, or on a managed server that hides it.
 pub(super) async fn timeline(connection: &mut PgConnection) -> Result<u32, sqlx::Error> {
     match sqlx::query(TIMELINE).fetch_one(connection).await {
         Ok(row) => Ok(u32::try_from(row.get::<i64, _>(0)).unwrap_or(0)),

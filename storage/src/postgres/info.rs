@@ -14,7 +14,7 @@ use crate::{
     info::{Durability, StoreInfo},
 };
 
-/// The time is read last, after what may have to be looked up on a disk.
+/// The clock is read last, after anything that may need the disk.
 const SETTINGS: &str = "SELECT current_setting('fsync') = 'on', current_setting('full_page_writes') = 'on', \
      current_setting('synchronous_commit'), current_setting('synchronous_standby_names'), \
      to_regclass('schema_version') IS NOT NULL, (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
@@ -47,7 +47,7 @@ async fn read_info(connection: &mut PgConnection) -> Result<StoreInfo, sqlx::Err
 }
 
 impl PostgresStore {
-    /// Reads them over one connection, and changes nothing: tables are neither created nor migrated.
+    /// Reads the store's info over one connection, without creating or migrating tables.
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
@@ -56,7 +56,7 @@ impl PostgresStore {
         let options = url.options().without_logging();
         let mut session = Session::connect(&options, "doctor").await.map_err(failed)?;
         let info = read_info(&mut session.connection).await;
-        // Only closed; an error changes nothing.
+        // An error while closing is harmless.
         let _ = session.connection.close().await;
         info.map_err(failed)
     }

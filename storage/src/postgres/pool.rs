@@ -51,7 +51,6 @@ pub(super) trait Work<T>: Send + 'static {
         false
     }
 
-    /// Runs the work.
     fn run(self, connection: &mut PgConnection) -> impl Future<Output = Result<T, WorkError>> + Send;
 }
 
@@ -249,7 +248,7 @@ impl Inner {
         done
     }
 
-    /// The idle session that was used last; if possible, one whose way of planning need not be changed.
+    /// The most recently used idle session, preferring one that already has the right planning mode.
     fn take_idle(&self, plans_once: bool) -> Option<Session> {
         let mut idle = self.idle.lock();
         match idle.iter().rposition(|session| session.plans_once == plans_once) {

@@ -1,4 +1,4 @@
-//! Reads how far the logs go, for the [`Witness`].
+//! Reads the position of the logs, for the [`Witness`].
 
 use hubbub_protocol::{
     ids::{RoomId, Seq, ShardSeq},
@@ -47,7 +47,7 @@ pub(super) async fn check(connection: &mut PgConnection, witness: &Witness) -> R
     }
     match read(connection, &seen.rooms()).await? {
         Some(position) => Ok(witness.check(&seen, &position)?),
-        // The write fails, and takes the connection with it.
+        // On a standby the write will fail, which discards the connection.
         None => Ok(()),
     }
 }

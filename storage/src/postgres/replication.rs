@@ -16,7 +16,7 @@ use crate::error::StoreError;
 const STATEMENT_WITHIN: Duration = Duration::from_secs(5);
 /// How long a promotion may take, as in `pg_promote`.
 const PROMOTION_WITHIN: Duration = Duration::from_secs(60);
-/// How often, and with what pause, sessions that began before a fence are looked for.
+/// Maximum scans for sessions that predate a fence, and the pause between scans.
 const SWEEPS_MAX: u32 = 50;
 const SWEEP_PAUSE: Duration = Duration::from_millis(100);
 
@@ -95,7 +95,7 @@ impl Server {
     /// Its state, with the values of `secrets`.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn state(&mut self, secrets: &[&str]) -> Result<ServerState, StoreError> {
         let connection = &mut self.connection;
         let read = async {
@@ -121,7 +121,7 @@ impl Server {
     /// How many bytes of the write-ahead log it has written, or as a standby replayed.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn wal_position(&mut self) -> Result<u64, StoreError> {
         let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
         Ok(row.get::<Option<i64>, _>(0).unwrap_or(0).cast_unsigned())
@@ -130,7 +130,7 @@ impl Server {
     /// Whether this user may call [`Server::promote`].
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
         self.ask(MAY_PROMOTE).await
     }
@@ -138,7 +138,7 @@ impl Server {
     /// Whether its commits would wait for a synchronous standby, although none follows it.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn lacks_standby(&mut self) -> Result<bool, StoreError> {
         self.ask(LACKS_STANDBY).await
     }
@@ -150,7 +150,7 @@ impl Server {
     /// Makes a standby the primary, and waits for that.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn promote(&mut self) -> Result<(), StoreError> {
         within(PROMOTION_WITHIN, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
     }
@@ -159,7 +159,7 @@ impl Server {
     /// setting is part of the database, so it survives restarts and failovers.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn fence(&mut self, secret: &str, value: &[u8]) -> Result<(), StoreError> {
         self.alter("SET default_transaction_read_only = on", Some((secret, value))).await?;
         let connection = &mut self.connection;
@@ -182,7 +182,7 @@ impl Server {
     /// Lets new sessions write again.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn lift_fence(&mut self) -> Result<(), StoreError> {
         self.alter("RESET default_transaction_read_only", None).await
     }
@@ -208,7 +208,7 @@ mod tests {
 
     use super::*;
 
-    /// A proxy without a server behind it does this. It counted as a refusal, which ends a node that waits.
+    /// A proxy without a backend does this. It used to count as a refusal, which made a waiting node exit.
     #[tokio::test]
     async fn a_server_that_closes_the_connection_before_its_first_byte_is_away() {
         let listener = TcpListener::bind(("127.0.0.1", hubbub_tests::free_port())).await.expect("a free port");

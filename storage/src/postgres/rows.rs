@@ -1,7 +1,7 @@
-//! Rows and texts as PostgreSQL has them.
+//! PostgreSQL rows, and the escaping of text.
 //!
-//! Its texts have no NUL character. One that comes in is kept as U+E000 `0`, and U+E000 itself, which
-//! no script uses, as U+E000 `1`: so every text comes back as it went in, and equal stays equal.
+//! PostgreSQL text cannot contain NUL. It is stored as U+E000 `0`, and the private-use character U+E000 itself as
+//! U+E000 `1`, so every text round-trips and equality is preserved.
 
 use std::borrow::Cow;
 
@@ -9,10 +9,10 @@ use sqlx::{Row, postgres::PgRow};
 
 use crate::sql::columns::Columns;
 
-/// What stands before a `0` or `1` that stands for something else.
+/// The escape character.
 const MARK: char = '\u{E000}';
 
-/// A text as it is stored.
+/// Escapes a text for storage.
 pub(crate) fn stored_text(text: &str) -> Cow<'_, str> {
     if !text.contains(['\0', MARK]) {
         return Cow::Borrowed(text);
@@ -28,7 +28,7 @@ pub(crate) fn stored_text(text: &str) -> Cow<'_, str> {
     Cow::Owned(stored)
 }
 
-/// The text that was stored.
+/// Unescapes a stored text.
 pub(super) fn read_text(stored: String) -> String {
     if !stored.contains(MARK) {
         return stored;

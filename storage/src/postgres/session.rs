@@ -1,4 +1,4 @@
-//! One connection to the server, set up the way we rely on.
+//! One connection to the server, with the settings that the store requires.
 
 use std::time::{Duration, Instant};
 
@@ -7,20 +7,20 @@ use uuid::Uuid;
 
 use super::hosts::Hosts;
 
-/// Longest that the server works on one statement of ours, and waits for one lock.
+/// Server-side timeouts for one statement and for one lock.
 const STATEMENT_TIMEOUT: &str = "5s";
 const LOCK_TIMEOUT: &str = "2s";
-/// Longest that a transaction of ours stands idle before the server ends it.
+/// The server ends a transaction that is idle for this long.
 const IDLE_IN_TRANSACTION_TIMEOUT: &str = "10s";
-/// Seconds after which the server asks a quiet connection whether we are there, seconds until it asks again, and how
-/// often it does. So no connection is idle for long enough to be dropped by a firewall, and dead clients are noticed.
+/// TCP keepalive: idle seconds, interval in seconds, and probe count. It keeps firewalls from dropping idle
+/// connections, and detects dead clients.
 const KEEPALIVE: [&str; 3] = ["30", "10", "3"];
-/// Longest that making a connection may take: who asks is answered within five seconds, whatever the server does.
+/// Short enough that a caller gets a result within five seconds, whatever the server does.
 pub(super) const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// First key of the shared advisory lock by which a session shows which schema it uses: "hubb" in ASCII.
 pub(super) const STORE_LOCK: i32 = 0x6875_6262;
 
-/// A connection, and the name the server knows it by.
+/// A connection and its `application_name`.
 #[derive(Debug)]
 pub(super) struct Session {
     pub(super) connection: PgConnection,
@@ -31,9 +31,9 @@ pub(super) struct Session {
     pub(super) plans_once: bool,
 }
 
-/// Sets up a session. Another isolation level would break activations, see the page of the store; a
-/// lower `synchronous_commit` than `on` would acknowledge what a crash can take back. A read for a thousand keys
-/// looks costly enough to be compiled, which takes far longer than running it.
+/// Configures a session. Other isolation levels would break activations (see the parent module). With
+/// `synchronous_commit` below `on`, a crash could lose acknowledged writes. JIT is off because compiling a read of a
+/// thousand keys takes far longer than running it.
 const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      set_config('default_transaction_isolation', 'read committed', false), \
      set_config('synchronous_commit', CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') \
@@ -43,7 +43,7 @@ const SET_UP: &str = "SELECT set_config('application_name', $1, false), \
      set_config('tcp_keepalives_interval', $6, false), set_config('tcp_keepalives_count', $7, false), \
      pg_try_advisory_lock_shared($8, hashtext(current_schema())), set_config('jit', 'off', false)";
 
-/// A plan that is kept must walk its indexes, even if it was made while the tables were small. `NULL` resets a setting.
+/// A cached plan must use indexes, even if it was made while the tables were small. `NULL` resets a setting.
 const PLAN_ONCE: &str = "SELECT set_config(name, CASE WHEN $1 THEN value END, false) FROM (VALUES \
      ('plan_cache_mode', 'force_generic_plan'), ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off')) \
      AS setting(name, value)";

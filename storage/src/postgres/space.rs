@@ -26,7 +26,7 @@ use crate::{
 
 /// How long a failed append is reported, unless another one succeeds before.
 const REMEMBER_FAILURE: Duration = Duration::from_secs(10);
-/// A message of 64 KiB that cannot be compressed, of no room: more than is free within the pages that are there.
+/// Inserts an incompressible 64 KiB message in no room, which cannot fit into existing pages.
 const LARGE: &str = "INSERT INTO message (room_id, seq, shard_seq, sender, ts, shard_id, kind, body) \
      SELECT -1, 0, 0, 0, 0, -1, 0, string_agg(sha256(n::text::bytea), '') FROM generate_series(1, 2048) AS s(n)";
 

@@ -1,4 +1,4 @@
-//! What every store promises, on a real server; and what only this one can get wrong.
+//! The conformance suite on a real server, and tests specific to PostgreSQL.
 
 mod faults;
 mod opening;
@@ -29,7 +29,7 @@ async fn fresh() -> (Arc<dyn Store>, PgConnection) {
 
 crate::conformance_tests!(fresh);
 
-/// A store in which `SHARD` is ours.
+/// A store in which `SHARD` is activated.
 async fn ours(config: PostgresConfig) -> (PostgresStore, Database) {
     let database = Database::fresh().await;
     let store = PostgresStore::open(&database.url, config).await.expect("a fresh store opens");

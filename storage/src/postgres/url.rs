@@ -1,4 +1,4 @@
-//! Where a database is, and who we are there: parsed once, and shown without the password.
+//! A database address with credentials: parsed once, and displayed without the password.
 
 use std::{fmt, str::FromStr};
 
@@ -26,7 +26,7 @@ impl PostgresUrl {
         &self.hosts
     }
 
-    /// Where the servers are, as HOST:PORT, except for sockets of this machine.
+    /// The servers' addresses as HOST:PORT, excluding Unix sockets.
     #[must_use]
     pub fn addresses(&self) -> Vec<String> {
         let is_socket =
@@ -34,7 +34,7 @@ impl PostgresUrl {
         self.hosts.all().iter().filter(|options| !is_socket(options)).map(address).collect()
     }
 
-    /// Whether `text` means a PostgreSQL database.
+    /// Whether `text` looks like a PostgreSQL URL.
     #[must_use]
     pub fn is_meant(text: &str) -> bool {
         text.starts_with("postgres://") || text.starts_with("postgresql://")
@@ -45,7 +45,7 @@ impl FromStr for PostgresUrl {
     type Err = String;
 
     /// # Errors
-    /// A sentence that names the remedy and repeats no part of a password.
+    /// The error gives the remedy and contains no part of the password.
     fn from_str(text: &str) -> Result<Self, String> {
         let form = "write it as postgres://USER:PASSWORD@HOST:PORT/DATABASE";
         if !Self::is_meant(text) {
@@ -56,7 +56,7 @@ impl FromStr for PostgresUrl {
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             if name.contains(['@', '/']) {
-                // It is the rest of a password.
+                // This may be the remainder of a password.
                 return Err(format!("the store's URL cannot be read: {form}, with %3F for a ? in the password"));
             }
             if !PARAMETERS.contains(&name) && !name.starts_with("options[") {

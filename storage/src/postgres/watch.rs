@@ -1,4 +1,4 @@
-//! Tells a slow server from a dead connection.
+//! Distinguishes a slow server from a dead connection.
 //!
 //! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_EVERY`] the server is
 //! asked over another connection whether it is working on the request. Waiting requests share one check, since a
@@ -25,10 +25,10 @@ const CHECK_EVERY: Duration = Duration::from_secs(2);
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the server may be unreachable, or wait for its standby: a sender gets its answer within five seconds.
 const UNREACHABLE_MAX: Duration = Duration::from_secs(4);
-/// Longest wait for one piece of work: more than the server takes for two statements that it gives up on.
+/// The timeout for one unit of work: longer than two statement timeouts.
 const WORK_MAX: Duration = Duration::from_secs(12);
 
-/// How long a check serves other requests. Less than [`CHECK_EVERY`], so that it began after them.
+/// How long other requests reuse a check. Less than [`CHECK_EVERY`], so that the check began after they did.
 const SHARED_FOR: Duration = Duration::from_secs(1);
 
 /// The sessions that are running a statement, or finished one within the last second, whose result may be on its way.
@@ -97,7 +97,7 @@ impl Watch {
             // On the heap, since work rarely takes long enough to need it.
             let seen = Box::pin(tokio::time::timeout(CHECK_TIMEOUT, self.session_state(options, name))).await;
             let (lost, after) = match seen {
-                // One that has no connection left is there, too.
+                // A server that is out of connections is still reachable.
                 Ok(Ok(Some(false)) | Err(sqlx::Error::Database(_))) => (LostReason::TooSlow, WORK_MAX),
                 Ok(Ok(Some(true))) => (LostReason::Standby, UNREACHABLE_MAX),
                 Ok(Ok(None)) => (LostReason::Connection, Duration::ZERO),
@@ -117,7 +117,7 @@ impl Watch {
             let asked = Instant::now();
             let rows = sqlx::query(SEEN).fetch_all(&mut session.connection).await?;
             *last = Some((asked, rows.iter().map(|row| (row.get(0), row.get(1))).collect()));
-            // Only closed; an error changes nothing.
+            // An error while closing is harmless.
             let _ = session.connection.close().await;
         }
         Ok(last.as_ref().and_then(|(_, working)| working.get(name).copied()))

@@ -5,7 +5,7 @@ use sqlx::{Row, sqlite::SqliteRow};
 /// A row.
 ///
 /// # Panics
-/// Every method does when the column has another type than the schema gives it: a fault in a statement.
+/// Every method panics if the column has an unexpected type, which is a bug in the statement.
 pub(crate) trait Columns: Send + Sync {
     fn maybe_number(&self, at: usize) -> Option<i64>;
     fn maybe_text(&self, at: usize) -> Option<String>;

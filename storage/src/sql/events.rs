@@ -1,4 +1,4 @@
-//! Rows of the log into events, and events into messages, pins and keys.
+//! Converts log rows into events, and events into messages, pins and keys.
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -16,7 +16,7 @@ use crate::{
     log::{RecentKey, StoredEvent},
 };
 
-/// The form of `body`: this byte, then the push.
+/// The format tag of `body`, followed by the push.
 const BODY_PUSH: u8 = 1;
 
 /// The stored form of a push.
@@ -32,7 +32,7 @@ fn push_of(body: &[u8]) -> Bytes {
     Bytes::copy_from_slice(body.get(1..).unwrap_or_default())
 }
 
-/// An event, of the columns `room_id, seq, shard_seq, kind, sender, ts, body` in this order.
+/// Reads an event from the columns `room_id, seq, shard_seq, kind, sender, ts, body`, in this order.
 pub(crate) fn stored_event(row: &impl Columns) -> Result<StoredEvent, StoreError> {
     let (room, seq) = (RoomId::from_sql(row.number(0)), Seq::from_sql(row.number(1)));
     let number = row.number(3);
@@ -51,7 +51,7 @@ pub(crate) fn stored_event(row: &impl Columns) -> Result<StoredEvent, StoreError
     })
 }
 
-/// The same without text if its message is deleted, which one more column tells.
+/// The same, but redacts the text if an extra column marks the message as deleted.
 pub(crate) fn redacted_event(row: &impl Columns) -> Result<StoredEvent, StoreError> {
     let event = stored_event(row)?;
     let words = if row.number(7) == 0 { None } else { Event::decode(&event.push).ok() };
@@ -79,7 +79,7 @@ fn decoded(event: &StoredEvent) -> Result<Event, StoreError> {
     Event::decode(&event.push).map_err(source)
 }
 
-/// The messages that `created` began, in seq order.
+/// The initial states of the messages in `created`, in seq order.
 pub(crate) fn created_messages(created: &[StoredEvent]) -> Result<Vec<MessageState>, StoreError> {
     let mut states = Vec::with_capacity(created.len());
     for event in created {
@@ -109,7 +109,7 @@ pub(crate) fn apply_events(
     Ok(states)
 }
 
-/// What `marks`, the pins and unpins of a room in seq order, leave pinned, oldest pin first.
+/// Replays a room's pins and unpins in seq order; returns the remaining pins, oldest first.
 pub(crate) fn pinned_messages(marks: &[StoredEvent]) -> Result<Vec<Seq>, StoreError> {
     let mut pins: Vec<Seq> = Vec::new();
     for mark in marks {

@@ -66,7 +66,7 @@ fn file(row: &impl Columns) -> File {
     }
 }
 
-/// Binds the id and what changes on a file's way to being ready.
+/// Binds the id and the columns that processing changes.
 fn progress(statement: Statement, file: &File) -> Statement {
     let shown = &file.attachment;
     let statement =

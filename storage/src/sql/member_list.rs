@@ -19,7 +19,7 @@ use crate::{
     metadata::{Member, User},
 };
 
-/// People who are few enough to be read and sorted, which takes some milliseconds.
+/// Maximum candidates to read and sort directly, which takes a few milliseconds.
 const FEW: usize = 2_000;
 /// The same for a prefix in the order by name. Its matches lie together, so the walk would first pass all earlier names.
 const FEW_BY_NAME: usize = 20_000;

@@ -24,7 +24,7 @@ use crate::{
 /// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.
 const BEGINS: &str = "($4 = '%' OR lower(u.name) LIKE $4 ESCAPE '\\' OR lower(u.display) LIKE $4 ESCAPE '\\')";
 
-/// Whether the nickname of a membership does.
+/// Whether the member's nickname matches it.
 const NICKNAME_BEGINS: &str = "lower(nickname) LIKE $4 ESCAPE '\\'";
 
 /// A pattern for `LIKE … ESCAPE '\'` that matches `prefix` literally, in ASCII lower case.
@@ -37,7 +37,7 @@ pub(super) fn beginning(prefix: Option<&str>) -> String {
 /// Members whose names are compared one by one, in about 2 ms; beyond them, the indexes of names are used.
 const SCAN_MAX: i64 = 2_000;
 
-/// The member at which a scan from `after` ends; `None` if the community ends before.
+/// The member at which a scan from `after` ends; `None` if fewer members remain.
 async fn end_of_scan<D: Database>(
     database: &D,
     community: CommunityId,
@@ -213,7 +213,7 @@ impl<D: Database> MemberStore for D {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(UserId, Grants)>, StoreError> {
-        // One row for all, because a row costs the drivers more than the database.
+        // Aggregate into one row, because rows cost the drivers more than the database.
         let sql = "SELECT string_agg(line, ';') FROM (SELECT CAST(m.user_id AS text) || ':' || \
                    CAST(m.extra_permissions AS text) || ':' || coalesce((SELECT string_agg(CAST(held.role_id AS text), ',') \
                    FROM member_role held WHERE held.community_id = m.community_id AND held.user_id = m.user_id), '') \

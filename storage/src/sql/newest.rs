@@ -22,8 +22,8 @@ pub(crate) fn not_deleted<D: Database>(m: &str, room: &str) -> String {
     )
 }
 
-/// The same, and not purged either. A purge does not name its messages, but it leaves them without text and files, which
-/// no other message is that was written here.
+/// The same, and not purged either. A purge does not list its messages, but they are the only locally written ones with
+/// neither text nor files.
 fn is_shown<D: Database>(m: &str, room: &str) -> String {
     format!(
         "{} AND CASE WHEN {} AND {} THEN (SELECT p.seq FROM message AS p{} WHERE p.room_id = {room} \
@@ -44,7 +44,7 @@ pub(crate) async fn read<D: Database>(database: &D, rooms: &[RoomId]) -> Result<
     if !imported.is_empty() {
         let ends = newest_not_imported(database, &imported, &is_shown::<D>("m", "wanted.value")).await?;
         if !ends.is_empty() {
-            // One that was deleted meanwhile may uncover an imported one.
+            // A concurrent deletion may uncover an imported message.
             found.extend(up_to(database, &ends).await?.into_iter().filter(|(_, (_, is_imported))| !is_imported));
         }
     }
@@ -56,7 +56,7 @@ async fn up_to<D: Database>(
     database: &D,
     ends: &[(RoomId, Seq)],
 ) -> Result<HashMap<RoomId, (NewestMessage, bool)>, StoreError> {
-    // Not a join, for which a plan from the time of a small log would read all of it.
+    // Not a join: a plan made while the log was small would scan all of it.
     let its_row = "FROM message n WHERE n.room_id = newest.room_id AND n.seq = newest.seq";
     let sql = format!(
         "WITH newest AS MATERIALIZED (SELECT wanted.value AS room_id, (SELECT m.seq FROM message m \

@@ -16,14 +16,15 @@ use crate::{
 const WHAT: &str = "old events";
 /// Tables whose rows belong to one message, and have an index on room and seq.
 const OF_MESSAGES: [&str; 4] = ["message", "file_use", "notification", "notification_deferred"];
-/// Those that are indexed by user only, and so are gone through once.
+/// Tables that are indexed only by user, and are therefore scanned just once.
 const OF_USERS: [&str; 2] = ["mention", "saved_message"];
 
 fn amount(row: &impl Columns, at: usize) -> Amount {
     Amount { count: row.count(at), bytes: row.count(at + 1) }
 }
 
-/// What follows once no event up to `to` is left. The purges that reached no further get a target, so that reads skip them.
+/// The final statements, once no event up to `to` is left. Purges within that range get a target, so that reads skip
+/// them.
 async fn conclusion<D: Database>(database: &D, room: RoomId, to: Seq) -> Result<Vec<Statement>, StoreError> {
     let purges = format!(
         "SELECT seq, body FROM message{} WHERE room_id = $1 AND kind IN (4, 7, 8) AND kind = 4 AND target IS NULL",

@@ -113,12 +113,12 @@ pub(crate) fn member(row: &impl Columns) -> Member {
     }
 }
 
-/// The numbers of a list with commas.
+/// Parses comma-separated numbers.
 pub(crate) fn listed(text: &str) -> impl Iterator<Item = i64> {
     text.split(',').filter_map(|number| number.parse().ok())
 }
 
-/// Role ids as a list with commas; `None` for no roles.
+/// Comma-separated role ids; `None` for no roles.
 pub(crate) fn roles_text(roles: &[RoleId]) -> Option<String> {
     let numbers: Vec<String> = roles.iter().map(|role| role.to_sql().to_string()).collect();
     (!roles.is_empty()).then(|| numbers.join(","))

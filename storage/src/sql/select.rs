@@ -62,7 +62,7 @@ pub(super) fn numbers(numbers: impl Iterator<Item = i64>) -> Value {
     Value::Numbers(numbers.collect())
 }
 
-/// The first text that starts with `prefix` in ASCII lower case, and one after the last.
+/// The half-open range of texts that start with `prefix` in ASCII lower case.
 pub(super) fn name_range(prefix: &str) -> [String; 2] {
     let first = prefix.to_ascii_lowercase();
     [first.clone(), format!("{first}{}", char::MAX)]

@@ -1,16 +1,15 @@
-//! A statement as a value: its text, and what is bound to it.
+//! A statement as a value: its SQL and its parameters.
 //!
-//! Texts number their parameters (`$1`, `$2` …), which both of our databases read. Whatever comes from
-//! outside is bound and never part of a text.
+//! Parameters are numbered (`$1`, `$2` …), which both databases support. External input is always bound, never
+//! interpolated.
 
 use std::borrow::Cow;
 
-/// One statement.
 #[derive(Debug, Clone)]
 pub(crate) struct Statement {
     pub(crate) sql: Cow<'static, str>,
     pub(crate) values: Vec<Value>,
-    /// What is taken when the statement violates a unique index; a failure of the database's if `None`.
+    /// What to report as taken on a unique violation. With `None`, that is a database failure.
     pub(crate) taken: Option<&'static str>,
     pub(crate) planning: Planning,
 }
@@ -24,7 +23,7 @@ pub(crate) enum Planning {
     Once,
 }
 
-/// What is bound to a parameter.
+/// A parameter value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Value {
     Number(Option<i64>),
@@ -46,20 +45,19 @@ impl Statement {
         self
     }
 
-    /// The same with more text.
+    /// Appends more SQL.
     pub(crate) fn then(mut self, sql: &str) -> Self {
         self.sql.to_mut().push_str(sql);
         self
     }
 
-    /// The same, prepared anew each time.
+    /// Prepares the statement on every use.
     pub(crate) fn uncached(mut self) -> Self {
         self.planning = Planning::EachTime;
         self
     }
 
-    /// The same, with one plan for all values. PostgreSQL takes far longer to plan a statement for all partitions of
-    /// the log than to run it.
+    /// Uses one generic plan. PostgreSQL takes far longer to plan a statement over all log partitions than to run it.
     pub(crate) fn planned_once(mut self) -> Self {
         self.planning = Planning::Once;
         self

@@ -23,8 +23,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-/// Events counted beyond a stored tally before it is replaced: about 25 KB to read, a few pages, where
-/// a write costs a sync of the disk.
+/// New events after which a stored tally is replaced. Reading fewer (about 25 KB) is cheaper than a synced write.
 const SAVE_AFTER: u64 = 64;
 /// Messages read at once where they have to be counted one by one.
 const PAGE: usize = 500;
@@ -37,11 +36,11 @@ struct Tally {
     messages: u64,
     /// How many of them are deleted.
     deleted: u64,
-    /// When the newest that is not was written.
+    /// When the newest undeleted message was written.
     last_ts: Option<Timestamp>,
     /// Whether that one was imported after later events, so that an earlier one may have a later date.
     is_out_of_order: bool,
-    /// Whether many were deleted at once: which, no column says.
+    /// Whether the room has had a purge. No column identifies the purged messages.
     purged: bool,
 }
 
@@ -84,7 +83,7 @@ async fn load<D: Database>(database: &D, room: RoomId) -> Result<Tally, StoreErr
     Ok(rows.first().map_or_else(Tally::default, tally))
 }
 
-/// The tally of all there is, from one of a part of it.
+/// Extends a partial tally to the end of the room.
 async fn count_from<D: Database>(database: &D, room: RoomId, known: Tally) -> Result<Tally, StoreError> {
     let sql = format!(
         "SELECT max(seq), count(*) FILTER (WHERE kind = 1), (SELECT count(DISTINCT d.target) FROM message AS d{} \
@@ -129,7 +128,7 @@ async fn count_one_by_one(store: &impl LogStore, room: RoomId) -> Result<(u64, O
 }
 
 fn save(room: RoomId, tally: Tally) -> Statement {
-    // Two who counted at once keep the longer count.
+    // Of two concurrent tallies, keep the one with the higher seq.
     let sql = "INSERT INTO room_tally (room_id, seq, messages, last_ts) VALUES ($1, $2, $3, $4) \
                ON CONFLICT (room_id) DO UPDATE \
                SET seq = excluded.seq, messages = excluded.messages, last_ts = excluded.last_ts \

@@ -1,5 +1,4 @@
-//! What the tests of both SQL stores use: messages of one room, every statement that runs often, and an
-//! ear for what the driver sends.
+//! Test helpers for both SQL stores: sample messages, a workload of all hot statements, and a statement recorder.
 
 use std::{
     collections::BTreeSet,
@@ -54,7 +53,7 @@ pub(crate) async fn run_all(store: &impl Store) {
     change_the_metadata(store).await;
 }
 
-/// What deciding notifications and the timers run.
+/// Runs the statements of notification processing and timers.
 async fn notify(store: &impl Store) {
     let (now, filter) = (Timestamp(1), ThreadFilter::default());
     store.levels_of(&[ADA], &[ROOM]).await.expect("a read");
@@ -78,19 +77,19 @@ async fn notify(store: &impl Store) {
     store.delete_draft(ADA, ROOM, now).await.expect("a write");
 }
 
-/// Collects the statements that the driver tells of.
+/// Collects the statements that the driver logs.
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Statements(Arc<Mutex<BTreeSet<String>>>);
 
 impl Statements {
-    /// Hears what is sent from now on.
+    /// Starts recording.
     pub(crate) fn listen() -> Self {
         let statements = Self::default();
         tracing::subscriber::set_global_default(statements.clone()).expect("the only subscriber of this test");
         statements
     }
 
-    /// Those that read or change rows that are there.
+    /// The recorded statements that read or change existing rows.
     pub(crate) fn planned(&self) -> Vec<String> {
         let verbs = ["SELECT ", "UPDATE ", "DELETE ", "WITH "];
         let heard = self.0.lock().expect("no panic");

@@ -1,7 +1,6 @@
-//! Copies the journal into the file beside the writer, while events arrive in bulk.
+//! Checkpoints the journal in the background during bulk appends.
 //!
-//! The writer still makes its own checkpoint when the journal is full, and every commit waits for that. What has been
-//! copied here before makes that one short.
+//! The writer still checkpoints when the journal is full, which blocks commits. Background checkpoints keep that short.
 
 use std::sync::{
     Arc,

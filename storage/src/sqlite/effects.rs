@@ -16,7 +16,7 @@ const MARKERS: &str = "INSERT INTO user_room (user_id, room_id, read_seq) \
     ON CONFLICT (user_id, room_id) DO UPDATE SET read_seq = excluded.read_seq \
     WHERE excluded.read_seq > user_room.read_seq";
 
-/// Takes `rows` into a statement, if there are any.
+/// Drains `rows` into one statement, if there are any.
 fn insert(sql: &'static str, rows: &mut Vec<impl Serialize>) -> Option<Statement> {
     let rows = Some(std::mem::take(rows)).filter(|rows| !rows.is_empty())?;
     Some(Statement::of(sql).bind(serde_json::to_string(&rows).unwrap_or_default().as_str()))

@@ -12,7 +12,7 @@ use sqlx::{AssertSqlSafe, SqliteConnection};
 use super::WorkError;
 use crate::{append::ShardAppend, sql::events::body_of};
 
-/// Most events of such an append: one statement text for each number of them is kept prepared.
+/// Maximum events per fast append. Each count needs its own prepared statement.
 pub(super) const EVENTS_MAX: usize = 32;
 /// Error of the trigger for a row whose fence does not match.
 const FENCED: &str = "fenced";

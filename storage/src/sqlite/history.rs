@@ -1,8 +1,7 @@
 //! Reads of the log.
 //!
-//! Where a partial index is what keeps a read from going through the whole room, the statement names
-//! it: without statistics SQLite prefers the primary key, and a page of a large room would cost as
-//! much as the room.
+//! Statements that depend on a partial index name it: without statistics SQLite prefers the primary key, and would scan
+//! the whole room for one page.
 
 use hubbub_protocol::{
     ids::{MessageKey, RoomId, Seq, ShardSeq, UserId},
@@ -23,7 +22,7 @@ use crate::{
     },
 };
 
-/// What every read of events selects, in the order in which [`stored_event`] takes it.
+/// Selects events in the column order of [`stored_event`].
 macro_rules! select {
     ($rest:literal) => {
         concat!("SELECT room_id, seq, shard_seq, kind, sender, ts, body FROM message ", $rest)
@@ -256,8 +255,8 @@ async fn any(
     Ok(row.get::<i64, _>(0) != 0)
 }
 
-/// The seq of the room's first event at `since` or later, by bisection: seqs are dense. Where times go back after
-/// one that was too late, it may be one before it.
+/// The seq of the room's first event at `since` or later, found by bisecting the dense seqs. After an event dated in
+/// the future, the result may be earlier.
 async fn first_at(connection: &mut SqliteConnection, room: RoomId, since: Timestamp) -> Result<i64, sqlx::Error> {
     let row = sqlx::query("SELECT max(seq) FROM message WHERE room_id = ?").bind(room.to_sql());
     let head = row.fetch_one(&mut *connection).await?.get::<Option<i64>, _>(0).unwrap_or(0);
@@ -266,7 +265,7 @@ async fn first_at(connection: &mut SqliteConnection, room: RoomId, since: Timest
         let middle = low + (high - low) / 2;
         let row = sqlx::query("SELECT ts FROM message WHERE room_id = ? AND seq = ?");
         let row = row.bind(room.to_sql()).bind(middle).fetch_optional(&mut *connection).await?;
-        // Retention has removed what is missing.
+        // A missing row was removed by retention.
         if row.is_none_or(|row| row.get::<i64, _>(0) < since.0) { low = middle + 1 } else { high = middle }
     }
     Ok(low)

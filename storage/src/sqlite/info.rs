@@ -26,7 +26,7 @@ async fn read_info(connection: &mut SqliteConnection) -> Result<StoreInfo, sqlx:
 }
 
 impl SqliteStore {
-    /// Reads them from the file of a stopped node, without migrating its schema.
+    /// Reads the store's info from a stopped node's file, without migrating it.
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
@@ -36,19 +36,19 @@ impl SqliteStore {
         let options = options(file).create_if_missing(false).disable_statement_logging();
         let mut connection = SqliteConnection::connect_with(&options).await.map_err(failed)?;
         let info = read_info(&mut connection).await;
-        // What could not be closed is found by the next start.
+        // If closing fails, the next start recovers the journal.
         let _ = connection.close().await;
         info.map_err(failed)
     }
 
-    /// The writing connection is the one that says how durable writes are.
+    /// Uses the writing connection, whose settings determine durability.
     pub(super) async fn writer_info(&self) -> Result<StoreInfo, sqlx::Error> {
         let mut writer = self.writer.lock().await;
         let writer = writer.as_mut().ok_or(sqlx::Error::PoolClosed)?;
         read_info(writer.connection().await).await
     }
 
-    /// A write that is brought to disk and changes nothing; see [`SqliteStore::check`] for what a success may not hide.
+    /// A synced no-op write. Recent failures are still reported: see [`SqliteStore::check`].
     pub(super) async fn probe(&self) -> Result<(), StoreError> {
         if self.failed.lock().is_some() {
             return self.check().await;

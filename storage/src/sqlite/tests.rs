@@ -1,5 +1,4 @@
-//! What only this store can get wrong, and the suite that every store passes cannot see: its one
-//! writer, its file, its queries.
+//! Tests specific to SQLite: its single writer, its file and its query plans.
 
 mod deleted;
 mod faults;
@@ -14,7 +13,7 @@ use super::{SqliteStore, open};
 use crate::log::LogStore;
 pub(super) use crate::sql::testing::{EPOCH, ROOM, SHARD, messages};
 
-/// A store in which `SHARD` is ours.
+/// A store in which `SHARD` is activated.
 async fn ours(pragmas: &[(&'static str, &'static str)]) -> (SqliteStore, TempDir) {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");

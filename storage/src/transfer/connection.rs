@@ -15,7 +15,6 @@ const VALUES_MAX: usize = 1_000;
 /// Removes a secret unless it has the given value; NULL matches no secret.
 const REMOVE_SECRET: &str = "DELETE FROM secret WHERE name = $1 AND bytes IS DISTINCT FROM $2";
 
-/// The connection.
 #[derive(Debug)]
 pub(crate) enum StoreConnection {
     Sqlite(SqliteConnection),

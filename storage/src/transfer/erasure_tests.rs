@@ -1,6 +1,6 @@
-//! Makes whoever adds a column for text decide what becomes of it when its author is erased.
+//! Requires an erasure policy for every text column.
 //!
-//! `tests/tests/product/erasure.rs` plants a marker in each field that a person can write, and checks that it goes.
+//! `tests/tests/product/erasure.rs` plants a marker in each user-writable field, and checks that it is erased.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ const ERASED: &str = "\
     mail_address.language imported.ext draft.body room.name room.topic room.category user_account.bio \
     user_account.pronouns user_account.time_zone member.nickname member_note.body";
 
-/// These stay, and the result of an erasure says so. So do the names and topics of a community's own rooms.
+/// These are kept and listed in an erasure's result, as are the names and topics of a community's rooms.
 const LISTED: &str = "\
     community.name community.description community.avatar room.tags policy.body integration.body audit_entry.name \
     audit_entry.changes security_log.body claim.body";

@@ -16,7 +16,6 @@ pub(crate) enum Kind {
     Flag,
 }
 
-/// One table.
 #[derive(Debug)]
 pub(super) struct Table {
     pub(super) name: &'static str,
@@ -29,7 +28,6 @@ const fn table(name: &'static str, columns: &'static [(&'static str, Kind)]) -> 
     Table { name, columns, by_room: false }
 }
 
-/// All of them.
 pub(super) const TABLES: &[Table] = &[
     table("shard_fence", &[("shard_id", Number), ("epoch", Number), ("owner", Number), ("head", Number)]),
     Table {

@@ -1,4 +1,4 @@
-//! The stores that need no server, as their users see them.
+//! Tests of the stores that need no server, through their public API.
 
 mod crash;
 mod mem;

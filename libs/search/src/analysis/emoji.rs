@@ -1,10 +1,10 @@
-//! Emoji: where one ends, and what it is called.
+//! Emoji boundaries and names.
 
 use super::{Language, fold, is_function_word};
 
-/// What asks for an emoji to be shown in colour or as text.
+/// Variation selectors for emoji and text presentation.
 const SELECTORS: [char; 2] = ['\u{fe0f}', '\u{fe0e}'];
-/// Joins emoji into one.
+/// The zero-width joiner.
 const JOINER: char = '\u{200d}';
 
 /// The length of the emoji that `text` begins with, in bytes.
@@ -33,7 +33,7 @@ pub(super) fn length(text: &str) -> Option<usize> {
     emojis::get(plain(&text[..end]).as_str()).or_else(|| emojis::get(&text[..first.len_utf8()])).map(|_| end)
 }
 
-/// Whether an emoji may begin with `c`. All others save the look into the table.
+/// Whether an emoji may begin with `c`. Saves a table lookup for other characters.
 const fn may_begin(c: char) -> bool {
     matches!(c, '\u{a9}' | '\u{ae}' | '\u{203c}'..='\u{3299}' | '\u{1f000}'..='\u{1faff}')
 }
@@ -42,7 +42,7 @@ const fn is_flag_letter(c: char) -> bool {
     matches!(c, '\u{1f1e6}'..='\u{1f1ff}')
 }
 
-/// `emoji` without selectors and colours of skin.
+/// `emoji` without variation selectors and skin tones.
 pub(super) fn plain(emoji: &str) -> String {
     let kept = |c: &char| !SELECTORS.contains(c) && !matches!(c, '\u{1f3fb}'..='\u{1f3ff}');
     emoji.chars().filter(kept).collect()

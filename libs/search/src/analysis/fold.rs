@@ -1,4 +1,4 @@
-//! Makes the same of what reads the same: case, accents, widths, ligatures.
+//! Folds case, accents, widths and ligatures, so that equivalent spellings compare equal.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,7 @@ use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed}
 const COMPOSE: ComposingNormalizerBorrowed<'static> = ComposingNormalizerBorrowed::new_nfkc();
 const DECOMPOSE: DecomposingNormalizerBorrowed<'static> = DecomposingNormalizerBorrowed::new_nfkd();
 
-/// Longest word in characters. What is longer is found by its beginning: encoded data, mostly.
+/// Maximum word length in characters. Longer words, mostly encoded data, are truncated.
 const WORD_CHARS_MAX: usize = 64;
 
 /// `word` without case and accents.
@@ -28,7 +28,7 @@ pub(super) fn folded(word: &str) -> String {
     }
 }
 
-/// `word` in small letters with its accents, as stemmers want it.
+/// `word` in lower case with its accents, as stemmers expect it.
 pub(super) fn lower(word: &str) -> String {
     if word.is_ascii() { word.to_ascii_lowercase() } else { composed(&word.to_lowercase()).into_owned() }
 }
@@ -38,8 +38,8 @@ pub(super) fn composed(text: &str) -> Cow<'_, str> {
     COMPOSE.normalize(text)
 }
 
-/// Accents and other marks of alphabets that are read without them, and what cannot be seen. Marks of other scripts are
-/// letters of their own.
+/// Whether folding drops `c`: invisible characters, and marks in alphabets that are readable without them. In other
+/// scripts, marks count as letters.
 const fn is_dropped(c: char) -> bool {
     matches!(c,
         '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{483}'..='\u{489}' | '\u{591}'..='\u{5c7}' | '\u{610}'..='\u{61a}'
@@ -47,7 +47,7 @@ const fn is_dropped(c: char) -> bool {
         | '\u{fe00}'..='\u{fe0f}')
 }
 
-/// What letters without a decomposition are written as by those who do not have them.
+/// The usual transliteration of a letter that has no decomposition.
 const fn letters_for(c: char) -> Option<&'static str> {
     Some(match c {
         'ß' => "ss",

@@ -1,35 +1,27 @@
-//! Languages: which one a text is in, and what the forms of a word have in common there.
+//! Language detection and stemming.
 //!
-//! The language is told by the small words that every sentence has. A text without any, or with as many English ones, is
-//! taken for English.
+//! The language is detected from function words. A text without any, or a tie with English, counts as English.
 
 use std::{collections::HashMap, sync::LazyLock};
 
 use frostem::{Algorithm, Stemmer};
 
-/// A language written in Latin letters. Words in other scripts tell theirs themselves.
+/// A language written in Latin letters. For other words, the script determines the language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) enum Language {
-    /// English, and all that is not told.
+    /// Also the fallback.
     #[default]
     English,
-    /// German.
     German,
-    /// French.
     French,
-    /// Spanish.
     Spanish,
-    /// Italian.
     Italian,
-    /// Portuguese.
     Portuguese,
-    /// Dutch.
     Dutch,
-    /// Swedish.
     Swedish,
 }
 
-/// The small words of each language, without accents. Those that are common words of English as well are left out.
+/// The function words of each language, without accents, except those that are also common English words.
 const FUNCTION_WORDS: [(Language, &str); 8] = [
     (
         Language::English,
@@ -91,7 +83,7 @@ const LETTERS: [(&[char], Language); 6] = [
     (&['ò', 'ì'], Language::Italian),
 ];
 
-/// The small words, each with a bit for each of its languages.
+/// Maps each function word to a bit set of its languages.
 static LANGUAGES_OF: LazyLock<HashMap<&str, u8>> = LazyLock::new(|| {
     let mut languages = HashMap::new();
     for (language, words) in FUNCTION_WORDS {
@@ -102,13 +94,12 @@ static LANGUAGES_OF: LazyLock<HashMap<&str, u8>> = LazyLock::new(|| {
     languages
 });
 
-/// Whether `word`, as it is folded, is one of the small words of `language`.
+/// Whether the folded `word` is a function word of `language`.
 pub(crate) fn is_function_word(word: &str, language: Language) -> bool {
     LANGUAGES_OF.get(word).is_some_and(|languages| languages & language.bit() != 0)
 }
 
 impl Language {
-    /// Every language.
     pub(crate) const ALL: [Self; 8] = [
         Self::English,
         Self::German,
@@ -124,7 +115,7 @@ impl Language {
         1 << self as u8
     }
 
-    /// The language of a text of these words, each folded and, where that is something else, with its accents.
+    /// Detects the language of these words, each given folded and, if that differs, with its accents.
     pub(super) fn of<'a>(words: impl Iterator<Item = (&'a str, Option<&'a str>)>) -> Self {
         let mut votes = [0_u32; 8];
         for (folded, accented) in words {
@@ -161,8 +152,8 @@ impl Language {
         }
     }
 
-    /// What `word` has in common with its other forms in a text in this language: behind the language's letter, since
-    /// another language may make a different word of it (`number` would be `numb` in German).
+    /// The stem of `word`, prefixed with the language's letter because stems of different languages may collide: in
+    /// German, `number` stems to `numb`.
     pub(super) fn stem(self, word: &str, lower: &str) -> String {
         let (letter, algorithm) = match lower.chars().next() {
             _ if !lower.chars().all(char::is_alphabetic) => return as_it_is(word),
@@ -185,7 +176,7 @@ pub(super) fn part(word: &str) -> String {
     }
 }
 
-/// The stem of what has no forms.
+/// The stem of a token that has no inflections.
 pub(super) fn as_it_is(word: &str) -> String {
     format!("x{word}")
 }

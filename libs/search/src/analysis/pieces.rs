@@ -1,4 +1,4 @@
-//! Cuts a text into words, runs of characters without blanks, and emoji.
+//! Splits a text into words, runs of unspaced script, and emoji.
 
 use std::ops::Range;
 
@@ -10,15 +10,14 @@ use icu_properties::{
 
 use super::emoji;
 
-/// What is behind an apostrophe and belongs to the word before it: `dog's`, `don't`, `we're`.
+/// Suffixes that follow an apostrophe: `dog's`, `don't`, `we're`.
 const ENDINGS: [&str; 7] = ["s", "t", "m", "re", "ve", "ll", "d"];
 
-/// What kind of thing a piece is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// Letters and digits, with what joins the parts of an identifier or a version.
+    /// Letters and digits, including the separators within an identifier or a version.
     Word,
-    /// Characters of a script that puts no blanks between words.
+    /// Characters of a script without spaces between words.
     Unspaced,
     /// One emoji, however many characters it is made of.
     Emoji,
@@ -26,20 +25,18 @@ pub(super) enum Kind {
     Mention,
 }
 
-/// A piece of a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Piece<'a> {
-    /// What it is.
     pub(super) kind: Kind,
     /// As it is written.
     pub(super) text: &'a str,
-    /// Its characters in the whole text.
+    /// Its character range in the text.
     pub(super) at: Range<u32>,
-    /// Whether nothing but a hyphen stands between it and the word before: `Wi-Fi`.
+    /// Whether only a hyphen separates it from the previous word: `Wi-Fi`.
     pub(super) is_hyphenated: bool,
 }
 
-/// The pieces of `text`, in order. What stands between them finds nothing.
+/// The pieces of `text`, in order. The characters between them are not searchable.
 pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
     let (mut pieces, mut rest, mut at) = (Vec::<Piece<'_>>::new(), text, 0);
     let mut hyphen_at = None;
@@ -60,7 +57,7 @@ pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
     pieces
 }
 
-/// What `rest` begins with, and how many bytes belong to it: at least `first`.
+/// The kind and byte length of the first piece of `rest`, which includes at least `first`.
 fn first_piece(rest: &str, first: char) -> (Option<Kind>, usize) {
     if first == '<'
         && let Some(length) = mention(rest)
@@ -80,7 +77,7 @@ fn first_piece(rest: &str, first: char) -> (Option<Kind>, usize) {
     }
 }
 
-/// A mention as the index has it: an id can be spelled in more than one way.
+/// The canonical form of a mention, since an id has several spellings.
 pub(super) fn canonical_mention(mention: &str) -> Option<String> {
     let (sign, id) = mention.strip_suffix('>')?.split_at_checked(2)?;
     // Ids of all kinds are written alike.
@@ -97,7 +94,7 @@ fn mention(rest: &str) -> Option<usize> {
 
 /// The length of the word that `rest` begins with.
 fn word(rest: &str) -> usize {
-    // Most words are nothing but plain letters.
+    // Fast path for plain ASCII words.
     let plain = rest.bytes().take_while(u8::is_ascii_alphanumeric).count();
     let (mut end, mut before) = (plain, rest[..plain].chars().next_back().unwrap_or(' '));
     for (at, c) in rest[plain..].char_indices().map(|(at, c)| (plain + at, c)) {
@@ -119,7 +116,7 @@ fn word(rest: &str) -> usize {
     }
 }
 
-/// Whether `c` joins what stands before it to what comes after it.
+/// Whether `c` joins its neighbours into one word.
 fn joins(before: char, c: char, after: &str) -> bool {
     let next = after.chars().next().unwrap_or(' ');
     match c {
@@ -144,7 +141,7 @@ fn is_mark(c: char) -> bool {
         || c > '\u{2ff}' && GeneralCategoryGroup::Mark.contains(CodePointMapData::<GeneralCategory>::new().get(c))
 }
 
-/// Whether `c` belongs to a script without blanks between words, or to Hangul, whose words carry endings of many kinds.
+/// Whether `c` belongs to a script without spaces, or to Hangul, whose words take many suffixes.
 const fn is_unspaced(c: char) -> bool {
     matches!(c,
         '\u{e01}'..='\u{e3e}' | '\u{e40}'..='\u{e4e}' // Thai

@@ -1,4 +1,4 @@
-//! Remembers the stems of words: a few thousand make up most of what people write.
+//! A stem cache: a few thousand words make up most text.
 
 use std::{
     collections::HashMap,
@@ -12,7 +12,7 @@ use super::{
     units::{Source, Unit},
 };
 
-/// Words that are remembered, some 5 MB of them.
+/// Maximum words cached, about 5 MB.
 const WORDS_MAX: usize = 50_000;
 /// Parts of identifiers have stems of their own, whatever the language.
 const PARTS: usize = Language::ALL.len();
@@ -27,13 +27,12 @@ pub(super) struct Stems {
 }
 
 impl Stems {
-    /// The stems that all texts share, unless another thread is using them. Nobody waits: that thread may have the lowest
-    /// priority.
+    /// The shared cache, unless it is in use. Never blocks, because its holder may have the lowest priority.
     pub(super) fn shared() -> Option<MutexGuard<'static, Self>> {
         KNOWN.try_lock()
     }
 
-    /// What `unit` is found by in a text in `language`.
+    /// The stem of `unit` in a text in `language`.
     pub(super) fn of(&mut self, unit: &Unit, language: Language) -> Arc<str> {
         let kind = match unit.source {
             Source::Word | Source::Compound => language as usize,

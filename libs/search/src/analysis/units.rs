@@ -29,10 +29,8 @@ pub(super) enum Source {
     Sign,
 }
 
-/// A unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Unit {
-    /// Where it comes from.
     pub(super) source: Source,
     /// Without case and accents.
     pub(super) word: String,
@@ -40,7 +38,7 @@ pub(super) struct Unit {
     pub(super) accented: Option<String>,
     /// Its word position.
     pub(super) position: u32,
-    /// Its characters in the text.
+    /// Its character range in the text.
     pub(super) at: Range<u32>,
 }
 

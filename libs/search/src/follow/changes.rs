@@ -1,4 +1,4 @@
-//! From events to the messages that they changed, each in its present state.
+//! Maps events to the current state of the messages that they changed.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -22,32 +22,30 @@ use crate::{
 
 /// Messages read at once.
 const PAGE: usize = 100;
-/// So many messages of a room that stand near each other are read in one go.
+/// Minimum number of nearby messages in a room to read as one page.
 const NEAR_MIN: usize = 3;
 
 /// A message that changed.
 #[derive(Debug)]
 pub(super) struct Changed {
-    /// The message.
     pub(super) key: Key,
-    /// As it is searched now.
+    /// Its current searchable form.
     pub(super) document: Option<Document>,
-    /// Whether it was there before.
+    /// Whether an older version may be indexed.
     pub(super) replaces: bool,
 }
 
-/// What some events of a feed did.
+/// The combined effect of a run of events.
 #[derive(Debug, Default)]
 struct Effects {
-    /// New messages, with what happened to them since.
+    /// New messages, with later events applied.
     created: HashMap<Key, MessageState>,
-    /// Older messages that something happened to.
+    /// Older messages that changed.
     touched: BTreeSet<Key>,
     /// Ranges of messages that were deleted together.
     purged: Vec<(RoomId, Seq, Seq)>,
     /// Where retention has cut rooms. Their messages may have left the store already.
     cuts: Vec<(RoomId, Seq)>,
-    /// Rooms with another name.
     renamed: Vec<RoomId>,
 }
 
@@ -100,7 +98,7 @@ impl Effects {
 }
 
 impl Follower {
-    /// The messages that `events` changed, and the rooms that have another name.
+    /// The messages that `events` changed, and the rooms that they renamed.
     pub(super) async fn changes(
         &self,
         events: Vec<StoredEvent>,
@@ -111,7 +109,7 @@ impl Follower {
         Ok((self.changed_by(effects).await?, renamed))
     }
 
-    /// These messages as they are now.
+    /// Reads the current state of these messages.
     pub(super) async fn reread(&self, touched: BTreeSet<Key>) -> Result<Vec<Changed>, StoreError> {
         self.changed_by(Effects { touched, ..Effects::default() }).await
     }
@@ -162,7 +160,7 @@ impl Follower {
     }
 }
 
-/// The message as it is searched. One that cannot be read must not keep all others from being found.
+/// The searchable form of a message. A failure to analyse one must not stop the others from being indexed.
 fn document(message: &MessageState, place: Option<&Place>, replaces: bool) -> Changed {
     let key = (message.room, message.seq);
     let document = catch_unwind(AssertUnwindSafe(|| place.and_then(|place| Document::of(message, place))));

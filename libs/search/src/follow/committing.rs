@@ -16,16 +16,16 @@ use crate::{
     tail::Tail,
 };
 
-/// What searches look at: a commit, and what came after it. Both change together.
+/// The state that searches read: a commit and the tail after it. Both change together.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct View {
-    /// The index; none before it could be opened.
+    /// `None` until the index has been opened.
     pub(crate) segments: Option<Arc<Segments>>,
-    /// What is not in it yet.
+    /// Changes that are not committed yet.
     pub(crate) tail: Arc<Tail>,
 }
 
-/// The index as it is written.
+/// The write side of the index.
 pub(super) struct Committer {
     folder: PathBuf,
     bits: ShardBits,
@@ -45,7 +45,7 @@ impl Committer {
         Self { folder, bits, open: Mutex::new(None), bytes: AtomicU64::new(0), pace: Arc::default() }
     }
 
-    /// Opens the index, and begins a new one in place of one that cannot be opened.
+    /// Opens the index, or replaces it with an empty one if that fails.
     pub(super) fn open(&self) -> tantivy::Result<(Segments, Watermarks)> {
         self.try_open().or_else(|error| {
             tracing::warn!(%error, "the search index cannot be opened; it is made anew");
@@ -68,12 +68,12 @@ impl Committer {
         Ok(opened)
     }
 
-    /// Writes `batch`; returns the index with it. After an error the index may have it all the same.
+    /// Commits `batch` and returns the new segments. The commit may have succeeded despite an error.
     pub(super) fn commit(&self, batch: &Batch) -> tantivy::Result<Segments> {
         self.write(|writer, index| writer.commit(batch).and_then(|()| index.segments()))
     }
 
-    /// Goes on purging; returns the segments if they are no longer the `current` ones.
+    /// Continues purging; returns the segments if they differ from `current`.
     pub(super) fn purge(&self, current: &Segments) -> tantivy::Result<Option<Segments>> {
         self.write(|writer, index| {
             writer.purge_when_due()?;
@@ -89,7 +89,7 @@ impl Committer {
             Some(writer) => writer,
             None => Writer::open(index, self.bits)?,
         };
-        // After an error a writer is of no more use, and the next call opens another.
+        // A writer is unusable after an error, so the next call opens a new one.
         let done = work(&mut current, index)?;
         *writer = Some(current);
         self.bytes.store(index.bytes(), Ordering::Relaxed);
@@ -117,7 +117,7 @@ impl Committer {
     pub(super) fn is_damaged(&self) -> bool {
         let mut open = self.open.lock();
         let Some(Open { index, writer }) = open.as_mut() else { return false };
-        // It would change files while they are read.
+        // The writer would change files during the check.
         *writer = None;
         match index.damaged_files() {
             Ok(files) if files.is_empty() => false,

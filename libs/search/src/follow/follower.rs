@@ -220,7 +220,7 @@ impl Follower {
         EVERY * self.unless_searched(READS_AT_REST)
     }
 
-    /// Whether so many messages wait to be committed that no more are read.
+    /// Whether the tail is full, which pauses reading.
     pub(super) fn is_full(&self) -> bool {
         self.view.lock().tail.len() >= TAIL_MAX
     }

@@ -34,7 +34,7 @@ fn words_of(names: &[String; 2]) -> impl Iterator<Item = Box<str>> {
 }
 
 impl People {
-    /// Notes that these are mentioned.
+    /// Records that these people are mentioned.
     pub(super) fn mentioned(&mut self, people: impl IntoIterator<Item = UserId>) {
         let new = people.into_iter().filter(|user| !self.names.contains_key(user));
         self.wanted.extend(new.take(PEOPLE_MAX.saturating_sub(self.names.len() + self.wanted.len())));

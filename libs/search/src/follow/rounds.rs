@@ -1,4 +1,4 @@
-//! Lets searches wait for the newest messages: all who wait share one look at the logs.
+//! Lets searches wait for the newest messages. All waiters share one read of the logs.
 
 use std::{
     sync::atomic::{AtomicU64, Ordering},
@@ -17,9 +17,9 @@ pub(crate) struct Rounds {
     begun: AtomicU64,
     done: watch::Sender<u64>,
     wake: Notify,
-    /// How many wait for a round. Reading takes no rests for as long as anybody does.
+    /// The number of waiters. Reading is not throttled while there are any.
     waiting: watch::Sender<usize>,
-    /// When somebody waited for a round last.
+    /// When a round was last requested.
     wanted_at: Mutex<Option<Instant>>,
 }
 
@@ -45,27 +45,25 @@ impl Default for Rounds {
 }
 
 impl Rounds {
-    /// Begins a round.
     pub(super) fn begin(&self) -> u64 {
         self.begun.fetch_add(1, Ordering::SeqCst) + 1
     }
 
-    /// Ends it.
     pub(super) fn end(&self, round: u64) {
         self.done.send_replace(round);
     }
 
-    /// Has the next round begin at once.
+    /// Starts the next round immediately.
     pub(crate) fn wake(&self) {
         self.wake.notify_one();
     }
 
-    /// Waits until somebody wants the next round, or for so long.
+    /// Waits until the next round is requested, or `at_most` has passed.
     pub(super) async fn pause(&self, at_most: Duration) {
         let _ = tokio::time::timeout(at_most, self.wake.notified()).await;
     }
 
-    /// Has the logs read at full speed and normal priority.
+    /// Makes the follower read at full speed and normal priority.
     pub(super) fn urge(&self) -> Urgency<'_> {
         self.waiting.send_modify(|waiting| *waiting += 1);
         Urgency(self)
@@ -76,13 +74,13 @@ impl Rounds {
         *self.waiting.borrow() > 0
     }
 
-    /// Returns as soon as anybody does.
+    /// Returns once reading is urgent.
     pub(super) async fn urgent(&self) {
         // The sender is a field of `self`, so it cannot go away.
         let _ = self.waiting.subscribe().wait_for(|waiting| *waiting > 0).await;
     }
 
-    /// Whether anybody waited for a round within this time.
+    /// Whether a round was requested within this time.
     pub(super) fn were_wanted(&self, within: Duration) -> bool {
         self.wanted_at.lock().is_some_and(|at| at.elapsed() < within)
     }

@@ -1,11 +1,11 @@
-//! What is done to the index on disk beside the reading of logs, one job after the other.
+//! Index maintenance, which runs one job at a time while the logs are read.
 //!
 //! | job | when |
 //! |---|---|
 //! | check for damage | at the start, and after a search has failed |
 //! | commit the tail | when enough has gathered, or after some time |
-//! | sweep: find rooms that were deleted | soon after the start, then the less often the more rooms there are |
-//! | purge: erase deleted words | when a segment is due, which is looked at every few seconds |
+//! | sweep: find deleted rooms | soon after the start, then at an interval that grows with the number of rooms |
+//! | purge: erase deleted words | when a segment is due, which is checked every few seconds |
 //!
 //! A deleted room leaves no event in its own log, and its community's log may be indexed by another node. Hence the sweep,
 //! which compares the index with the store and so also finds what was deleted while the node was down.
@@ -32,23 +32,23 @@ use crate::{
 
 /// While nobody searches, messages are committed this many times less often: a commit costs the same however small it is.
 const COMMITS_AT_REST: u32 = 30;
-/// The same while a change of an indexed message waits, since that may be words that were taken back.
+/// The same factor while an edit or deletion is pending, since the old words should be erased soon.
 const CHANGES_AT_REST: u32 = 5;
-/// Messages that are committed at the latest while the index keeps up. Small commits disturb less than large ones.
+/// Pending messages that trigger a commit while the index keeps up. Small commits cause less latency.
 const EVEN_COMMIT_AT: usize = COMMIT_AT / 4;
-/// From this many small segments on, merging has fallen behind and takes no rests.
+/// At this many small segments, merging has fallen behind and is no longer throttled.
 const UNMERGED_MAX: usize = 24;
-/// How often it is noted how far the logs are read when no message has changed.
+/// How often watermarks are committed when no message has changed.
 const NOTE_EVERY: Duration = Duration::from_secs(60);
-/// How often the index is checked for damage at most, whatever searches fail.
+/// Minimum time between checks for damage, however many searches fail.
 const CHECK_EVERY: Duration = Duration::from_secs(300);
-/// Time between two looks for a purge that is due, and between two sweeps at least, in commit intervals.
+/// The interval between purge checks, and the minimum between sweeps, in commit intervals.
 const PURGES: u32 = 3;
 const SWEEPS: u32 = 15;
-/// Time between two sweeps for each room, and at most.
+/// The sweep interval per room, and its maximum.
 const SWEEP_PER_ROOM: Duration = Duration::from_millis(50);
 const SWEEP_EVERY_MAX: Duration = Duration::from_secs(2 * 3_600);
-/// Rooms that the store is asked about at once, and the rest after that.
+/// Rooms per store query, and the pause after each query.
 const SWEPT_AT_ONCE: usize = 250;
 const SWEEP_REST: Duration = Duration::from_millis(5);
 
@@ -113,7 +113,7 @@ impl Upkeep {
 }
 
 impl Follower {
-    /// Whether indexing has fallen so far behind that it takes no rests.
+    /// Whether indexing is too far behind to be throttled.
     fn is_pressed(&self) -> bool {
         let view = self.view.lock().clone();
         self.is_catching_up()
@@ -166,7 +166,7 @@ impl Follower {
 
     async fn commit(&self) {
         if self.view.lock().segments.is_none() {
-            // The index could not be opened. All of it is read again then.
+            // The index could not be opened, so rebuild it.
             self.begin_anew();
             return;
         }
@@ -186,7 +186,7 @@ impl Follower {
         self.writing.run(move || drop((batch, replaced))).await;
     }
 
-    /// Takes the outcome of a commit into the view; returns the segments that are out of date now.
+    /// Applies a commit's outcome to the view; returns the replaced segments.
     fn committed(&self, batch: &Batch, outcome: tantivy::Result<Segments>) -> Option<Arc<Segments>> {
         let mut shards = self.shards.lock();
         shards.committed(outcome.is_ok());
@@ -206,7 +206,7 @@ impl Follower {
         }
     }
 
-    /// Lets purging go on, and searches use what merges have made meanwhile.
+    /// Continues purging, and makes newly merged segments visible to searches.
     async fn purge(&self) {
         // After a failed commit the files may be ahead of the view, and the disk is probably full.
         let Some(current) = self.view.lock().segments.clone().filter(|_| self.failure().is_none()) else { return };
@@ -249,12 +249,12 @@ impl Follower {
         }
     }
 
-    /// Reads all names again. Each person lengthens the time until the next sweep as a room does.
+    /// Rereads all names. Each person adds as much to the sweep interval as a room does.
     async fn refresh_names(&self) {
         let people = self.people.lock().known();
         self.rooms_swept.fetch_add(u32::try_from(people.len()).unwrap_or(0), Ordering::Relaxed);
         for people in people.chunks(NAMES_AT_ONCE) {
-            // A store that fails is reported by the rounds.
+            // The reading task reports store failures.
             if self.is_closing() || self.read_names(people).await.is_err() {
                 return;
             }
@@ -262,7 +262,7 @@ impl Follower {
         }
     }
 
-    /// The last commit. It runs at normal priority, since somebody waits for the node to stop.
+    /// The final commit. It runs at normal priority, since shutdown waits for it.
     pub(super) async fn finish(&self) {
         let (committer, batch) = (self.committer.clone(), self.batch());
         if let Some(Err(error)) = detached(move || committer.finish(&batch)).await {

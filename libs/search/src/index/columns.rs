@@ -1,4 +1,4 @@
-//! What the index knows of a message besides its text, to be read for one message after the other.
+//! Columnar access to the metadata of indexed messages.
 
 use std::{fmt, sync::Arc};
 
@@ -22,7 +22,7 @@ pub(super) struct Columns {
     ts: Arc<dyn ColumnValues<i64>>,
     by: Arc<dyn ColumnValues<u64>>,
     attributes: Arc<dyn ColumnValues<u64>>,
-    /// None where no message mentions anybody.
+    /// `None` if the segment has no mentions.
     mentions: Option<Column<u64>>,
 }
 
@@ -66,7 +66,7 @@ pub(super) struct Row<'a> {
 }
 
 impl Row<'_> {
-    /// The room where the conversation goes on.
+    /// The thread that the message started, or else its own room.
     pub(super) fn conversation(&self) -> RoomId {
         RoomId::from_raw(self.columns.conversation.get_val(self.doc))
     }

@@ -1,7 +1,6 @@
 //! The folder of the index as Tantivy sees it: files are written at an even [`Pace`] and synced piece by piece.
 //!
-//! A merged segment has up to hundreds of megabytes. Synced at once, it would keep the disk from the store's commits for
-//! as long as that takes.
+//! A merged segment has up to hundreds of megabytes. Syncing it in one go would stall the store's commits.
 
 use std::{
     fs::{File, OpenOptions},
@@ -18,10 +17,10 @@ use tantivy::directory::{
 
 use super::Pace;
 
-/// Most bytes of a file that wait to be synced: a few milliseconds of a slow SSD.
+/// Maximum unsynced bytes per file: a few milliseconds on a slow SSD.
 const UNSYNCED_MAX: usize = 1 << 20;
 
-/// A [`MmapDirectory`] that writes evenly.
+/// A [`MmapDirectory`] with throttled writes.
 #[derive(Debug, Clone)]
 pub(super) struct PacedDirectory {
     folder: PathBuf,

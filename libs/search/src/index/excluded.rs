@@ -1,18 +1,18 @@
-//! What must not match.
+//! Negated queries.
 
 use tantivy::{
     DocId, DocSet, Score, SegmentReader,
     query::{EnableScoring, Explanation, Query, Scorer, Weight},
 };
 
-/// A query that is asked about any message in their order. What a search excludes is asked about messages that lie before
-/// its next match, and Tantivy's phrases do not take that.
+/// Wraps a negated query. Exclusion seeks to documents before the scorer's next match, which Tantivy's phrase scorers
+/// do not support.
 #[derive(Debug)]
 pub(super) struct Excluded(pub(super) Box<dyn Query>);
 
 struct ExcludedWeight(Box<dyn Weight>);
 
-/// Leaves out `seek_danger`: the provided one looks where the match is before it goes on.
+/// Does not forward `seek_danger`: the default implementation checks the current position before it advances.
 struct ExcludedScorer(Box<dyn Scorer>);
 
 impl Clone for Excluded {

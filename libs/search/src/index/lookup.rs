@@ -35,13 +35,12 @@ pub(super) type Chosen = (Score, Reverse<(usize, DocId)>);
 /// The inputs and deadline of one search.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Lookup<'a> {
-    /// The index.
     pub(crate) segments: &'a Segments,
-    /// Changes not yet in the index.
+    /// Changes that are not committed yet.
     pub(crate) tail: &'a Tail,
     /// What to search for.
     pub(crate) plan: &'a Plan,
-    /// What else must be true.
+    /// Conditions other than text.
     pub(crate) conditions: &'a Conditions,
     /// The deadline, at which the search returns what it has found so far.
     pub(crate) until: Instant,

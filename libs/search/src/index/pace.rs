@@ -1,4 +1,4 @@
-//! Spreads the writing of the index over time.
+//! Throttles index writes.
 //!
 //! A low priority is not enough: a thread that runs flat out still competes for caches, memory and, with hyperthreading,
 //! for the core itself. So writers rest three quarters of the time, unless the index has fallen behind.
@@ -10,29 +10,29 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long a thread writes at a stretch,
+/// How long a thread writes between pauses.
 const WORK: Duration = Duration::from_millis(2);
-/// and how long it rests then.
+/// The length of each pause.
 const REST: Duration = Duration::from_millis(6);
 
 thread_local! {
-    /// When this thread last rested. It writes several files in turn, so a file cannot tell.
+    /// When this thread last paused. Tracked per thread, since it writes several files in turn.
     static RESTED_AT: Cell<Instant> = Cell::new(Instant::now());
 }
 
-/// Whether writers take rests.
+/// The throttle that writers share.
 #[derive(Debug, Default)]
 pub(crate) struct Pace {
     is_hurried: AtomicBool,
 }
 
 impl Pace {
-    /// Turns the rests off, or on again.
+    /// Turns throttling off or back on.
     pub(crate) fn hurry(&self, is_hurried: bool) {
         self.is_hurried.store(is_hurried, Ordering::Relaxed);
     }
 
-    /// Rests, unless the index is in a hurry.
+    /// Pauses, unless throttling is off.
     #[expect(clippy::disallowed_methods, reason = "only threads of the index rest, never those of the runtime")]
     pub(super) fn rest(&self) {
         if !self.is_hurried.load(Ordering::Relaxed) {
@@ -41,7 +41,7 @@ impl Pace {
         RESTED_AT.set(Instant::now());
     }
 
-    /// Rests if this thread has worked for a stretch.
+    /// Pauses if this thread has used up its time slice.
     pub(super) fn rest_if_due(&self) {
         if RESTED_AT.get().elapsed() >= WORK {
             self.rest();

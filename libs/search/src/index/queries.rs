@@ -1,4 +1,4 @@
-//! A search in the terms of the index.
+//! Translates a search into Tantivy queries.
 
 use std::ops::Bound;
 
@@ -14,15 +14,15 @@ use tantivy::{
 use super::{Lookup, excluded::Excluded, statistics::Statistics};
 use crate::{matching::Matcher, query::FilterKind};
 
-/// A filter narrows the search from the start when it leaves less than one of so many messages. Others are cheaper to ask
-/// of those messages that would be answered.
+/// A filter becomes part of the query if fewer than one in this many messages pass it. Less selective filters are
+/// cheaper to apply to the candidates.
 const NARROW: u64 = 8;
-/// Most rooms that are looked up one by one.
+/// Maximum rooms that are looked up one by one.
 const ROOMS_MAX: usize = 64;
 
 type Clause = (Occur, Box<dyn Query>);
 
-/// One of `queries`.
+/// Matches any of `queries`.
 fn any(mut queries: Vec<Box<dyn Query>>) -> Box<dyn Query> {
     match queries.len() {
         0 => Box::new(EmptyQuery),
@@ -31,13 +31,13 @@ fn any(mut queries: Vec<Box<dyn Query>>) -> Box<dyn Query> {
     }
 }
 
-/// `query` without a say in the order.
+/// `query` without any effect on the score.
 fn silent(query: Box<dyn Query>) -> Box<dyn Query> {
     Box::new(ConstScoreQuery::new(query, 0.0))
 }
 
 impl Lookup<'_> {
-    /// Everything that matches by its text. What may be read, and most filters, are asked of each message later.
+    /// The text query. Access and most filters are checked later, per message.
     pub(super) fn query(&self, statistics: &Statistics) -> tantivy::Result<Box<dyn Query>> {
         let mut clauses = self.words(statistics);
         for any_of in &self.plan.wanted {
@@ -51,11 +51,11 @@ impl Lookup<'_> {
         if !clauses.iter().any(|(occur, _)| *occur == Occur::Must) {
             clauses.push((Occur::Must, silent(Box::new(AllQuery))));
         }
-        // A query on its own is left as it is: the index skips most of what cannot come among the best.
+        // Leave a single query unwrapped, so that Tantivy can skip documents that cannot rank highly.
         Ok(if clauses.len() == 1 { clauses.remove(0).1 } else { Box::new(BooleanQuery::new(clauses)) })
     }
 
-    /// The words that are weighed.
+    /// The query for the scored words.
     fn words(&self, statistics: &Statistics) -> Vec<Clause> {
         let stems = |is_needed| -> Vec<Box<dyn Query>> {
             let stems =
@@ -101,7 +101,7 @@ impl Lookup<'_> {
         }
     }
 
-    /// Filters that few messages pass, and the rooms that may be read when they are few.
+    /// Queries for selective filters, and for the readable rooms if there are few.
     fn narrow(&self) -> tantivy::Result<Vec<Box<dyn Query>>> {
         let fields = &self.segments.fields;
         let of_filter = |filter: &FilterKind| match filter {

@@ -1,4 +1,4 @@
-//! The rooms and threads of which the index holds words, so that those of deleted ones can be taken out.
+//! Lists the indexed rooms and threads, so that deleted ones can be removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use tantivy::{
 use super::Segments;
 use crate::{conditions::Facts as _, document::Key, tail::Tail};
 
-/// The rooms that index and tail know.
+/// The rooms in the index and the tail.
 #[derive(Debug, Default)]
 pub(crate) struct IndexedRooms {
     /// Rooms and threads with messages.
@@ -21,7 +21,6 @@ pub(crate) struct IndexedRooms {
 }
 
 impl IndexedRooms {
-    /// Lists them.
     pub(crate) fn of(segments: &Segments, tail: &Tail) -> tantivy::Result<Self> {
         let mut rooms = Self::default();
         segments.each_room(segments.fields.room, |room, _| rooms.with_messages.extend([room]))?;

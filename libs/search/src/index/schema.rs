@@ -1,4 +1,4 @@
-//! What the index holds of a message, field by field. The text itself is not among it: it is read from the log.
+//! The index schema. Message text is not stored here; it is read from the log.
 
 use std::ops::Bound;
 
@@ -16,22 +16,21 @@ use crate::{
     document::{Document, Key, TITLE_GAP},
 };
 
-/// Counts the forms that the index has had. An index of another form is made anew.
+/// The index format version. An index in another format is rebuilt.
 pub(super) const FORMAT: u32 = 4;
-/// The name under which [`Prepared`] is known to the index.
+/// The registered name of the [`Prepared`] tokenizer.
 pub(super) const TOKENIZER: &str = "prepared";
 
-/// Before a token at the place of the one before it, at the next place, and behind the gap before a title.
+/// Token prefixes: same position as the previous token, next position, and after the gap before a title.
 const SAME: char = '\t';
 const NEXT: char = '\n';
 const GAP: char = '\u{b}';
 
-/// The fields.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Fields {
-    /// Words as they are written, with their places: for phrases and beginnings.
+    /// Unstemmed words with positions, for phrase and prefix queries.
     pub(super) words: Field,
-    /// Stems, with how often they are there and how many in all: for words.
+    /// Stems with frequencies and field length, for word queries.
     pub(super) stems: Field,
     /// Room and seq: for replacing a message.
     key: Field,
@@ -40,7 +39,7 @@ pub(crate) struct Fields {
     pub(super) room: Field,
     pub(super) scope: Field,
     pub(super) by: Field,
-    /// The thread whose title is among the words: for taking that out when the thread is deleted.
+    /// The thread whose title is indexed here, so that the title can be removed with the thread.
     pub(super) titled: Field,
     conversation: Field,
     seq: Field,
@@ -50,7 +49,6 @@ pub(crate) struct Fields {
 }
 
 impl Fields {
-    /// The schema with its fields.
     pub(super) fn schema() -> (Schema, Self) {
         let mut schema = Schema::builder();
         let text = |option, has_lengths| {
@@ -78,7 +76,7 @@ impl Fields {
         (schema.build(), fields)
     }
 
-    /// What finds the message `key`.
+    /// Selects the message `key`.
     pub(super) fn key(&self, (room, seq): Key) -> Term {
         let mut key = [0; 16];
         key[..8].copy_from_slice(&room.raw().to_be_bytes());
@@ -86,24 +84,24 @@ impl Fields {
         Term::from_field_bytes(self.key, &key)
     }
 
-    /// What finds all messages of `shard`.
+    /// Selects all messages of `shard`.
     pub(super) fn shard(&self, shard: ShardId) -> Term {
         Term::from_field_u64(self.shard, u64::from(shard.0))
     }
 
-    /// What finds all messages of `room` and of its threads.
+    /// Selects all messages of `room` and its threads.
     pub(super) fn of_room(&self, room: RoomId) -> [Term; 2] {
         [self.room, self.scope].map(|field| Term::from_field_u64(field, room.raw()))
     }
 
-    /// What finds the messages of `room` up to `to`.
+    /// Selects the messages of `room` up to `to`.
     pub(super) fn up_to(&self, room: RoomId, to: Seq) -> Box<dyn Query> {
         let room = TermQuery::new(Term::from_field_u64(self.room, room.raw()), IndexRecordOption::Basic);
         let seqs = RangeQuery::new(Bound::Unbounded, Bound::Included(Term::from_field_u64(self.seq, to.0)));
         Box::new(BooleanQuery::intersection(vec![Box::new(room), Box::new(seqs)]))
     }
 
-    /// The form in which `document` is added.
+    /// Converts `document` for Tantivy.
     pub(super) fn document(&self, document: &Document, shard: ShardId) -> TantivyDocument {
         let (words, stems) = prepared(&document.tokens);
         let mut added = TantivyDocument::with_capacity(words.len() + stems.len() + 160);
@@ -128,7 +126,7 @@ impl Fields {
     }
 }
 
-/// Words and stems, each behind a sign for its place. So a text is analysed once, outside the index.
+/// Encodes words and stems, each after a position prefix, so that a text is analysed only once, outside Tantivy.
 fn prepared(tokens: &[Token]) -> (String, String) {
     let (mut words, mut stems, mut position) = (String::new(), String::new(), 0);
     for token in tokens {
@@ -182,7 +180,7 @@ impl TokenStream for PreparedTokens<'_> {
                 GAP => TITLE_GAP as usize,
                 _ => 1,
             };
-            // A place that has no word.
+            // Skip positions without a word.
             if !text.is_empty() {
                 self.token.text.clear();
                 self.token.text.push_str(text);

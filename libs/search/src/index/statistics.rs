@@ -1,4 +1,4 @@
-//! How frequent the words of a search are, which decides what each of them counts.
+//! Document frequencies of a query's words, which determine their weights.
 
 use std::collections::HashMap;
 
@@ -10,9 +10,9 @@ use crate::{matching::Plan, tail::Tail};
 /// Frequencies of the words of a search, in the index and in the tail.
 #[derive(Debug, Default)]
 pub(crate) struct Statistics {
-    /// Messages in which each stem of the search is that has any, with its word.
+    /// Maps each query stem that occurs in a message to the index of its word.
     stems: HashMap<String, usize>,
-    /// Messages in which each word is, in any form.
+    /// The number of messages that contain each word, in any form.
     words: Vec<u64>,
     messages: u64,
     tokens: u64,
@@ -45,7 +45,7 @@ impl Statistics {
         self.stems.contains_key(stem)
     }
 
-    /// What each word tells: much when few messages have it.
+    /// The weight of each word: the rarer, the higher.
     pub(super) fn weights(&self) -> Vec<f32> {
         self.words.iter().map(|found| inverse_frequency(*found, self.messages)).collect()
     }
@@ -56,13 +56,13 @@ impl Statistics {
     }
 }
 
-/// The logarithm of how much rarer than all messages those with the word are, as BM25 has it.
+/// BM25's inverse document frequency.
 fn inverse_frequency(found: u64, messages: u64) -> f32 {
     let found = found.min(messages) as f32;
     (1.0 + (messages as f32 - found + 0.5) / (found + 0.5)).ln()
 }
 
-/// A form of a word counts by how frequent the word is: a rare form would otherwise come before all others.
+/// All forms of a word share its frequency; otherwise a rare form would outrank the others.
 impl Bm25StatisticsProvider for Statistics {
     fn total_num_tokens(&self, _field: Field) -> tantivy::Result<u64> {
         Ok(self.tokens)

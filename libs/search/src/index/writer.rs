@@ -21,22 +21,21 @@ use tantivy::{
 
 use super::{Batch, Index, Pace, schema::Fields};
 
-/// Memory for messages on their way into the index. A commit has at most some ten thousand, about 10 MB.
+/// The writer's memory budget. A commit has at most tens of thousands of messages, about 10 MB.
 const WRITER_BYTES: usize = 50_000_000;
 /// Segments with more messages are merged no further, which bounds the time and the disk space of one purge.
 const MERGED_MAX: usize = 1_000_000;
-/// Messages that are handed to Tantivy between two rests: about 2 ms of its work.
+/// Messages added between two pauses: about 2 ms of work for Tantivy.
 const ADDED_AT_ONCE: usize = 100;
-/// The age at which a segment is purged, for each of its messages: several hundred times what rewriting one takes.
+/// The purge age per message in a segment: several hundred times the cost of rewriting one.
 const AGE_PER_MESSAGE: Duration = Duration::from_millis(20);
-/// The most that this comes to. It leaves over half of a day for noticing a deletion and for the purge itself.
+/// The maximum purge age. It leaves over half a day to notice a deletion and purge it.
 const AGE_MAX: Duration = Duration::from_secs(8 * 3_600);
-/// Messages whose segments are purged at a clean stop, the smallest segments first: a second or two.
+/// Maximum messages rewritten at a clean shutdown, smallest segments first: a second or two.
 const PURGED_AT_STOP: u32 = 100_000;
 /// How long purging pauses after a failure.
 const RETRY_AFTER: Duration = Duration::from_secs(600);
 
-/// The way into the index.
 pub(crate) struct Writer {
     writer: IndexWriter,
     folder: PathBuf,
@@ -65,15 +64,13 @@ impl Writer {
         let mut merges = LogMergePolicy::default();
         merges.set_max_docs_before_merge(MERGED_MAX);
         writer.set_merge_policy(Box::new(merges));
-        // A new writer repeats the operation number of the last commit. Used by a deletion, a merge would take it for
-        // committed.
+        // A new writer reuses the last commit's opstamp. If a deletion got it, a merge would treat that as committed.
         writer.run([])?;
         let (folder, pace) = (index.folder.clone(), index.pace.clone());
         Ok(Self { writer, folder, fields: index.fields, bits, pace, purge: None, purge_failed_at: None })
     }
 
-    /// Writes `batch` and waits until it is on disk. After an error the index has all of it or none, and the writer is of
-    /// no more use.
+    /// Commits `batch` durably and atomically. The writer is unusable after an error.
     pub(crate) fn commit(&mut self, batch: &Batch) -> tantivy::Result<()> {
         for shard in &batch.dropped {
             self.writer.delete_term(self.fields.shard(*shard));
@@ -110,7 +107,7 @@ impl Writer {
         if let Some(purge) = &mut self.purge {
             let Some(ended) = purge.now_or_never() else { return Ok(()) };
             self.purge = None;
-            // An invalid argument is a segment that a merge or a commit has taken away meanwhile.
+            // An invalid argument means that a merge or commit has removed the segment meanwhile.
             if let Some(error) = ended.err().filter(|error| !matches!(error, TantivyError::InvalidArgument(_))) {
                 self.postpone_purges(&error);
             }
@@ -143,7 +140,7 @@ impl Writer {
         let mut segments = self.with_deletions()?;
         segments.sort_unstable_by_key(SegmentMeta::max_doc);
         let mut left = PURGED_AT_STOP;
-        // By value: the files of a segment stay for as long as anybody holds its description.
+        // Iterate by value: a segment's files are kept while its metadata is referenced.
         for segment in segments {
             let Some(rest) = left.checked_sub(segment.max_doc()) else { break };
             left = rest;
@@ -172,7 +169,7 @@ impl Writer {
         fs::metadata(self.folder.join(segment.relative_path(component)))
     }
 
-    /// How long ago the segment was written; for ever when that is unknown, or the clock was set back since.
+    /// The segment's age; `Duration::MAX` if it is unknown or the clock was set back.
     fn age(&self, segment: &SegmentMeta) -> Duration {
         let written = self.file(segment, SegmentComponent::Terms).and_then(|file| file.modified());
         written.ok().and_then(|at| at.elapsed().ok()).unwrap_or(Duration::MAX)

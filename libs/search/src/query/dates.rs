@@ -1,8 +1,8 @@
-//! Days, months and years as people write them.
+//! Parses dates in everyday formats.
 //!
-//! `2024-05-03`, `3.5.2024`, `3.5.24`, `3 May 2024`, `the 3rd of May`, `May 2024`, `2024`, `today`, `monday`, `last week`,
-//! `3d`, `2 weeks ago`, `yesterday 14:30`. Where blanks would stand there may be `-` or `_`. A day without a year is the last
-//! one there was. Months and weekdays may be German as well, as the client is.
+//! `2024-05-03`, `3.5.2024`, `3.5.24`, `3 May 2024`, `the 3rd of May`, `May 2024`, `2024`, `today`, `monday`, `last
+//! week`, `3d`, `2 weeks ago`, `yesterday 14:30`. `-` or `_` may replace spaces. A date without a year means its latest
+//! occurrence. Months and weekdays may also be German, like the client.
 
 use hubbub_protocol::time::Timestamp;
 use jiff::{
@@ -12,13 +12,13 @@ use jiff::{
 
 use super::zone::Zone;
 
-/// A time from the first moment up to the second.
+/// A half-open time range.
 pub(super) type Time = (Timestamp, Timestamp);
 
 const MINUTE_MS: i64 = 60_000;
 const HOUR_MS: i64 = 60 * MINUTE_MS;
 const DAY_MS: i64 = 24 * HOUR_MS;
-/// Each with its other names.
+/// Each entry lists the names of one month.
 const MONTHS: [&str; 12] = [
     "january januar",
     "february februar",
@@ -43,10 +43,10 @@ const WEEKDAYS: [&str; 7] = [
     "sunday sonntag",
 ];
 const NUMBERS: [&str; 10] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-/// Words that say nothing: `the 3rd of May`, `today at 14:30`.
+/// Ignored words: `the 3rd of May`, `today at 14:30`.
 const FILLERS: [&str; 5] = ["the", "of", "on", "in", "at"];
 
-/// Reads `text`.
+/// Parses `text` as a time range.
 ///
 /// # Errors
 /// A sentence that says what is wrong and how to write it.
@@ -84,7 +84,7 @@ fn no_day(text: &str) -> String {
     format!("there is no day {text}")
 }
 
-/// Cuts a time of day off: `yesterday 14:30`, `2024-05-03t14:30:00`, `14:30`.
+/// Splits off a time of day: `yesterday 14:30`, `2024-05-03t14:30:00`, `14:30`.
 fn at_clock(text: &str) -> Option<(&str, civil::Time)> {
     let (day, clock) = text.rsplit_once([' ', '_', 't']).unwrap_or(("today", text));
     let mut parts = clock.split(':').map(str::parse::<i8>);
@@ -94,7 +94,7 @@ fn at_clock(text: &str) -> Option<(&str, civil::Time)> {
     Some((day, clock))
 }
 
-/// Reads a date in numbers.
+/// Parses a numeric date.
 fn numbers(words: &[&str], text: &str, zone: &Zone) -> Result<Option<Time>, String> {
     let is_year = |word: &str| word.len() == 4;
     let a_day = |found: Date| Ok(Some(days(found, found, zone)));
@@ -130,7 +130,7 @@ fn numbers(words: &[&str], text: &str, zone: &Zone) -> Result<Option<Time>, Stri
     }
 }
 
-/// The day of two numbers: the day first, but for `/`, where many write the month first. `date` has the year.
+/// Interprets two numbers as day and month; with `/` the month may come first. `date` supplies the year.
 fn day_and_month(
     one: &str,
     other: &str,
@@ -147,7 +147,7 @@ fn day_and_month(
     }
 }
 
-/// Reads a date with words in it.
+/// Parses a date that contains words.
 fn named(words: &[&str], zone: &Zone) -> Option<Time> {
     let today = zone.today();
     let one = |day: Date| Some(days(day, day, zone));
@@ -204,7 +204,7 @@ fn named(words: &[&str], zone: &Zone) -> Option<Time> {
     }
 }
 
-/// From so long ago until now.
+/// The range of the given length that ends now.
 fn back_by(number: &str, unit: &str, zone: &Zone) -> Option<Time> {
     let in_words = || NUMBERS.iter().position(|word| *word == number).and_then(|at| i64::try_from(at + 1).ok());
     let count = if matches!(number, "a" | "an") { 1 } else { number.parse().ok().or_else(in_words)? };
@@ -237,7 +237,7 @@ fn a_year(year: i16, zone: &Zone) -> Option<Time> {
     Some(days(first, first.last_of_year(), zone))
 }
 
-/// The last day up to today that `day_in` names, of this year or one before: the 29th of February is not in each.
+/// The latest date up to today that `day_in` yields. Tries earlier years too, because of 29 February.
 fn last_time(day_in: impl Fn(i16) -> Option<Date>, zone: &Zone) -> Option<Date> {
     let today = zone.today();
     (0..=8).filter_map(|back| day_in(today.year() - back)).find(|day| *day <= today)
@@ -278,7 +278,7 @@ mod tests {
         read(text, &zone.expect("a zone")).map(|(from, until)| (from.to_string(), until.to_string()))
     }
 
-    /// The local days from the first up to the last, both as they begin in summer.
+    /// The time range of these local days, in summer time.
     fn summer(from: &str, until: &str) -> Result<(String, String), String> {
         Ok((format!("2024-{from}T22:00:00.000Z"), format!("2024-{until}T22:00:00.000Z")))
     }

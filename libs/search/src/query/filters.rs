@@ -9,28 +9,20 @@ use hubbub_protocol::{
 
 use super::{Attribute, FilterKind, QueryError, dates, zone::Zone};
 
-/// What stands before the colon.
+/// The keyword before a filter's colon.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Operator {
-    /// Who wrote it.
     From,
-    /// Where it stands.
     In,
-    /// Whom it mentions.
     Mentions,
-    /// What it has.
     Has,
-    /// What it is.
     Is,
-    /// Until when.
     Before,
-    /// Since when.
     After,
-    /// On which day, in which month.
     During,
 }
 
-/// Every operator, with what it asks for.
+/// Every operator, with a description.
 pub const OPERATORS: [(&str, &str); 8] = [
     ("from:", "messages by a person"),
     ("in:", "messages in a room and its threads"),
@@ -42,7 +34,7 @@ pub const OPERATORS: [(&str, &str); 8] = [
     ("during:", "messages of a day, month or year"),
 ];
 
-/// What `has:` takes.
+/// The values of `has:`.
 pub(super) const HAS: [(&str, Attribute); 6] = [
     ("link", Attribute::Link),
     ("code", Attribute::Code),
@@ -51,13 +43,13 @@ pub(super) const HAS: [(&str, Attribute); 6] = [
     ("image", Attribute::Image),
     ("video", Attribute::Video),
 ];
-/// What `is:` takes.
+/// The values of `is:`.
 pub(super) const IS: [(&str, Attribute); 3] =
     [("pinned", Attribute::Pinned), ("thread", Attribute::Thread), ("reply", Attribute::Reply)];
-/// Some of what operators of time take.
+/// Suggested values for time operators.
 pub(super) const DAYS: [&str; 6] = ["today", "yesterday", "monday", "this-week", "last-week", "last-month"];
 
-/// What other products call the operators of time. They are operators only before a time: `on:click` is text.
+/// Other products' names for time operators. They apply only before a time: `on:click` is text.
 const SYNONYMS: [(&str, Operator); 4] = [
     ("on:", Operator::During),
     ("date:", Operator::During),
@@ -67,12 +59,12 @@ const SYNONYMS: [(&str, Operator); 4] = [
 /// Filters of other products that have no exact counterpart here.
 const FOREIGN: [&str; 8] = ["to:", "with:", "by:", "author:", "channel:", "room:", "pinned:", "hasmy:"];
 
-/// What follows `name` at the beginning of `text`, in any case.
+/// Strips the prefix `name` from `text`, ignoring case.
 fn behind<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     text.split_at_checked(name.len()).filter(|(begin, _)| begin.eq_ignore_ascii_case(name)).map(|(_, rest)| rest)
 }
 
-/// Whether `text` begins with something that is meant as a time, right or wrong.
+/// Whether `text` begins with something that looks like a time, valid or not.
 fn begins_with_time(text: &str) -> bool {
     let word = text.trim_start_matches(['"', '“', '„']).split([' ', '"', '“', '”']).next().unwrap_or_default();
     let is_date = word.starts_with(|c: char| c.is_ascii_digit()) && word.matches(['-', '/']).count() == 2;
@@ -80,7 +72,7 @@ fn begins_with_time(text: &str) -> bool {
     is_date || dates::read(in_quotes.unwrap_or(word), &Zone::utc(Timestamp(0))).is_ok()
 }
 
-/// The filter of another product that `word` is.
+/// Recognises `word` as another product's filter.
 pub(super) fn foreign(word: &str) -> Option<&'static str> {
     FOREIGN.into_iter().find(|name| behind(name, word).is_some_and(|value| !value.is_empty()))
 }
@@ -113,11 +105,11 @@ pub(super) enum Typed {
     In(String),
     /// Mentions somebody of that name.
     Mentions(String),
-    /// Names nobody.
+    /// Needs no name lookup.
     Known(FilterKind),
 }
 
-/// Reads `value` as what stands behind `operator`; `at` is where the two stand.
+/// Parses `value` as the argument of `operator`; `at` is the range of both.
 pub(super) fn read(operator: Operator, value: &str, at: &Range<usize>, zone: &Zone) -> Result<Typed, QueryError> {
     let value = value.trim().trim_matches('"');
     let error = |message: String| QueryError { at: at.clone(), message };
@@ -127,7 +119,7 @@ pub(super) fn read(operator: Operator, value: &str, at: &Range<usize>, zone: &Zo
     }
     let time = || dates::read(value, zone).map_err(error);
     let person = value.trim_start_matches('@');
-    // A phone writes them with a capital.
+    // Phone keyboards capitalise these.
     let person =
         ["me", "everyone", "here"].into_iter().find(|word| person.eq_ignore_ascii_case(word)).unwrap_or(person);
     let user = person.strip_prefix('<').unwrap_or(person).trim_matches(['@', '>']).parse::<UserId>();
@@ -160,7 +152,7 @@ pub(super) fn read(operator: Operator, value: &str, at: &Range<usize>, zone: &Zo
     Ok(filter)
 }
 
-/// Reads what a message may have or be, in the singular or plural.
+/// Parses an attribute, in the singular or plural.
 fn attribute(operator: Operator, known: &[(&str, Attribute)], value: &str) -> Result<FilterKind, String> {
     let lower = value.to_lowercase();
     let found = known.iter().find(|(name, _)| lower == *name || lower.strip_suffix('s') == Some(*name));

@@ -1,5 +1,5 @@
-//! From what was typed to a [`Query`], in two steps: the text is read here, the names in it are looked up by whoever knows
-//! which people and rooms the reader may see.
+//! Parses text into a [`Query`] in two steps: the syntax is parsed here, and names are resolved by the caller, which
+//! knows the people and rooms that the reader may see.
 
 use std::{collections::HashMap, ops::Range};
 
@@ -24,7 +24,7 @@ struct TypedFilter {
     filter: Typed,
 }
 
-/// What an `OR` may follow.
+/// The kind of the previous piece, which determines what `OR` may join.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Last {
     /// A word or phrase.
@@ -35,15 +35,14 @@ enum Last {
     Room,
     /// A span of time.
     Time,
-    /// Nothing, or what has no alternatives.
+    /// No piece, or one that `OR` cannot join.
     Other,
 }
 
-/// Reads what was typed. A text without anything to look for is no error: see [`Query::is_empty`].
+/// Parses a query. An empty one is not an error: see [`Query::is_empty`].
 ///
 /// # Errors
-/// [`QueryError`] for a filter that cannot be read, an `OR` that stands between other things than words, and a text that is
-/// too long.
+/// [`QueryError`] for an invalid filter, a misplaced `OR`, or a text that is too long.
 pub fn parse(text: &str, zone: &Zone) -> Result<Parsed, QueryError> {
     if let Some((length, _)) = text.char_indices().nth(TEXT_CHARS_MAX) {
         let end = TEXT_CHARS_MAX + text[length..].chars().count();
@@ -58,7 +57,7 @@ pub fn parse(text: &str, zone: &Zone) -> Result<Parsed, QueryError> {
     let (mut parsed, mut last, mut or) = (Parsed::default(), Last::Other, None);
     for piece in pieces {
         if piece.content == Content::Or {
-            // At the beginning, or twice, it joins nothing.
+            // A leading or repeated `OR` joins nothing.
             or = (last != Last::Other || !parsed.is_empty()).then_some(piece.at);
             continue;
         }
@@ -136,7 +135,7 @@ impl Parsed {
         names
     }
 
-    /// The search, with `names` for those in it.
+    /// The query, with its names resolved by `names`.
     ///
     /// # Errors
     /// [`QueryError`] for a name that `names` does not have.
@@ -183,13 +182,13 @@ fn found<T: Clone>(
     found.ok_or_else(|| QueryError { at: at.clone(), message: format!("{nobody} {name}") })
 }
 
-/// Refuses an `OR` that joins what cannot be joined.
+/// Rejects an `OR` between incompatible pieces.
 fn joined(or: Option<Range<usize>>, can_be: bool) -> Result<(), QueryError> {
     let message = "OR stands between words, phrases, people or rooms; write \"OR\" for the word itself";
     or.filter(|_| !can_be).map_or(Ok(()), |at| Err(QueryError { at, message: message.into() }))
 }
 
-/// Refuses beginnings that half of all words have.
+/// Rejects prefixes that are too short to be selective.
 fn long_enough<'a>(beginning: &'a str, at: &Range<usize>) -> Result<&'a str, QueryError> {
     let letters = beginning.chars().filter(|c| c.is_alphanumeric()).count();
     if letters == 1 && beginning.chars().all(|c| c < '\u{e00}') {

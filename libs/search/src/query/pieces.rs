@@ -1,29 +1,27 @@
-//! Cuts what was typed into words, phrases and filters.
+//! Splits a query into words, phrases and filters.
 
 use std::ops::Range;
 
 use super::filters::Operator;
 
-/// What opens and closes a phrase.
+/// Phrase delimiters.
 const QUOTES: [char; 5] = ['"', '“', '”', '„', '‟'];
 
-/// A piece of what was typed.
+/// A token of the query syntax.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Piece<'a> {
-    /// Its characters.
+    /// Its character range.
     pub(super) at: Range<usize>,
-    /// Whether `-` stands before it.
+    /// Whether it is prefixed with `-`.
     pub(super) excluded: bool,
-    /// What it is.
     pub(super) content: Content<'a>,
 }
 
-/// What a piece is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content<'a> {
-    /// A word between blanks.
+    /// A word between spaces.
     Word(&'a str),
-    /// What stands between quotes.
+    /// Quoted text.
     Phrase(&'a str),
     /// `from:ana`, with what follows the colon.
     Filter(Operator, &'a str),
@@ -44,7 +42,7 @@ impl Piece<'_> {
     }
 }
 
-/// A text and how far it is read.
+/// The unparsed remainder of a text, with its position.
 struct Rest<'a> {
     text: &'a str,
     at: usize,
@@ -58,7 +56,7 @@ impl<'a> Rest<'a> {
         taken
     }
 
-    /// Takes what stands between quotes; `None` where no quote opens or none closes.
+    /// Consumes quoted text; `None` without both an opening and a closing quote.
     fn quoted(&mut self) -> Option<&'a str> {
         let open = self.text.chars().next().filter(|c| QUOTES.contains(c))?.len_utf8();
         let length = self.text[open..].find(QUOTES)?;
@@ -69,13 +67,13 @@ impl<'a> Rest<'a> {
         Some(quoted)
     }
 
-    /// Takes what there is up to the next blank.
+    /// Consumes text up to the next space.
     fn word(&mut self) -> &'a str {
         self.take(self.text.find(char::is_whitespace).unwrap_or(self.text.len()))
     }
 }
 
-/// The pieces of `text`. A quote that nothing closes is the last one there is, so no quote is looked for twice.
+/// The pieces of `text`. Only the last quote can be unclosed, so scanning takes linear time.
 pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
     let (mut pieces, mut rest) = (Vec::new(), Rest { text, at: 0 });
     loop {
@@ -92,7 +90,7 @@ pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
         let content = rest.quoted().map_or_else(|| word(&mut rest), Content::Phrase);
         pieces.push(Piece { at: start..rest.at, excluded, content });
     }
-    // A command that is pasted excludes nothing.
+    // In a pasted command, `-` does not mean exclusion.
     if pieces.iter().any(Piece::is_option) {
         for piece in pieces.iter_mut().filter(|piece| matches!(piece.content, Content::Word(_))) {
             piece.excluded = false;

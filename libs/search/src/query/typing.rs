@@ -1,4 +1,4 @@
-//! What may come next while somebody types.
+//! Determines which completions fit a partly typed query.
 
 use std::ops::Range;
 
@@ -7,16 +7,15 @@ use super::{
     pieces::{Content, pieces},
 };
 
-/// What is being typed.
+/// The completion context at the cursor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Typing {
     /// The characters that a suggestion replaces.
     pub at: Range<usize>,
-    /// What would fit there.
     pub expected: Expected,
 }
 
-/// What would fit where somebody types, each with its beginning as it is typed.
+/// The kind of completion, with the prefix typed so far.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Expected {
     /// A word, or one of [`super::OPERATORS`].
@@ -27,16 +26,16 @@ pub enum Expected {
     Room(String),
     /// One of these.
     Value(Vec<&'static str>),
-    /// Nothing that could be foreseen.
+    /// No completion applies.
     Nothing,
 }
 
-/// What is being typed in `text` with the cursor behind so many characters.
+/// The completion context in `text`, with the cursor at the given character offset.
 #[must_use]
 pub fn typing(text: &str, cursor: usize) -> Typing {
     let mut before: String = text.chars().take(cursor).collect();
     let cursor = before.chars().count();
-    // A name with blanks is being typed behind a quote.
+    // The cursor is inside quotes, as in a name with spaces.
     if before.matches('"').count() % 2 == 1 {
         before.push('"');
     }

@@ -1,4 +1,4 @@
-//! Where the reader is, which decides when a day begins.
+//! The reader's time zone, which determines when a day begins.
 
 use hubbub_protocol::time::Timestamp;
 use jiff::{
@@ -14,13 +14,13 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// The zone that clients without one are in.
+    /// The default for clients that send no zone.
     #[must_use]
     pub const fn utc(now: Timestamp) -> Self {
         Self { zone: TimeZone::UTC, now }
     }
 
-    /// The zone of that name, such as `Europe/Berlin`, or so far from UTC, such as `+02:00`; `None` when there is none.
+    /// Parses a name such as `Europe/Berlin` or an offset such as `+02:00`; `None` if it is invalid.
     #[must_use]
     pub fn named(name: &str, now: Timestamp) -> Option<Self> {
         let zone = match offset_seconds(name) {
@@ -31,12 +31,10 @@ impl Zone {
         Some(Self { zone, now })
     }
 
-    /// The time now.
     pub(super) const fn now(&self) -> Timestamp {
         self.now
     }
 
-    /// The day that it is.
     pub(super) fn today(&self) -> Date {
         let now = jiff::Timestamp::from_millisecond(self.now.0).unwrap_or(jiff::Timestamp::UNIX_EPOCH);
         self.zone.to_datetime(now).date()

@@ -1,4 +1,4 @@
-//! What happens to messages, shards and the index itself.
+//! The index follows changes to messages and shards, and recovers from damage.
 
 use std::fs;
 
@@ -106,7 +106,7 @@ async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
     talk.happen(room, ANA, said("first wave", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 1);
-    // The check for damage at the start is over.
+    // Let the startup check for damage finish.
     tokio::time::sleep(20 * SOON).await;
     fs::rename(folder.path().join(INDEX), folder.path().join("gone")).expect("there is an index");
     talk.happen(room, ANA, said("second wave", None)).await;
@@ -129,7 +129,7 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
     for number in 0..50 {
         talk.happen(room, ANA, said(&format!("wave {number}"), None)).await;
     }
-    // As on a disk of its own, and from a release before.
+    // Simulate a dedicated disk that also holds an earlier release's index.
     let [foreign, older] = ["lost+found", "2"].map(|name| folder.path().join(name));
     [&foreign, &older].into_iter().for_each(|folder| fs::create_dir(folder).expect("a folder"));
     let searcher = talk.searcher(folder.path(), SOON).await;
@@ -276,7 +276,7 @@ async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
                 if !found.corrections.is_empty() {
                     break;
                 }
-                // Only words of the index are compared.
+                // Corrections use only committed words.
                 tokio::time::sleep(SOON).await;
                 found = find(&searcher, &request).await;
             }

@@ -1,4 +1,4 @@
-//! The search as a node uses it: messages are said, changed and deleted in a store, and are looked for.
+//! Integration tests: messages are sent, edited and deleted in a store, and then searched.
 
 mod agreement;
 mod erasing;

@@ -1,7 +1,7 @@
-//! How good the order of hits is, beside plain BM25 and PostgreSQL over the same messages.
+//! Ranking quality, compared with plain BM25 and PostgreSQL on the same messages.
 //!
-//! A small set of questions and conversations is here and always run, without PostgreSQL. `tests/search_quality` runs it on a
-//! folder of archives with judged queries instead, and prints what it measures.
+//! By default this uses a small built-in set, without PostgreSQL. `tests/search_quality` runs it on a folder of
+//! archives with judged queries instead, and prints the results.
 
 mod archive;
 mod baseline;
@@ -34,25 +34,25 @@ use crate::talk::{Talk, indexed};
 
 /// Names a folder with `search/queries.dev.jsonl`, `search/qrels.dev.tsv` and `chat/*.jsonl.gz`.
 const DATA: &str = "HUBBUB_SEARCH_DATA";
-/// Says that PostgreSQL is measured, too.
+/// Enables the comparison with PostgreSQL.
 const POSTGRES: &str = "HUBBUB_SEARCH_POSTGRES";
-/// How many times the MRR@10 of plain BM25 ours has to be on archives. The small set is too easy for that.
+/// The minimum ratio of our MRR@10 to plain BM25's on archives. The small set is too easy for that.
 const BETTER: f64 = 1.2;
 
-/// A query with what answers it.
+/// A query with its relevance judgements.
 struct Question {
     /// The set that it belongs to.
     set: String,
     text: String,
-    /// How good each message is that is any good: 1 or 2.
+    /// The grade of each relevant message: 1 or 2.
     grades: HashMap<String, u32>,
-    /// Messages that are left out of the answer, such as the one that the query was made of.
+    /// Messages to drop from the results, such as the one that the query was derived from.
     excluded: HashSet<String>,
     filters: archive::Filters,
 }
 
 impl Question {
-    /// Whether all of it stands between two quotes.
+    /// Whether the whole query is quoted.
     fn is_phrase(&self) -> bool {
         let is_quoted = self.text.starts_with('"') && self.text.ends_with('"');
         is_quoted && self.text.matches('"').count() == 2
@@ -68,7 +68,7 @@ async fn measure(archive: &Archive, questions: &[Question], report: &mut Report)
     for question in questions {
         let mut found = ask(&searcher, &told, question).await;
         if !found.complete {
-            // As a client would. What counts here is the order, and not the time.
+            // Handle a timeout as a client would: this measures ranking, not speed.
             report.cut_off += 1;
             found = ask(&searcher, &told, question).await;
         }
@@ -76,7 +76,7 @@ async fn measure(archive: &Archive, questions: &[Question], report: &mut Report)
         report.add(Engine::Hubbub, question, &hits.collect::<Vec<_>>());
     }
     searcher.close().await;
-    // The others know no filters.
+    // The baselines do not support filters.
     let ranked = || questions.iter().filter(|question| !is_filtered(&question.set));
     let plain = Baseline::of(archive);
     for question in ranked() {
@@ -91,9 +91,9 @@ async fn measure(archive: &Archive, questions: &[Question], report: &mut Report)
     }
 }
 
-/// What a reader of all rooms is answered.
+/// The results for a user who may read all rooms.
 async fn ask(searcher: &Searcher, told: &archive::Told, question: &Question) -> Found {
-    // The right messages are known for the word as it is written, which is what quotes ask for.
+    // These judgements are for the exact word, so quote it.
     let text = if is_filtered(&question.set) { format!("\"{}\"", question.text) } else { question.text.clone() };
     let parsed = parse(&text, &Zone::utc(Timestamp(0))).expect("a search");
     let mut query = parsed.resolve(&Names::default()).expect("no names");

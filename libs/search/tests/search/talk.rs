@@ -24,7 +24,6 @@ use hubbub_storage::{
     metadata::{Room, User},
 };
 
-/// How many shards there are.
 pub(crate) const BITS: ShardBits = ShardBits::new(2);
 /// The folder of the index, named after its format.
 pub(crate) const INDEX: &str = "4";

@@ -180,7 +180,7 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
     ReadStateStore::markers(&store, ADA).await.expect("the store still serves");
 }
 
-/// Planning these took most of the database's CPU after each restart of a node, and the feed's always.
+/// Planning these used to dominate the database's CPU after a node restart, and constantly for the feed.
 #[tokio::test]
 async fn reads_of_all_partitions_are_planned_once() {
     let database = Database::fresh().await;

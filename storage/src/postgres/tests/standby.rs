@@ -1,4 +1,4 @@
-//! A server with a synchronous standby, which is missing.
+//! A server whose synchronous standby is missing.
 
 use std::time::{Duration, Instant};
 
@@ -18,8 +18,8 @@ fn follows(server: &Server, names: &str) {
     server.sql("SELECT pg_reload_conf()");
 }
 
-/// PostgreSQL shows nobody what the standby does not have. But it does so at once when the session that waits for the
-/// standby is ended, as a node once did to learn what had become of its append.
+/// PostgreSQL hides a commit until the standby has it, unless the waiting session is terminated. Nodes used to
+/// terminate it to resolve an append.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_message_is_read_by_nobody_before_the_synchronous_standby_has_it() {
     let server = Server::start();
@@ -27,7 +27,7 @@ async fn a_message_is_read_by_nobody_before_the_synchronous_standby_has_it() {
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
     follows(&server, "missing");
-    // The server takes a moment to obey.
+    // The new setting takes a moment to apply.
     let refused = loop {
         let begun = Instant::now();
         if let Err(error) = store.append(&messages(head(&store).await, 1)).await {

@@ -1,4 +1,4 @@
-//! TLS to a real server: whom each `sslmode` believes, and what is said of those it does not.
+//! TLS to a real server: which certificates each `sslmode` accepts, and the errors for the others.
 
 use hubbub_tests::{authority::Authority, postgres::Server};
 

@@ -16,7 +16,7 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
 
-/// What happens to the connections open through a cable; later connections are unaffected.
+/// A fault in the proxy's open connections; later connections are unaffected.
 #[derive(Debug, Clone, Copy)]
 enum Fate {
     /// Clients see the connection close; the server sees nothing.
@@ -25,7 +25,7 @@ enum Fate {
     Forgotten,
 }
 
-/// A cable to the server of `database`, and a store that uses it, in which `SHARD` is ours.
+/// A proxy for the server of `database`, and a store that connects through it, with `SHARD` activated.
 async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, PostgresStore) {
     let (server, ours) = (database.url.options().first().get_port(), hubbub_tests::free_port());
     let listener = TcpListener::bind(("127.0.0.1", ours)).await.expect("a free port");

@@ -12,13 +12,13 @@ use crate::postgres::{PostgresUrl, session::Session};
 
 /// Longest wait for other sessions: enough for the dump of a large database. The next start continues the upgrade.
 pub(super) const WAIT_MAX: Duration = Duration::from_hours(1);
-/// Time between two looks at the locks. A transaction that two looks in a row find counts as long.
+/// How often locks are polled. A transaction seen by two consecutive polls counts as long.
 const POLL_EVERY: Duration = Duration::from_millis(250);
 /// Shorter waits are not logged.
 const NOTICE_AFTER: Duration = Duration::from_secs(1);
 /// How often a long wait is logged again.
 const NOTICE_EVERY: Duration = Duration::from_secs(30);
-/// Most sessions that one line names.
+/// Maximum sessions per log line.
 const NAMED_MAX: usize = 5;
 
 /// Transactions that hold a lock on one of the tables `$1`; readers count only if `$2`.
@@ -52,7 +52,7 @@ impl Wait {
         Self { deadline: now + WAIT_MAX, next_notice: now + NOTICE_AFTER }
     }
 
-    /// Pauses before the next look, and logs now and then that the upgrade waits for `whom`.
+    /// Sleeps until the next poll, and periodically logs that the upgrade waits for `whom`.
     ///
     /// # Errors
     /// The deadline has passed.
@@ -98,7 +98,7 @@ impl Wait {
     }
 }
 
-/// Logs whom the session `pid` waits for, over a connection of its own, until it is dropped.
+/// Logs the sessions that block `pid`, using a separate connection, until it is dropped.
 pub(super) async fn report_blockers(url: &PostgresUrl, pid: i32) -> Infallible {
     let mut wait = Wait::begin();
     sleep(NOTICE_AFTER).await;

@@ -1,5 +1,4 @@
-//! How SQLite means to carry out our statements: none of those that run per message, page or sign-in
-//! reads a table, or all of a room, from end to end.
+//! SQLite's query plans: no statement that runs per message, page or sign-in may scan a whole table or room.
 
 use hubbub_protocol::ids::NodeId;
 use sqlx::{AssertSqlSafe, Row};
@@ -11,12 +10,12 @@ use crate::{
     sqlite::SqliteStore,
 };
 
-/// What may be read whole: a list bound to the statement, and what a statement made itself.
+/// Sources that may be scanned: list parameters and intermediate results.
 const READ_WHOLE: [&str; 7] = ["json_each", "wanted", "newest", "who", "found", "(subquery", "CONSTANT ROW"];
-/// A step that goes through a room from its first event on.
+/// A plan step that scans a room from its first event.
 const WHOLE_ROOM: &str = "SEARCH message USING PRIMARY KEY (room_id=?)";
-/// The statements that may: a count for operators, the newest seq, for which SQLite looks at the end of the room alone,
-/// and what is to be emptied as a store opens.
+/// Exempt statements: a count for operators, the newest seq (SQLite reads only the room's last row), and the pending
+/// redactions at startup.
 const MAY: [&str; 3] = [
     "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT max(seq) FROM message WHERE room_id = ?",

@@ -1,4 +1,4 @@
-//! Counts that are kept: when, and that nothing depends on it.
+//! When tallies are stored, and that counts are correct without them.
 
 use hubbub_protocol::time::Timestamp;
 use sqlx::Row;
@@ -6,12 +6,12 @@ use sqlx::Row;
 use super::{ROOM, messages, ours};
 use crate::{log::LogStore, sqlite::SqliteStore};
 
-/// What a count says: how many, and when the newest was sent.
+/// The message count and the time of the newest message.
 async fn counted(store: &SqliteStore) -> (u64, Option<Timestamp>) {
     store.counts(&[ROOM]).await.expect("a read")[0]
 }
 
-/// The seq up to which a count is kept.
+/// The seq of the stored tally.
 async fn kept_to(store: &SqliteStore) -> Option<i64> {
     let mut connection = store.reader().await.expect("a reader");
     let row = sqlx::query("SELECT seq FROM room_tally").fetch_optional(&mut *connection).await.expect("a read");

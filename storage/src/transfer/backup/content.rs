@@ -1,4 +1,4 @@
-//! The uploaded files that a backup names, and where their bytes come from.
+//! The uploaded files that a backup references, and the source of their content.
 
 use std::{collections::BTreeMap, fmt::Debug, io};
 
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::transfer::{cell::Cell, tables::TABLES};
 
-/// The table that names content.
+/// The table that references content.
 pub(super) const TABLE: &str = "file";
 
 /// The content of one or more ready files.
@@ -27,7 +27,7 @@ pub struct NamedContent {
     pub missing: bool,
 }
 
-/// What a backup gets of a file's content.
+/// The result of looking up a file's content.
 pub enum Content {
     /// Its bytes, in chunks of at most a few MiB.
     Bytes(BoxStream<'static, io::Result<Bytes>>),

@@ -42,9 +42,7 @@ const KINDS: &[(Kind, u8)] = &[
 /// A part of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Frame {
-    /// What it holds.
     pub kind: Kind,
-    /// The content.
     pub content: Vec<u8>,
 }
 

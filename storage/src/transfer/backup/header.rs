@@ -46,6 +46,5 @@ pub struct Header {
     pub settings: String,
     /// That release's schema versions.
     pub schema: Schemas,
-    /// The tables.
     pub(super) tables: Vec<Shape>,
 }

@@ -55,7 +55,7 @@ fn parts(backup: &mut impl Read, mut give: impl FnMut(Part) -> bool) -> Result<(
                     let (table, found) = unpacked(&frame, |table| tables.get(table).map(|_| Digests::shape()))?;
                     Part::Digests(table, found)
                 }
-                // They are not for the store.
+                // File content is not restored into the store.
                 (Kind::File | Kind::Bytes, Some(_)) => continue,
                 (Kind::End, Some(_)) if frame.content == rows.to_le_bytes() => Part::End,
                 _ => return Err(Flaw::Damaged("a part is not where it belongs")),

@@ -34,7 +34,6 @@ const DIGESTS_AT_ONCE: usize = 10_000;
 pub struct BackupInfo {
     /// The version of Hubbub.
     pub hubbub: String,
-    /// The time.
     pub now: Timestamp,
     /// `store.shard_bits`.
     pub shard_bits: u8,

@@ -1,4 +1,4 @@
-//! Archives of real conversations, and queries about them that are judged.
+//! Archives of real conversations, with judged queries.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -21,7 +21,7 @@ use serde::Deserialize;
 use super::Question;
 use crate::talk::{Happening, Talk, said};
 
-/// Events that are stored together.
+/// Events per append.
 const BATCH: usize = 2_000;
 
 /// A message of an archive.
@@ -41,7 +41,6 @@ pub(crate) struct Archive {
     pub(super) lines: Vec<Line>,
 }
 
-/// What a query limits itself to.
 #[derive(Debug, Clone, Default, Deserialize)]
 pub(crate) struct Filters {
     room: Option<String>,
@@ -50,7 +49,7 @@ pub(crate) struct Filters {
     before: Option<Timestamp>,
 }
 
-/// What the names of an archive became.
+/// Maps an archive's names to local ids.
 #[derive(Debug, Default)]
 pub(crate) struct Told {
     pub(super) rooms: HashMap<String, RoomId>,
@@ -78,8 +77,7 @@ impl Archive {
         Self { lines: lines.filter(is_written).collect() }
     }
 
-    /// Has everybody say it again, as an import does: the first message of a thread stands in the room, the others in the
-    /// thread's own.
+    /// Replays the archive like an import: a thread's first message goes to the room, and its replies to the thread.
     pub(super) async fn tell(&self, talk: &mut Talk) -> Told {
         let (mut told, mut threads) = (Told::default(), HashMap::new());
         let (mut seqs, mut next): (HashMap<RoomId, Seq>, u64) = (HashMap::new(), 0);
@@ -140,7 +138,7 @@ fn asked(folder: &Path) -> Vec<Asked> {
     text.lines().map(|line| serde_json::from_str(line).expect("a query")).collect()
 }
 
-/// The archives that are asked about.
+/// The archives that have queries.
 pub(super) fn corpora(folder: &Path) -> BTreeSet<String> {
     asked(folder).into_iter().map(|asked| asked.corpus).collect()
 }

@@ -1,4 +1,4 @@
-//! Plain BM25, to compare with: words as they are written, in small letters; pairs of characters where there are no blanks.
+//! The BM25 baseline: lower-case words without stemming, and bigrams for scripts without spaces.
 
 use std::collections::HashMap;
 
@@ -9,7 +9,7 @@ const B: f64 = 0.75;
 
 /// An inverted index in memory.
 pub(super) struct Baseline {
-    /// Each message with its words, a blank on both sides of each.
+    /// Each message with its words, each surrounded by spaces.
     messages: Vec<(String, String, f64)>,
     found: HashMap<String, Vec<(usize, f64)>>,
     average: f64,
@@ -52,7 +52,7 @@ impl Baseline {
         Self { messages, found, average }
     }
 
-    /// The best answers, best first. It knows no filters.
+    /// The top results, best first. Filters are not supported.
     pub(super) fn ask(&self, question: &Question) -> Vec<String> {
         let (words, mut scores): (_, HashMap<usize, f64>) = (words(&question.text), HashMap::new());
         for found in words.iter().filter_map(|word| self.found.get(word)) {

@@ -1,9 +1,9 @@
-//! How good answers are:
+//! Ranking metrics:
 //!
-//! * MRR@10: one divided by the place of the first message that answers;
+//! * MRR@10: the reciprocal rank of the first message that answers the query;
 //! * nDCG@10: how near the first ten are to the best possible ones;
 //! * recall@50: the share of good messages among the first fifty;
-//! * exact: whether exactly the right messages are answered, in any order.
+//! * exact: whether exactly the right messages are returned, in any order.
 
 use std::collections::HashSet;
 

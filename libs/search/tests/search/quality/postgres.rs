@@ -1,11 +1,11 @@
-//! PostgreSQL's own full text search over the same messages. One word is enough for it, too.
+//! The PostgreSQL full-text baseline. As in our search, one matching word is enough.
 
 use hubbub_tests::postgres::{database_of, shared, sql};
 use sqlx::{Connection as _, Executor as _, PgConnection};
 
 use super::{Question, archive::Archive};
 
-/// Messages that are stored together.
+/// Messages per insert.
 const BATCH: usize = 10_000;
 
 /// A database with the messages of one archive.
@@ -19,14 +19,14 @@ impl Postgres {
     /// Stores `archive`, in the language that its sets of questions name.
     pub(super) async fn of(archive: &Archive, questions: &[Question]) -> Self {
         let name = format!("hubbub_search_quality_{}", std::process::id());
-        // Without a locale every sign beyond ASCII is a letter.
+        // Without a locale, every non-ASCII character counts as a letter.
         sql(shared(), &format!("CREATE DATABASE {name} TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'"));
         let connection = PgConnection::connect(&database_of(shared(), &name)).await.expect("a new database");
         let mut postgres = Self { connection, name, configuration: configuration(questions) };
         postgres.run("CREATE UNLOGGED TABLE messages (id text NOT NULL, words tsvector NOT NULL)").await;
         for lines in archive.lines.chunks(BATCH) {
             let ids: Vec<String> = lines.iter().map(|line| line.id.clone()).collect();
-            // It stores no NUL.
+            // PostgreSQL cannot store NUL.
             let texts: Vec<String> = lines.iter().map(|line| line.text.replace('\0', " ")).collect();
             let insert = sqlx::query(
                 "INSERT INTO messages SELECT id, to_tsvector($1::text::regconfig, text) \
@@ -44,9 +44,9 @@ impl Postgres {
         self.connection.execute(sqlx::raw_sql(sql)).await.expect("the server obeys");
     }
 
-    /// The best answers, best first. It knows no filters.
+    /// The top results, best first. Filters are not supported.
     pub(super) async fn ask(&mut self, question: &Question) -> Vec<String> {
-        // `ts_rank_cd` rewards words that stand together, which is of no use where one is enough.
+        // `ts_rank_cd` rewards proximity, which does not help OR queries.
         let found = sqlx::query_scalar(
             "SELECT id FROM messages, websearch_to_tsquery($1::text::regconfig, $2) AS wanted \
              WHERE words @@ wanted ORDER BY ts_rank(words, wanted) DESC, id LIMIT 1000",
@@ -61,7 +61,7 @@ impl Postgres {
     }
 }
 
-/// How texts are read: a set in another language than English is named for it, as `thread-ja` is.
+/// The text search configuration. The name of a non-English set has its language, as in `thread-ja`.
 fn configuration(questions: &[Question]) -> &'static str {
     let is_english = |question: &Question| !["-ja", "-ko", "-zh"].iter().any(|end| question.set.ends_with(end));
     if questions.iter().all(is_english) { "english" } else { "simple" }

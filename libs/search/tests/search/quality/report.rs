@@ -1,10 +1,9 @@
-//! What was measured, as a table in Markdown, and what is worse than it may be.
+//! The results as a Markdown table, and the thresholds that they miss.
 
 use std::collections::BTreeMap;
 
 use super::{Question, measures::Measures};
 
-/// Who answers.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Engine {
     Hubbub,
@@ -13,16 +12,16 @@ pub(super) enum Engine {
 }
 
 const NAMES: [&str; 3] = ["Hubbub", "plain BM25", "PostgreSQL"];
-/// The share of answers with filters that are exact. Few are not: the judgements do not know that 👏 is found as `clap`.
+/// The minimum share of exact results for filtered queries. A few differ because 👏 matches `clap`.
 const EXACT_MIN: f64 = 0.99;
-/// Sums of the same numbers in another order differ by less.
+/// Tolerance for floating-point sums.
 const ROUNDING: f64 = 1e-9;
 
 /// The measures of each set, by [`Engine`].
 #[derive(Debug, Default)]
 pub(super) struct Report {
     sets: BTreeMap<String, [Measures; 3]>,
-    /// Searches that ran out of time, so that their answers may lack something.
+    /// Searches that timed out, and may be incomplete.
     pub(super) cut_off: u32,
 }
 
@@ -31,7 +30,7 @@ impl Report {
         self.sets.entry(question.set.clone()).or_default()[engine as usize].add(question, answer);
     }
 
-    /// The sets in which the order counts, or those with filters, in which the right messages do.
+    /// Either the ranked sets or the filtered ones.
     fn sets(&self, with_filters: bool) -> impl Iterator<Item = (&str, &[Measures; 3])> {
         let sets = self.sets.iter().map(|(set, measures)| (&**set, measures));
         sets.filter(move |(set, _)| is_filtered(set) == with_filters)
@@ -41,7 +40,7 @@ impl Report {
         self.sets(false).filter(|(_, [ours, plain, _])| ours.mrr() + ROUNDING < plain.mrr())
     }
 
-    /// How many times the MRR@10 of plain BM25 ours is, as the mean over the sets.
+    /// The ratio of our MRR@10 to plain BM25's, averaged over the sets.
     fn ratio(&self) -> f64 {
         let ratios: Vec<f64> = self
             .sets(false)
@@ -80,7 +79,7 @@ impl Report {
         lines.join("\n")
     }
 
-    /// What is worse than it may be, when ours has to be `least` times as good as plain BM25.
+    /// The missed thresholds, where `least` is the required ratio to plain BM25.
     pub(super) fn faults(&self, least: f64) -> Vec<String> {
         let below = self.below_plain().map(|(set, [ours, plain, _])| {
             format!("{set} is below plain BM25: MRR@10 is {:.3} against {:.3}", ours.mrr(), plain.mrr())

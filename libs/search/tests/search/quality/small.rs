@@ -1,11 +1,11 @@
-//! A small set: conversations as people have them, and what they look for later. Written for this test.
+//! A small set of conversations and queries, written for this test.
 
 use super::{
     Question,
     archive::{Archive, Filters, Line},
 };
 
-/// Conversations: the room, then what is said in turn. One with a name is a thread.
+/// Conversations: the room, an optional thread title, and the messages.
 const TALKS: [(&str, Option<&str>, &[&str]); 10] = [
     (
         "help",
@@ -111,7 +111,7 @@ const TALKS: [(&str, Option<&str>, &[&str]); 10] = [
     ),
 ];
 
-/// What is looked for, and the messages that answer, by talk and line: first those that say it, then the rest.
+/// Each query with its conversation, the lines that answer it, and other relevant lines.
 const QUESTIONS: [(&str, usize, &[usize], &[usize]); 14] = [
     ("disk mount superblock", 0, &[0, 2], &[1, 3, 4]),
     ("mounting remote folders", 1, &[0, 1], &[2, 3]),
