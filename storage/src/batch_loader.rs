@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_asked_for_during_a_read_goes_together_in_the_next() {
+    async fn requests_during_a_read_form_the_next_batch() {
         let (permits, sizes) = (Arc::new(Semaphore::new(0)), Arc::default());
         let loader = Arc::new(doubles(permits.clone(), Arc::clone(&sizes), Duration::ZERO));
         let first = tokio::spawn({
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn those_who_come_one_after_the_other_wait_for_no_timer() {
+    async fn sequential_requests_are_not_delayed() {
         let (permits, sizes) = (Arc::new(Semaphore::new(100)), Arc::default());
         let loader = doubles(permits, sizes, READ_TAKES);
         let began = tokio::time::Instant::now();
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_rush_is_read_ten_times_a_second_however_long_it_lasts() {
+    async fn sustained_burst_is_read_ten_times_a_second() {
         let (permits, sizes) = (Arc::new(Semaphore::new(1_000)), Arc::default());
         let loader = Arc::new(doubles(permits, sizes, READ_TAKES));
         let mut asked = Vec::new();
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_patient_loader_batches_keys_that_arrive_milliseconds_apart() {
+    async fn patient_loader_batches_keys_that_arrive_milliseconds_apart() {
         let loader = Arc::new(BatchLoader::patient(|keys: Vec<u32>| {
             tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         }));
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_eager_loader_begins_the_next_batch_as_soon_as_one_ends() {
+    async fn eager_loader_starts_next_batch_immediately() {
         let loader = BatchLoader::eager(|keys: Vec<u32>| {
             tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         });
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn all_who_asked_are_told_of_a_failure_and_the_next_read_is_another() {
+    async fn failed_read_fails_only_its_own_batch() {
         let fails = Arc::new(std::sync::atomic::AtomicBool::new(true));
         let loader: BatchLoader<u32, u32> = BatchLoader::new({
             let fails = fails.clone();
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_read_that_panics_leaves_nobody_waiting() {
+    async fn panicking_read_fails_all_waiters() {
         let first = Arc::new(std::sync::atomic::AtomicBool::new(true));
         let loader: BatchLoader<u32, u32> = BatchLoader::new(move |keys| {
             let panics = first.swap(false, Ordering::Relaxed);

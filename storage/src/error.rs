@@ -124,14 +124,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chain_says_each_thing_once() {
+    fn error_chain_omits_repeated_causes() {
         let error = StoreError::Append("disk gone".into());
         assert_eq!(ErrorChain(&error).to_string(), "could not append to the log: disk gone");
         assert_eq!(error.aftermath(), Aftermath::Unknown);
     }
 
     #[test]
-    fn a_database_that_is_away_is_told_from_one_that_is_busy() {
+    fn unreachable_database_is_distinguished_from_busy() {
         let failed = |kind: ErrorKind| {
             let source = Diagnosis { sentence: "start it", source: io::Error::from(kind).into() };
             StoreError::Read { what: "users", source: source.into() }

@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_store_that_fails_every_request_does_not_fill_the_log() {
+    fn store_failure_logging_is_rate_limited() {
         let (mut log, begun) = (FailureLog { last: None, left_out: 0 }, Instant::now());
         let logged = (0..25_000).filter_map(|ms| log.count(begun + Duration::from_millis(ms)));
         assert_eq!(logged.collect::<Vec<_>>(), [0, 9_999, 9_999]);

@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn own_commits_and_those_of_other_nodes_are_counted_once() {
+    fn local_and_remote_commits_are_counted_once() {
         let witness = Witness::default();
         witness.check(&witness.seen(), &position(0, 20, 4)).expect("nothing was seen yet");
         witness.committed(OWN, ShardSeq(10));
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rollback_is_not_forgotten_when_others_have_filled_the_log_again() {
+    fn rollback_is_remembered_after_log_regrows() {
         let witness = Witness::default();
         witness.committed(OWN, ShardSeq(10));
         assert_eq!(witness.check(&witness.seen(), &position(7, 0, 0)), Err(RolledBack));
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_during_a_check_is_no_loss_and_is_kept_for_the_next() {
+    fn commit_during_check_is_deferred_to_next_check() {
         let witness = Witness::default();
         witness.heard(OTHER, ROOM, Seq(5));
         let before = witness.seen();

@@ -142,7 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_message_is_in_one_feed_and_none_changes_when_more_come() {
+    fn generated_messages_are_unique_and_stable() {
         let store =
             EndlessStore::new(Arc::new(Texts::of(vec!["high tides at noon".into()]).expect("words")), 2_345);
         let feeds = |after| -> Vec<StoredEvent> {

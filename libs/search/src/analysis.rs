@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_of_emoji_alone_takes_little_memory() {
+    fn emoji_only_text_has_bounded_tokens() {
         let count = tokens(&"\u{1F600}".repeat(8_000)).len();
         assert!((100..1_000).contains(&count), "{count}");
     }
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn words_are_found_in_all_their_forms() {
+    fn words_match_their_inflections() {
         for (search, text) in [
             ("tide", "The tides are high"),
             ("running", "he runs the server"),
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn identifiers_are_found_by_their_parts_and_as_a_whole() {
+    fn identifiers_match_whole_and_by_part() {
         for text in ["call readFile()", "call read_file()", "call ReadFile()"] {
             for search in ["file", "files", "readfile", "readFile", "read_file"] {
                 assert!(finds(search, text), "{search} in {text}: {:?}", tokens(text));
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn scripts_without_blanks_are_found_by_pairs_of_characters() {
+    fn unspaced_scripts_match_by_bigram() {
         assert_eq!(words("東京都"), ["東京", "京都", "都"]);
         assert_eq!(words("ｻｰﾊﾞ"), words("サーバ"));
         assert!(finds("定例", "開発週次定例のお知らせ") && finds("회의", "오늘회의가") && finds("ภาษา", "ภาษาไทย"));
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mention_is_one_token_that_no_word_finds() {
+    fn mention_is_one_token_that_words_do_not_match() {
         assert_eq!(words("<@0AXT000000001> hi <#0AXT000000001>"), ["<@0AXT000000001>", "hi", "<#0AXT000000001>"]);
         assert_eq!(words("<@0AXT> a<b"), ["0axt", "a", "b"]);
     }
@@ -245,7 +245,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
 
         #[test]
-        fn any_text_is_read_in_order(text in "\\PC{0,60}|[a-zA-Zäöüßéñçåαβσς_.'’<@&#>0-9 ]{0,40}|[가-힣ぁ-んァ-ン一-龠ｦ-ﾟก-ฮ\u{300}-\u{30f}a ]{0,30}") {
+        fn tokens_are_ordered_for_any_text(text in "\\PC{0,60}|[a-zA-Zäöüßéñçåαβσς_.'’<@&#>0-9 ]{0,40}|[가-힣ぁ-んァ-ン一-龠ｦ-ﾟก-ฮ\u{300}-\u{30f}a ]{0,30}") {
             let found = tokens(&text);
             let chars = u32::try_from(text.chars().count()).expect("short");
             prop_assert!(found.windows(2).all(|pair| pair[0].position <= pair[1].position));

@@ -79,7 +79,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[tokio::test]
-    async fn jobs_and_the_threads_they_start_have_the_lowest_priority_and_the_caller_keeps_its_own() {
+    async fn only_jobs_and_their_threads_get_lowest_priority() {
         let priority = || rustix::process::getpriority_process(None).expect("a priority");
         let before = priority();
         let both = move || (priority(), thread::spawn(priority).join().expect("a thread"));
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_thread_outlives_a_job_that_panics() {
+    async fn thread_survives_panicking_job() {
         let background = Background::start("test");
         assert_eq!(background.run(|| -> u8 { panic!("a bug") }).await, None);
         assert_eq!(background.run(|| 7).await, Some(7));

@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn one_author_is_enough_and_all_else_is_wanted_together() {
+    fn author_filters_are_ored_and_others_anded() {
         let accepts = |filters: &[(bool, FilterKind)]| {
             let filters =
                 filters.iter().map(|(excluded, kind)| Filter { excluded: *excluded, kind: *kind }).collect();
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_not_be_read_is_not_accepted() {
+    fn unreadable_messages_are_rejected() {
         let request = Request::new(Query::default(), [RoomId::from_raw(1)].into_iter().collect(), 10);
         let conditions = Conditions::of(&request, ShardBits::new(4));
         assert!(conditions.accept(&document(1, 1, 3, 0)) && !conditions.accept(&document(1, 2, 3, 0)));

@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cursor_reads_back_for_its_own_search_alone() {
+    fn cursor_decodes_only_for_its_own_search() {
         let page: Vec<Hit> = (1..=100).map(hit).collect();
         for order in [Sort::Newest, Sort::Relevance] {
             let cursor = Cursor::behind(None, &page, order).expect("more may follow");
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_page_has_what_was_not_shown() {
+    fn next_page_excludes_shown_hits() {
         let shown: Vec<Hit> = (5..=6).map(hit).collect();
         let by_relevance = Cursor::behind(None, &shown, Sort::Relevance).expect("more may follow");
         let by_time = Cursor::behind(None, &[hit(6), hit(5)], Sort::Newest).expect("more may follow");

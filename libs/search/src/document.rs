@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_and_code_are_told_from_text() {
+    fn links_and_code_are_detected() {
         for text in ["see https://example.org", "(HTTP://example.org/a)", "[here](https://example.org)"] {
             assert!(has_link(text), "{text}");
         }
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_title_is_found_unless_it_is_the_text() {
+    fn title_is_indexed_unless_it_repeats_the_text() {
         let words = |title| -> Vec<String> {
             tokens_of("How high are the tides?", title).into_iter().map(|token| token.word.into()).collect()
         };

@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn one_word_is_enough_by_relevance_and_all_are_wanted_by_time() {
+    fn relevance_needs_any_word_and_newest_needs_all() {
         let text = "The server refuses connections";
         for (search, by_relevance, by_time) in [
             ("server crashed", true, false),
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn text_without_blanks_is_found_by_its_characters() {
+    fn unspaced_text_matches_by_character() {
         let text = "開発週次定例のお知らせ";
         for (search, found) in [("週次定例", true), ("次", true), ("\"定例の\"", true), ("例定", false)] {
             assert_eq!(matches(search, Sort::Newest, text), found, "{search}");
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn an_identifier_finds_its_words_apart() {
+    fn identifier_matches_its_separate_words() {
         let text = "the config does not parse";
         assert!(matches("parse_config", Sort::Relevance, text) && !matches("parse_config", Sort::Newest, text));
         let plan = Plan::of(&query("parse_config", Sort::Relevance), &[]);
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn what_matches_is_marked_in_characters() {
+    fn highlights_use_character_offsets() {
         let marks = |search: &str, text: &str| Plan::of(&query(search, Sort::Relevance), &[]).marks(&tokens(text));
         assert_eq!(marks("tides the", "é: the tides, the tide"), [7..12, 18..22]);
         assert_eq!(marks("\"the tide\"", "é: the tides, the tide"), [14..22]);
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn a_corrected_word_counts_less() {
+    fn corrected_word_counts_less() {
         let query = query("refctor", Sort::Relevance);
         let correction = Correction { word: "refctor".into(), instead: vec!["refactor".into()] };
         let plan = Plan::of(&query, &[correction]);

@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn rare_words_and_more_of_them_come_first() {
+    fn rarer_and_more_words_rank_higher() {
         let order = ranked(vec![
             candidate(1, 1, &[0.0, 3.0]),
             candidate(1, 100, &[1.0, 0.0]),
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_among_others_on_the_subject_comes_before_one_alone() {
+    fn matching_neighbours_raise_rank() {
         let alone = candidate(2, 50, &[1.0, 0.0]);
         let among = [candidate(1, 10, &[0.0, 1.0]), candidate(1, 12, &[1.0, 0.0])];
         assert_eq!(ranked([&among[..], &[alone]].concat()), [(1, 12), (2, 50), (1, 10)]);

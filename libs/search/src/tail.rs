@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_changes_during_a_commit_stays() {
+    fn changes_during_commit_stay_in_tail() {
         let (one, other) = ((RoomId::from_raw(1), Seq(1)), (RoomId::from_raw(1), Seq(2)));
         let mut tail = Tail::default();
         tail.put(one, None, false);

@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn any_word_matches_and_rare_words_and_short_titles_come_first() {
+    fn rare_words_and_short_titles_rank_higher() {
         assert_eq!(similar("my server is slow today"), [3, 0, 1]);
         assert_eq!(similar("certificates of the server"), [2, 3, 1, 0]);
         assert_eq!(similar("-crashing from:me \""), [1]);
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_word_being_typed_is_a_prefix_and_function_words_match_nothing() {
+    fn last_word_is_prefix_and_stop_words_are_ignored() {
         assert_eq!(similar("expired cert"), [2]);
         for text in ["cert expired", "cert ", "ce", "how do I", "", "?"] {
             assert!(similar(text).is_empty(), "{text}");

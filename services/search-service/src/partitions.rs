@@ -63,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_comes_takes_its_part_and_moves_nothing_else() {
+    fn joining_node_moves_only_its_own_partitions() {
         let nodes = |count: u64| (1..=count).map(NodeId).collect::<Vec<_>>();
         for partition in 0..PARTITIONS {
             let (few, more) = (holders(partition, &nodes(4)), holders(partition, &nodes(5)));
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_is_started_again_keeps_its_partitions() {
+    async fn restarted_node_keeps_its_partitions() {
         let (mut recent, begun) = (RecentNodes::default(), Instant::now());
         assert_eq!(recent.update([NodeId(1), NodeId(2)], begun), [NodeId(1), NodeId(2)]);
         assert_eq!(recent.update([NodeId(1)], begun + GONE_AFTER / 2), [NodeId(1), NodeId(2)]);

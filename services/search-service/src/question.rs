@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_names_the_field_and_the_place_in_the_text() {
+    fn refusal_names_field_and_position() {
         let text = |text: &str| Some(text.to_owned());
         for (asked, field, at) in [
             (asked("é has:wings"), "q", Some([2, 11])),
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn conditions_of_fields_narrow_what_was_typed() {
+    fn request_fields_narrow_the_typed_query() {
         let (ada, bob) = (UserId::from_raw(1), UserId::from_raw(2));
         let resolved = |q: &str, from: &str| {
             let asked = SearchQuestion { from: Some(from.to_owned()), ..asked(q) };

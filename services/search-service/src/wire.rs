@@ -159,7 +159,7 @@ mod tests {
 
     /// Guards compatibility between releases.
     #[test]
-    fn a_search_reads_back_on_another_node() {
+    fn search_messages_keep_their_wire_format() {
         let (room, by) = (RoomId::from_raw(5), UserId::from_raw(7));
         let zone = query::Zone::utc(Timestamp(0));
         let parsed = query::parse("tides OR \"high water\" moon* -sun has:link after:3d", &zone).expect("a search");

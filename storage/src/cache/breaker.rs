@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn five_failures_in_a_row_leave_the_cache_alone_and_an_answer_between_them_does_not() {
+    fn only_five_consecutive_failures_open_the_breaker() {
         let mut breaker = Breaker::default();
         for _ in 0..3 {
             for _ in 1..FAILURES_MAX {
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn after_the_wait_one_question_finds_out_whether_the_cache_is_back() {
+    fn one_probe_is_allowed_after_backoff() {
         let mut breaker = opened();
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
         assert_eq!(breaker.decide(ms(251)), Decision::Skip, "one at a time");
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn each_question_in_vain_doubles_the_wait_up_to_a_bound() {
+    fn failed_probe_doubles_backoff() {
         let (mut breaker, mut now, mut waits) = (opened(), ms(0), Vec::new());
         for _ in 0..9 {
             let begun = now;
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_answer_from_before_does_not_end_the_wait_and_a_late_failure_does_not_prolong_it() {
+    fn late_results_do_not_change_backoff() {
         let mut breaker = opened();
         assert!(!breaker.answered(Decision::Ask));
         assert!(breaker.is_open());
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_that_was_given_up_makes_place_for_the_next() {
+    fn cancelled_probe_allows_another() {
         let mut breaker = opened();
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
         assert_eq!(breaker.decide(ms(1_249)), Decision::Skip);

@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_opens_under_its_own_key_and_secret_alone() {
+    fn value_opens_only_with_its_key_and_secret() {
         let value = Bytes::from(value());
         let sealer = Sealer::new(b"secret");
         assert_eq!(sealer.open("key", &value), Some(Bytes::from_static(b"body")));
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_was_changed_anywhere_or_cut_reads_as_nothing() {
+    fn tampered_or_truncated_value_is_rejected() {
         let sealer = Sealer::new(b"secret");
         for at in 0..value().len() {
             let mut changed = value();
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_name_is_the_same_for_one_installation_alone() {
+    fn hashed_name_is_specific_to_installation() {
         let hidden = |secret: &[u8], name: &[u8]| Sealer::new(secret).hidden(name);
         assert_eq!(hidden(b"secret", b"ada"), hidden(b"secret", b"ada"));
         assert_ne!(hidden(b"secret", b"ada"), hidden(b"another", b"ada"));

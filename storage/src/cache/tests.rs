@@ -40,7 +40,7 @@ fn usage(bucket: &str, cost_ms: u64, full_ms: u64) -> BucketUsage {
     BucketUsage { bucket: bucket.into(), cost_ms, full_ms }
 }
 
-async fn what_is_put_is_there_until_it_is_replaced(cache: &dyn HintCache) {
+async fn hint_is_stored_and_replaced(cache: &dyn HintCache) {
     assert_eq!(cache.get(TAIL).await, None);
     cache.put(&[(TAIL, Bytes::from_static(b"one")), (SESSION, Bytes::from_static(b"two"))]).await.expect("kept");
     assert_eq!(cache.get(TAIL).await.as_deref(), Some(&b"one"[..]));
@@ -51,7 +51,7 @@ async fn what_is_put_is_there_until_it_is_replaced(cache: &dyn HintCache) {
     assert_eq!((status.configured, status.open, status.hits, status.misses), (true, false, 3, 1));
 }
 
-async fn a_hint_of_the_largest_size_is_kept_and_a_larger_one_is_left_out(cache: &dyn HintCache) {
+async fn only_oversized_hints_are_skipped(cache: &dyn HintCache) {
     let largest = Bytes::from(vec![7; HINT_BYTES_MAX]);
     let larger = Bytes::from(vec![7; HINT_BYTES_MAX + 1]);
     cache.put(&[(TAIL, largest.clone()), (SESSION, larger)]).await.expect("kept");
@@ -59,7 +59,7 @@ async fn a_hint_of_the_largest_size_is_kept_and_a_larger_one_is_left_out(cache: 
     assert_eq!(cache.get(SESSION).await, None);
 }
 
-async fn a_bucket_is_filled_by_all_and_by_no_more_than_its_brim(cache: &dyn HintCache) {
+async fn bucket_usage_accumulates_up_to_capacity(cache: &dyn HintCache) {
     let near = |left: u64, wanted: u64| left <= wanted && wanted - left < 2_000;
     let left =
         cache.add_usage(&[usage("ada", 10_000, 60_000), usage("bob", 5_000, 60_000)]).await.expect("counted");
@@ -90,13 +90,13 @@ macro_rules! on_both {
 }
 
 on_both! {
-    what_is_put_is_there_until_it_is_replaced,
-    a_hint_of_the_largest_size_is_kept_and_a_larger_one_is_left_out,
-    a_bucket_is_filled_by_all_and_by_no_more_than_its_brim,
+    hint_is_stored_and_replaced,
+    only_oversized_hints_are_skipped,
+    bucket_usage_accumulates_up_to_capacity,
 }
 
 #[tokio::test]
-async fn without_a_cache_everything_is_answered_by_nothing() {
+async fn disabled_cache_returns_none() {
     assert_eq!(NoCache.get(TAIL).await, None);
     assert_eq!(NoCache.put(&[(TAIL, Bytes::new())]).await, None);
     assert_eq!(NoCache.add_usage(&[usage("ada", 1, 2)]).await, None);
@@ -104,7 +104,7 @@ async fn without_a_cache_everything_is_answered_by_nothing() {
 }
 
 #[tokio::test]
-async fn two_installations_on_one_server_do_not_see_each_other() {
+async fn installations_on_one_server_are_isolated() {
     let server = Server::start();
     let caches = [redis(server.url(), b"one"), redis(server.url(), b"two")];
     let other_cluster = RedisCache::new(server.url().parse().expect("a URL"), "c2", b"one").expect("a client");
@@ -120,7 +120,7 @@ async fn two_installations_on_one_server_do_not_see_each_other() {
 }
 
 #[tokio::test]
-async fn every_key_goes_by_itself() {
+async fn every_key_has_a_ttl() {
     let server = Server::start();
     let cache = redis(server.url(), b"one");
     warm(&cache).await;
@@ -137,7 +137,7 @@ async fn every_key_goes_by_itself() {
 }
 
 #[tokio::test]
-async fn a_value_that_somebody_else_wrote_reads_as_nothing() {
+async fn foreign_value_is_ignored() {
     let server = Server::start();
     let cache = redis(server.url(), b"one");
     warm(&cache).await;
@@ -172,7 +172,7 @@ async fn until_it_answers(cache: &RedisCache) -> Duration {
 }
 
 #[tokio::test]
-async fn a_server_that_is_killed_costs_little_and_is_used_again_when_it_is_back() {
+async fn killed_server_opens_breaker_until_restart() {
     let server = Server::start();
     let cache = redis(server.url(), b"one");
     warm(&cache).await;
@@ -191,7 +191,7 @@ async fn a_server_that_is_killed_costs_little_and_is_used_again_when_it_is_back(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_server_that_hangs_holds_nobody_up_for_longer_than_the_bound() {
+async fn calls_to_hung_server_time_out() {
     let server = Server::start();
     let cache = Arc::new(redis(server.url(), b"one"));
     warm(&cache).await;
@@ -218,7 +218,7 @@ async fn a_server_that_hangs_holds_nobody_up_for_longer_than_the_bound() {
 }
 
 #[tokio::test]
-async fn a_server_that_is_not_there_from_the_start_is_used_once_it_is() {
+async fn server_that_starts_late_is_used() {
     let server = Server::start();
     server.kill();
     let cache = redis(server.url(), b"one");
@@ -231,7 +231,7 @@ async fn a_server_that_is_not_there_from_the_start_is_used_once_it_is() {
 }
 
 #[tokio::test]
-async fn a_server_that_is_full_keeps_nothing_and_answers_again_once_there_is_room() {
+async fn full_server_rejects_writes_then_recovers() {
     let server = Server::start();
     let cache = redis(server.url(), b"one");
     warm(&cache).await;
@@ -244,7 +244,7 @@ async fn a_server_that_is_full_keeps_nothing_and_answers_again_once_there_is_roo
 }
 
 #[tokio::test]
-async fn a_wrong_password_is_told_by_a_probe_and_repeated_nowhere() {
+async fn probe_reports_wrong_password_without_leaking_it() {
     let server = Server::start();
     let wrong = server.url().replace("redis://:", "redis://:wrong-");
     let cache = redis(&wrong, b"one");

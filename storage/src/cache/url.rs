@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_shown_without_its_password() {
+    fn url_is_shown_without_its_password() {
         let url: RedisUrl = "redis://ada:s%2Fecret@cache.example:7000/3".parse().expect("a URL");
         assert_eq!(url.to_string(), "redis://ada@cache.example:7000/3");
         assert_eq!(format!("{url:?}"), "RedisUrl(redis://ada@cache.example:7000/3)");
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_url_of_ours_is_refused_without_repeating_it() {
+    fn invalid_url_is_rejected_without_echo() {
         for (text, why) in [
             ("rediss://:secret@host", "TLS"),
             ("http://:secret@host", "no URL of a Redis"),

@@ -33,7 +33,7 @@ fn ids(users: &[User]) -> Vec<UserId> {
     ids
 }
 
-pub async fn an_account_is_found_by_id_and_by_name(store: Arc<dyn Store>) {
+pub async fn account_is_found_by_id_and_by_name(store: Arc<dyn Store>) {
     let ada = user(ADA, "ada");
     let bob = User {
         email: None,
@@ -59,7 +59,7 @@ pub async fn an_account_is_found_by_id_and_by_name(store: Arc<dyn Store>) {
     assert!(store.users(&[]).await.expect("a read").is_empty());
 }
 
-pub async fn the_name_of_an_account_is_its_own(store: Arc<dyn Store>) {
+pub async fn account_names_are_unique(store: Arc<dyn Store>) {
     let ada = user(ADA, "ada");
     store.create_user(&ada, Some("hers")).await.expect("new");
     let thief = user(BOB, "ada");
@@ -78,7 +78,7 @@ pub async fn the_name_of_an_account_is_its_own(store: Arc<dyn Store>) {
     assert_eq!(hash.as_deref(), Some("hers"), "a rename lost the password");
 }
 
-pub async fn of_many_who_want_a_name_at_once_one_gets_it(store: Arc<dyn Store>) {
+pub async fn concurrent_signups_for_one_name_have_one_winner(store: Arc<dyn Store>) {
     let mut wanting = JoinSet::new();
     for id in 1..=8 {
         let store = Arc::clone(&store);
@@ -90,7 +90,7 @@ pub async fn of_many_who_want_a_name_at_once_one_gets_it(store: Arc<dyn Store>) 
     assert_eq!(store.count_users().await.expect("a read"), 1);
 }
 
-pub async fn effects_apply_in_order_and_all_or_none(store: Arc<dyn Store>) {
+pub async fn effects_apply_atomically_in_order(store: Arc<dyn Store>) {
     let (ada, bob) = (user(ADA, "ada"), user(BOB, "bob"));
     let renamed = User { name: "ada.l".into(), ..ada.clone() };
     let heir = user(EVE, "ada");
@@ -127,7 +127,7 @@ pub async fn accounts_are_listed_in_pages_by_id(store: Arc<dyn Store>) {
     assert_eq!(page(Some(9), 5).await, [0; 0]);
 }
 
-pub async fn authors_of_archives_are_not_counted(store: Arc<dyn Store>) {
+pub async fn user_count_excludes_imported_accounts(store: Arc<dyn Store>) {
     assert_eq!(store.count_users().await.expect("a read"), 0);
     let ada = user(ADA, "ada");
     store.create_user(&ada, None).await.expect("a new name");
@@ -136,7 +136,7 @@ pub async fn authors_of_archives_are_not_counted(store: Arc<dyn Store>) {
     assert_eq!(store.count_users().await.expect("a read"), 1);
 }
 
-pub async fn a_password_hash_is_replaced(store: Arc<dyn Store>) {
+pub async fn password_hash_is_replaced(store: Arc<dyn Store>) {
     let ada = user(ADA, "ada");
     store.create_user(&ada, None).await.expect("a new name");
     let bob = user(BOB, "bob");
@@ -152,7 +152,7 @@ pub async fn a_password_hash_is_replaced(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn nodes_that_start_together_end_with_one_secret(store: Arc<dyn Store>) {
+pub async fn concurrent_secret_creation_yields_one_value(store: Arc<dyn Store>) {
     let mut nodes = JoinSet::new();
     for node in 0..8_u8 {
         let store = Arc::clone(&store);
@@ -180,7 +180,7 @@ pub async fn nodes_that_start_together_end_with_one_secret(store: Arc<dyn Store>
     assert_eq!(fresh, b"new");
 }
 
-pub async fn an_account_is_changed_only_as_it_was_read(store: Arc<dyn Store>) {
+pub async fn account_replacement_is_compare_and_swap(store: Arc<dyn Store>) {
     let ada = user(ADA, "ada");
     store.create_user(&ada, Some("hers")).await.expect("a new name");
     let disabled = User { disabled: true, ..ada.clone() };
@@ -200,7 +200,7 @@ pub async fn an_account_is_changed_only_as_it_was_read(store: Arc<dyn Store>) {
     assert_eq!(store.user(EVE).await.expect("a read"), None);
 }
 
-pub async fn owners_are_those_who_may_sign_in(store: Arc<dyn Store>) {
+pub async fn owner_list_excludes_disabled_accounts(store: Arc<dyn Store>) {
     let owner = |id, name| User { owner: true, ..user(UserId::from_raw(id), name) };
     let gone = User { disabled: true, ..owner(2, "gone") };
     for account in [owner(1, "ada"), gone, user(UserId::from_raw(3), "bob"), owner(4, "eve")] {

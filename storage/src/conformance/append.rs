@@ -49,7 +49,7 @@ pub async fn rooms_and_feeds_are_dense_and_in_order(store: Arc<dyn Store>) {
     assert_eq!(feed.expect("a read"), other.stored_feed());
 }
 
-pub async fn feeds_and_rooms_are_read_in_pages_without_a_gap(store: Arc<dyn Store>) {
+pub async fn feeds_and_rooms_page_without_gaps(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 0..10 {
         let room = if number % 3 == 0 { OTHER_ROOM } else { ROOM };
@@ -81,7 +81,7 @@ pub async fn feeds_and_rooms_are_read_in_pages_without_a_gap(store: Arc<dyn Stor
     }
 }
 
-pub async fn every_kind_of_event_comes_back_byte_for_byte(store: Arc<dyn Store>) {
+pub async fn every_event_kind_round_trips_exactly(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for _ in EventKind::ALL {
         owner.stage(ROOM, ADA, says("placeholder"));
@@ -106,7 +106,7 @@ pub async fn every_kind_of_event_comes_back_byte_for_byte(store: Arc<dyn Store>)
 }
 
 /// Exceeds some databases' limit on parameters per statement, with texts of maximum size.
-pub async fn a_large_batch_is_taken_whole(store: Arc<dyn Store>) {
+pub async fn large_batch_is_appended_completely(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut other = Owner::of(&store, OTHER_SHARD).await;
     for number in 0..1_500 {
@@ -128,7 +128,7 @@ pub async fn a_large_batch_is_taken_whole(store: Arc<dyn Store>) {
     assert_eq!(feed.expect("a read"), other.stored_feed());
 }
 
-pub async fn a_replayed_batch_is_written_once(store: Arc<dyn Store>) {
+pub async fn replayed_batch_is_written_once(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("before")).await;
     owner.stage(ROOM, ADA, says("once"));
@@ -144,7 +144,7 @@ pub async fn a_replayed_batch_is_written_once(store: Arc<dyn Store>) {
     assert_eq!(feed.expect("a read"), owner.stored_feed());
 }
 
-pub async fn a_batch_in_doubt_is_resolved(store: Arc<dyn Store>) {
+pub async fn ambiguous_batch_is_resolved(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut other = Owner::of(&store, OTHER_SHARD).await;
     owner.put(ROOM, ADA, says("before")).await;
@@ -169,7 +169,7 @@ pub async fn a_batch_in_doubt_is_resolved(store: Arc<dyn Store>) {
 }
 
 /// An append whose future is dropped can still be resolved correctly.
-pub async fn an_append_given_up_on_is_resolved(store: Arc<dyn Store>) {
+pub async fn cancelled_append_is_resolved(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for round in 0..30 {
         owner.stage(ROOM, ADA, says("in doubt"));
@@ -193,7 +193,7 @@ pub async fn an_append_given_up_on_is_resolved(store: Arc<dyn Store>) {
     assert_eq!(events, owner.stored(ROOM));
 }
 
-pub async fn effects_are_there_as_soon_as_their_events_are(store: Arc<dyn Store>) {
+pub async fn effects_commit_with_their_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let first = owner.stage_keyed(ROOM, ADA, Some(key(1)), says("hi"));
     owner.stage(ROOM, BOB, reacts(first, "👍"));
@@ -209,7 +209,7 @@ pub async fn effects_are_there_as_soon_as_their_events_are(store: Arc<dyn Store>
     }
 }
 
-pub async fn an_append_of_effects_alone_is_applied(store: Arc<dyn Store>) {
+pub async fn append_without_events_applies_effects(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("before")).await;
     let (user, room, seq) = (EVE, ROOM, Seq(1));
@@ -221,7 +221,7 @@ pub async fn an_append_of_effects_alone_is_applied(store: Arc<dyn Store>) {
     assert_eq!(append_all(&store, Vec::new()).await, []);
 }
 
-pub async fn an_append_whose_effects_cannot_be_is_not_written(store: Arc<dyn Store>) {
+pub async fn failing_effect_rolls_back_append(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let known = super::accounts::user(ADA, "ada");
     store.create_user(&known, None).await.expect("a new name");

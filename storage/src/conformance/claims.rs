@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// A claim shows in the account, and survives a change of it.
-pub async fn a_claim_marks_its_person_and_ends_links_and_requests(store: Arc<dyn Store>) {
+pub async fn claim_marks_person_and_deletes_links_and_requests(store: Arc<dyn Store>) {
     let person = User { imported: true, bot: true, ..user(BOB, "bob") };
     apply(&store, &[Effect::PutUser(Box::new(person.clone()))]).await;
     let link = |hash: &str| ClaimLink { community: OWLS, person: BOB, hash: hash.into(), expires_at: Timestamp(9) };

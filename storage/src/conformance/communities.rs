@@ -26,7 +26,7 @@ async fn people(store: &Arc<dyn Store>) {
     }
 }
 
-pub async fn a_community_is_kept_and_replaced(store: Arc<dyn Store>) {
+pub async fn community_is_stored_and_replaced(store: Arc<dyn Store>) {
     let first = community(OWLS, "Owls", 10);
     apply(&store, &[puts(first.clone())]).await;
     let found = store.community(OWLS).await.expect("a read");
@@ -45,7 +45,7 @@ pub async fn a_community_is_kept_and_replaced(store: Arc<dyn Store>) {
     assert_eq!(store.community(CATS).await.expect("a read"), None);
 }
 
-pub async fn of_communities_of_one_name_the_oldest_is_found(store: Arc<dyn Store>) {
+pub async fn name_lookup_returns_oldest_community(store: Arc<dyn Store>) {
     let (young, old) = (CommunityId::from_raw(20), CommunityId::from_raw(10));
     apply(&store, &[puts(community(young, "Owls", 20))]).await;
     apply(&store, &[puts(community(old, "Owls", 10))]).await;
@@ -59,7 +59,7 @@ pub async fn of_communities_of_one_name_the_oldest_is_found(store: Arc<dyn Store
     assert_eq!(named("Dogs").await, None);
 }
 
-pub async fn a_member_joins_changes_and_leaves(store: Arc<dyn Store>) {
+pub async fn member_joins_changes_and_leaves(store: Arc<dyn Store>) {
     people(&store).await;
     let (owls, cats) = (community(OWLS, "Owls", 1), community(CATS, "Cats", 2));
     apply(&store, &[puts(owls.clone()), puts(cats.clone())]).await;
@@ -93,7 +93,7 @@ pub async fn a_member_joins_changes_and_leaves(store: Arc<dyn Store>) {
     assert_eq!(store.communities_of(ADA).await.expect("a read").len(), 1);
 }
 
-pub async fn members_are_listed_in_pages_and_by_how_they_begin(store: Arc<dyn Store>) {
+pub async fn members_are_paged_and_filtered_by_prefix(store: Arc<dyn Store>) {
     apply(&store, &[puts(community(OWLS, "Owls", 1))]).await;
     let names = [("anna", "Queen"), ("bert", "annabel"), ("carl", "CARL"), ("a_na", "x"), ("dora", "100%")];
     for (raw, (name, display)) in (1..).zip(names) {
@@ -131,7 +131,7 @@ pub async fn members_are_listed_in_pages_and_by_how_they_begin(store: Arc<dyn St
     assert_eq!(account.display, "Queen");
 }
 
-pub async fn people_know_each_other_by_community_or_conversation(store: Arc<dyn Store>) {
+pub async fn shared_community_or_conversation_makes_users_acquainted(store: Arc<dyn Store>) {
     people(&store).await;
     let known = async |one, other| {
         let there = store.acquainted(one, other).await.expect("a read");
@@ -161,7 +161,7 @@ pub async fn people_know_each_other_by_community_or_conversation(store: Arc<dyn 
     assert!(!known(ADA, EVE).await);
 }
 
-pub async fn communities_are_found_by_their_owner_and_their_name(store: Arc<dyn Store>) {
+pub async fn communities_are_found_by_owner_and_name(store: Arc<dyn Store>) {
     let mine = Community { owner: BOB, ..community(CATS, "Cats", 10) };
     let other = community(OWLS, "Owls", 20);
     let third = community(CommunityId::from_raw(80), "Owls", 5);

@@ -21,7 +21,7 @@ fn credential(kind: &str, name: &str, body: &str, expires_at: Option<i64>) -> Cr
     Credential { kind, name, user: Some(ADA), body, expires_at: expires_at.map(Timestamp) }
 }
 
-pub async fn a_credential_is_added_once_replaced_once_and_forgotten_at_its_end(store: Arc<dyn Store>) {
+pub async fn credential_is_added_swapped_and_pruned_on_expiry(store: Arc<dyn Store>) {
     let (first, second, lasting) =
         (credential("k", "a", "1", Some(10)), credential("k", "a", "2", Some(20)), credential("k", "b", "", None));
     for (new, now, is_added) in
@@ -40,7 +40,7 @@ pub async fn a_credential_is_added_once_replaced_once_and_forgotten_at_its_end(s
     assert_eq!(store.credential("k", "b").await.expect("a read"), None);
 }
 
-pub async fn a_member_has_a_second_factor_while_its_credential_exists(store: Arc<dyn Store>) {
+pub async fn second_factor_flag_follows_credential(store: Arc<dyn Store>) {
     let ada = User { email: Some("Ada@Lab.example".to_owned()), ..User::new(ADA, "ada", Timestamp(1)) };
     apply(
         &store,
@@ -61,7 +61,7 @@ pub async fn a_member_has_a_second_factor_while_its_credential_exists(store: Arc
     assert!(!has().await, "nothing is stored of a transaction that fails");
 }
 
-pub async fn a_number_of_the_security_log_is_given_once(store: Arc<dyn Store>) {
+pub async fn security_log_numbers_are_unique(store: Arc<dyn Store>) {
     let entry = |seq| SecurityEntry { seq, body: "b".to_owned(), hash: "h".to_owned() };
     store.add_security_entries(&[entry(1), entry(2)], 0).await.expect("a write");
     assert!(matches!(store.add_security_entries(&[entry(2), entry(3)], 1).await, Err(StoreError::Taken { .. })));

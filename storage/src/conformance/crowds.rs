@@ -32,7 +32,7 @@ const fn enters(room: RoomId, user: UserId) -> Effect {
     Effect::PutRoomMember { room, user }
 }
 
-pub async fn a_read_state_has_the_markers_and_the_mentions_after_them(store: Arc<dyn Store>) {
+pub async fn read_state_has_markers_and_unread_mentions(store: Arc<dyn Store>) {
     let [by_name, for_all, group, late] = [6_000, 6_001, 6_002, 6_003].map(RoomId::from_raw);
     let mentions = |user, room, seq| Effect::AddMention { user, room, seq: Seq(seq) };
     let reads = |user, room, seq| Effect::PutMarker { user, room, seq: Seq(seq) };
@@ -81,7 +81,7 @@ pub async fn a_read_state_has_the_markers_and_the_mentions_after_them(store: Arc
     assert!(store.read_states(&[]).await.expect("a read").is_empty());
 }
 
-pub async fn preferences_of_several_users_are_read_at_once_and_within_limits(store: Arc<dyn Store>) {
+pub async fn batched_preference_read_respects_limits(store: Arc<dyn Store>) {
     let threads = [6_000, 6_001, 6_002, 6_003].map(RoomId::from_raw);
     apply(&store, &threads.map(|thread| puts_thread(thread, "one"))).await;
     for (thread, following) in threads.into_iter().zip([true, true, true, false]) {
@@ -134,7 +134,7 @@ pub async fn new_markers_only_move_forward_even_if_some_exist(store: Arc<dyn Sto
     assert_eq!([ADA, BOB, EVE].map(|user| found[&(user, ROOM)].0), [5, 6, 2]);
 }
 
-pub async fn a_person_is_an_account_with_its_memberships(store: Arc<dyn Store>) {
+pub async fn person_combines_account_and_memberships(store: Arc<dyn Store>) {
     let ada = user(ADA, "ada");
     store.create_user(&ada, None).await.expect("a new name");
     let (owl, cat) = (member(OWLS, ADA), member(CATS, ADA));
@@ -148,14 +148,14 @@ pub async fn a_person_is_an_account_with_its_memberships(store: Arc<dyn Store>) 
     assert_eq!(store.persons(&[EVE, ADA, BOB, ADA]).await.expect("a read"), BTreeMap::from(wanted));
 }
 
-pub async fn participants_of_several_conversations_are_read_at_once(store: Arc<dyn Store>) {
+pub async fn participants_are_read_in_batches(store: Arc<dyn Store>) {
     let (other, empty) = (RoomId::from_raw(6_000), RoomId::from_raw(6_001));
     apply(&store, &[enters(ROOM, BOB), enters(ROOM, ADA), enters(OTHER_ROOM, EVE), enters(other, EVE)]).await;
     let found = store.participants(&[OTHER_ROOM, empty, ROOM, ROOM]).await.expect("a read");
     assert_eq!(found, BTreeMap::from([(ROOM, vec![ADA, BOB]), (OTHER_ROOM, vec![EVE])]));
 }
 
-pub async fn members_who_join_together_are_stored_in_order_and_counted_once(store: Arc<dyn Store>) {
+pub async fn batched_joins_apply_in_order_and_count_once(store: Arc<dyn Store>) {
     let plain = |user| Member::new(OWLS, user, Timestamp(5));
     let invited = Member { invite: Some("door".to_owned()), rules_pending: true, ..plain(ADA) };
     apply(&store, &[joins(member(OWLS, BOB))]).await;
@@ -168,7 +168,7 @@ pub async fn members_who_join_together_are_stored_in_order_and_counted_once(stor
     assert_eq!(store.member_count(OWLS).await.expect("a read"), 2);
 }
 
-pub async fn sanctions_of_several_users_are_read_at_once(store: Arc<dyn Store>) {
+pub async fn sanctions_are_read_in_batches(store: Arc<dyn Store>) {
     let ban = |community, user| Sanction {
         community,
         kind: SanctionKind::Ban,
@@ -185,7 +185,7 @@ pub async fn sanctions_of_several_users_are_read_at_once(store: Arc<dyn Store>) 
     assert_eq!(found, [ban(OWLS, ADA), ban(CATS, BOB)]);
 }
 
-pub async fn several_uses_of_an_invite_count_all_or_none(store: Arc<dyn Store>) {
+pub async fn batched_invite_uses_are_atomic(store: Arc<dyn Store>) {
     let invites = [Invite { max_uses: Some(5), ..invite("five", OWLS) }, invite("other", OWLS)];
     apply(&store, &invites.map(|invite| Effect::PutInvite(Box::new(invite)))).await;
     for (uses, total) in [(3, Some(3)), (3, None), (2, Some(5)), (1, None)] {
@@ -196,7 +196,7 @@ pub async fn several_uses_of_an_invite_count_all_or_none(store: Arc<dyn Store>) 
     assert_eq!(found.iter().map(|invite| (&*invite.code, invite.uses)).collect::<Vec<_>>(), [("five", 5)]);
 }
 
-pub async fn a_session_is_signed_in_until_it_ends_or_its_account_is_disabled(store: Arc<dyn Store>) {
+pub async fn signed_in_excludes_ended_sessions_and_disabled_accounts(store: Arc<dyn Store>) {
     for account in [user(ADA, "ada"), User { disabled: true, ..user(BOB, "bob") }] {
         store.create_user(&account, None).await.expect("a new name");
     }

@@ -38,7 +38,7 @@ async fn is_told(owner: &Owner) -> bool {
     all.chain([format!("{page:?}")]).any(|told| told.contains(SECRET))
 }
 
-pub async fn a_deleted_message_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn deletion_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
     assert!(is_told(&owner).await);
     owner.put(ROOM, ADA, deletes(Seq(1))).await;
@@ -47,7 +47,7 @@ pub async fn a_deleted_message_is_told_by_no_event(store: Arc<dyn Store>) {
     assert_eq!(known.map(|known| known.seq), Some(Seq(1)), "a repeat still finds it");
 }
 
-pub async fn a_purged_message_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn purge_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
     owner.put(ROOM, EVE, purges(Some(BOB), 1, 9)).await;
     assert!(is_told(&owner).await, "only what Bob said is gone");
@@ -55,7 +55,7 @@ pub async fn a_purged_message_is_told_by_no_event(store: Arc<dyn Store>) {
     assert!(!is_told(&owner).await);
 }
 
-pub async fn a_message_sent_and_deleted_in_one_batch_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn deletion_in_same_batch_redacts_message(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.stage(ROOM, ADA, says(SECRET));
     owner.stage(ROOM, ADA, deletes(target));

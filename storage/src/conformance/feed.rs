@@ -18,7 +18,7 @@ async fn with_three_events(store: &Arc<dyn Store>) -> Owner {
     owner
 }
 
-pub async fn a_follower_gets_each_event_once_from_its_watermark_on(store: Arc<dyn Store>) {
+pub async fn follower_gets_each_event_after_watermark_once(store: Arc<dyn Store>) {
     let all = with_three_events(&store).await.stored_feed();
     let read = |after| feed::read(&*store, SHARD, after, 2);
     assert_eq!(read(None).await.expect("a read"), FeedPage::Events(all[..2].to_vec()));
@@ -30,7 +30,7 @@ pub async fn a_follower_gets_each_event_once_from_its_watermark_on(store: Arc<dy
     assert_eq!(heads, [(OTHER_SHARD, ShardSeq(0)), (SHARD, ShardSeq(3))]);
 }
 
-pub async fn a_follower_learns_that_the_feed_was_replaced(store: Arc<dyn Store>) {
+pub async fn follower_detects_replaced_feed(store: Arc<dyn Store>) {
     let second = Watermark::of(&with_three_events(&store).await.stored_feed()[1]);
     let rewritten = Watermark { ts: Timestamp(second.ts.0 - 1), ..second };
     let beyond_the_end = Watermark { shard_seq: ShardSeq(9), ..second };

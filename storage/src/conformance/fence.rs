@@ -29,7 +29,7 @@ async fn assert_untouched(owner: &Owner, room: RoomId) {
     assert_eq!(fences[0].1, owner.head);
 }
 
-pub async fn a_shard_never_activated_takes_no_append(store: Arc<dyn Store>) {
+pub async fn inactive_shard_rejects_appends(store: Arc<dyn Store>) {
     let mut stranger = Owner::of(&store, SHARD).await;
     stranger.shard = OTHER_SHARD;
     let fences = store.fences(&[OTHER_SHARD, SHARD]).await.expect("a read");
@@ -44,7 +44,7 @@ pub async fn a_shard_never_activated_takes_no_append(store: Arc<dyn Store>) {
     assert_untouched(&stranger, ROOM).await;
 }
 
-pub async fn an_owner_of_an_older_epoch_is_fenced_and_writes_nothing(store: Arc<dyn Store>) {
+pub async fn append_with_older_epoch_is_fenced(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("before")).await;
     let head = ShardSeq(1);
@@ -56,7 +56,7 @@ pub async fn an_owner_of_an_older_epoch_is_fenced_and_writes_nothing(store: Arc<
     assert_untouched(&owner, ROOM).await;
 }
 
-pub async fn an_epoch_that_nobody_activated_is_fenced_and_writes_nothing(store: Arc<dyn Store>) {
+pub async fn append_with_unactivated_epoch_is_fenced(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("before")).await;
     let part = traced(&mut owner, ROOM);
@@ -66,7 +66,7 @@ pub async fn an_epoch_that_nobody_activated_is_fenced_and_writes_nothing(store: 
     assert_untouched(&owner, ROOM).await;
 }
 
-pub async fn a_head_that_is_another_conflicts_and_writes_nothing(store: Arc<dyn Store>) {
+pub async fn append_with_wrong_head_conflicts(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for text in ["one", "two"] {
         owner.put(ROOM, ADA, says(text)).await;
@@ -85,7 +85,7 @@ pub async fn a_head_that_is_another_conflicts_and_writes_nothing(store: Arc<dyn 
     assert_eq!(outcome, AppendOutcome::Committed);
 }
 
-pub async fn of_a_batch_only_the_shards_still_owned_are_appended(store: Arc<dyn Store>) {
+pub async fn batch_commits_only_shards_still_owned(store: Arc<dyn Store>) {
     let mut ours = Owner::of(&store, SHARD).await;
     let mut lost = Owner::of(&store, OTHER_SHARD).await;
     let third = RoomId::from_raw(5_002);
@@ -113,7 +113,7 @@ pub async fn of_a_batch_only_the_shards_still_owned_are_appended(store: Arc<dyn 
     assert_eq!(markers.len(), 1, "effects of refused parts were applied");
 }
 
-pub async fn epochs_only_rise_and_the_head_stays(store: Arc<dyn Store>) {
+pub async fn activation_only_raises_epoch_and_keeps_head(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, BOB, says("one")).await;
     let head = ShardSeq(1);
@@ -132,7 +132,7 @@ pub async fn epochs_only_rise_and_the_head_stays(store: Arc<dyn Store>) {
     assert_eq!(fences, [(Epoch(4), ShardSeq(0)), (Epoch(9), head)]);
 }
 
-pub async fn the_next_owner_goes_on_where_the_last_one_ended(store: Arc<dyn Store>) {
+pub async fn new_owner_continues_from_previous_head(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("one")).await;
     owner.epoch = Epoch(2);

@@ -38,7 +38,7 @@ async fn in_no_message(store: &Arc<dyn Store>) -> Vec<FileId> {
     store.list_files(&filter, None, 9).await.expect("a read").iter().map(File::id).collect()
 }
 
-pub async fn a_file_advances_once_from_each_state_and_one_node_gets_its_lease(store: Arc<dyn Store>) {
+pub async fn file_transitions_and_leases_have_one_winner(store: Arc<dyn Store>) {
     let mut file = added(&store, 5, FileState::Uploading).await;
     (file.attachment.state, file.attachment.width, file.due_at) =
         (FileState::Checking, Some(7), Some(Timestamp(50)));
@@ -62,7 +62,7 @@ pub async fn a_file_advances_once_from_each_state_and_one_node_gets_its_lease(st
     assert_eq!(store.file_removals("", 9).await.expect("a read"), [""; 0]);
 }
 
-pub async fn a_file_stays_and_counts_while_a_message_has_it(store: Arc<dyn Store>) {
+pub async fn attached_file_is_kept_and_counted(store: Arc<dyn Store>) {
     let place = Effect::PutRoom(Box::new(room(ROOM, Some(OWLS), RoomKind::Text)));
     apply(&store, &[puts(community(OWLS, "Owls", 1)), place]).await;
     let (file, other) = (added(&store, 5, FileState::Ready).await, added(&store, 6, FileState::Ready).await);
@@ -83,7 +83,7 @@ pub async fn a_file_stays_and_counts_while_a_message_has_it(store: Arc<dyn Store
     assert_eq!(store.file_removals("", 9).await.expect("a read").len(), 1);
 }
 
-pub async fn a_use_is_stale_until_its_room_has_told_the_state_of_its_file(store: Arc<dyn Store>) {
+pub async fn file_use_is_stale_until_state_is_logged(store: Arc<dyn Store>) {
     let mut file = added(&store, 5, FileState::Scanning).await;
     let (first, late) = (used(&file, 1, ADA), used(&file, 2, ADA));
     let stale = async || store.stale_file_uses(None, 9).await.expect("a read");

@@ -26,7 +26,7 @@ async fn assert_folded(owner: &Owner, room: RoomId) {
     assert_pages(owner, room, &[1, 3, 100]).await;
 }
 
-pub async fn edits_show_the_newest_text_until_the_message_is_deleted(store: Arc<dyn Store>) {
+pub async fn message_shows_latest_edit_until_deleted(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let first = owner.put(ROOM, ADA, says("one")).await;
     let second = owner.put(ROOM, ADA, says("two")).await;
@@ -43,7 +43,7 @@ pub async fn edits_show_the_newest_text_until_the_message_is_deleted(store: Arc<
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn the_history_of_edits_begins_with_the_first_text(store: Arc<dyn Store>) {
+pub async fn edit_history_starts_with_original_text(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, BOB, says("before"));
     let target = owner.stage(ROOM, ADA, says("one"));
@@ -100,7 +100,7 @@ pub async fn reactions_keep_the_order_of_their_first_use(store: Arc<dyn Store>) 
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn a_purge_deletes_what_was_sent_before_it_in_its_range(store: Arc<dyn Store>) {
+pub async fn purge_deletes_only_earlier_messages_in_range(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 0..6 {
         let by = if number % 2 == 0 { ADA } else { BOB };
@@ -127,7 +127,7 @@ pub async fn a_purge_deletes_what_was_sent_before_it_in_its_range(store: Arc<dyn
     assert_eq!(deleted, [1, 2, 3, 5]);
 }
 
-pub async fn a_message_tells_of_its_thread(store: Arc<dyn Store>) {
+pub async fn message_references_its_thread(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.put(ROOM, ADA, says("let us talk")).await;
     let (room, title) = (OTHER_ROOM, "Talk".to_owned());
@@ -140,7 +140,7 @@ pub async fn a_message_tells_of_its_thread(store: Arc<dyn Store>) {
     assert_eq!(thread, Some((OTHER_ROOM, "Talk".to_owned())));
 }
 
-pub async fn events_of_one_room_leave_other_rooms_alone(store: Arc<dyn Store>) {
+pub async fn events_do_not_affect_other_rooms(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for room in [ROOM, OTHER_ROOM] {
         owner.stage(room, ADA, says("the same seq"));
@@ -180,7 +180,7 @@ pub async fn pins_are_listed_oldest_pin_first(store: Arc<dyn Store>) {
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn counts_keep_up_with_a_room_that_grows(store: Arc<dyn Store>) {
+pub async fn counts_track_growing_room(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let (mut messages, mut newest) = (0, None);
     for round in 0..12_u64 {

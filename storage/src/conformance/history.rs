@@ -49,7 +49,7 @@ pub(super) async fn assert_pages(owner: &Owner, room: RoomId, limits: &[usize]) 
     }
 }
 
-pub async fn an_empty_room_has_empty_pages(store: Arc<dyn Store>) {
+pub async fn empty_room_has_empty_pages(store: Arc<dyn Store>) {
     for window in windows(Seq(0)) {
         let page = store.messages(ROOM, window, 5).await.expect("a read");
         assert_eq!(page, MessagePage::default(), "{window:?}");
@@ -60,7 +60,7 @@ pub async fn an_empty_room_has_empty_pages(store: Arc<dyn Store>) {
     assert_eq!(counts, [(0, None)]);
 }
 
-pub async fn a_room_of_messages_alone_is_paged(store: Arc<dyn Store>) {
+pub async fn room_with_only_messages_is_paged(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 0..9 {
         owner.stage(ROOM, ADA, says(&number.to_string()));
@@ -71,7 +71,7 @@ pub async fn a_room_of_messages_alone_is_paged(store: Arc<dyn Store>) {
 }
 
 /// Other events leave gaps in the seqs of messages, at both ends and in between.
-pub async fn holes_between_messages_do_not_show_in_pages(store: Arc<dyn Store>) {
+pub async fn pages_skip_non_message_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, EventBody::MemberJoined { user: ADA });
     owner.stage(ROOM, BOB, EventBody::MemberJoined { user: BOB });
@@ -89,7 +89,7 @@ pub async fn holes_between_messages_do_not_show_in_pages(store: Arc<dyn Store>) 
     assert_pages(&owner, ROOM, &[1, 2, 3, 4, 5, 100]).await;
 }
 
-pub async fn a_room_of_one_message_and_a_room_of_none_are_paged(store: Arc<dyn Store>) {
+pub async fn rooms_with_zero_or_one_message_are_paged(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("alone"));
     let user = ADA;
@@ -99,7 +99,7 @@ pub async fn a_room_of_one_message_and_a_room_of_none_are_paged(store: Arc<dyn S
     assert_pages(&owner, OTHER_ROOM, &[1, 2, 3]).await;
 }
 
-pub async fn a_deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
+pub async fn deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for text in ["one", "two", "three"] {
         owner.stage(ROOM, ADA, says(text));
@@ -115,7 +115,7 @@ pub async fn a_deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
     assert_pages(&owner, ROOM, &[1, 2, 3]).await;
 }
 
-pub async fn only_a_message_is_found_as_one(store: Arc<dyn Store>) {
+pub async fn message_lookup_ignores_other_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("one"));
     owner.stage(ROOM, BOB, reacts(Seq(1), "👍"));
@@ -129,7 +129,7 @@ pub async fn only_a_message_is_found_as_one(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn bytes_that_nobody_can_read_are_named_by_their_place(store: Arc<dyn Store>) {
+pub async fn undecodable_event_error_names_room_and_seq(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("fine")).await;
     let seq = owner.stage(ROOM, ADA, says("spoiled"));

@@ -62,7 +62,7 @@ pub async fn decisions_are_stored_once_with_their_position(store: Arc<dyn Store>
     assert_eq!(store.inbox(&[ADA], None, 9).await.expect("a read"), []);
 }
 
-pub async fn a_deferred_event_is_kept_until_it_is_finished(store: Arc<dyn Store>) {
+pub async fn deferred_event_is_kept_until_it_is_finished(store: Arc<dyn Store>) {
     let deferred = [4, 5].map(|seq| Deferred { room: ROOM, seq: Seq(seq), messages: (Seq(1), Seq(3)) }).to_vec();
     for _ in 0..2 {
         let decisions = Decisions { deferred: deferred.clone(), ..Decisions::default() };
@@ -76,7 +76,7 @@ pub async fn a_deferred_event_is_kept_until_it_is_finished(store: Arc<dyn Store>
     assert_eq!(store.deferred_events().await.expect("a read"), deferred[1..]);
 }
 
-pub async fn a_push_is_due_until_it_is_postponed_or_finished(store: Arc<dyn Store>) {
+pub async fn push_is_due_until_postponed_or_finished(store: Arc<dyn Store>) {
     let added = vec![about(ADA, 1, Cause::Mention), about(ADA, 2, Cause::Dm), about(ADA, 3, Cause::Dm)];
     store.record_decisions(&Decisions { added: added.clone(), ..Decisions::default() }).await.expect("a write");
     assert_eq!(store.next_push_at(Timestamp(1)).await.expect("a read"), Some(Timestamp(2)));
@@ -92,7 +92,7 @@ pub async fn a_push_is_due_until_it_is_postponed_or_finished(store: Arc<dyn Stor
     assert_eq!(store.notifications_about(ROOM, Seq(0), Seq(9), 9).await.expect("a read"), left);
 }
 
-pub async fn a_subscription_lasts_as_long_as_its_session_and_its_browser(store: Arc<dyn Store>) {
+pub async fn subscription_ends_with_session_or_endpoint_reuse(store: Arc<dyn Store>) {
     let subscription = |user: UserId| PushSubscription {
         device: DeviceId::from_raw(user.raw()),
         user,

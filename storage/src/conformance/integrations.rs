@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Two nodes that follow one shard for a moment add one delivery, and one of them sends it.
-pub async fn a_delivery_is_added_once_leased_once_and_forgotten_when_finished(store: Arc<dyn Store>) {
+pub async fn delivery_is_deduplicated_leased_once_and_pruned(store: Arc<dyn Store>) {
     let outgoing = Outgoing {
         url: "u".into(),
         secret: "s".into(),

@@ -54,7 +54,7 @@ pub async fn invites_of_a_community_are_listed_newest_first(store: Arc<dyn Store
     assert_eq!(codes(Some(ADA), None, 9).await, ["a", "f", "c"]);
 }
 
-pub async fn an_invite_counts_its_uses_until_it_is_used_up(store: Arc<dyn Store>) {
+pub async fn invite_counts_uses_up_to_limit(store: Arc<dyn Store>) {
     let limited = Invite { max_uses: Some(2), ..invite("two", OWLS) };
     apply(&store, &[makes(&limited), makes(&invite("any", OWLS))]).await;
     let use_once = async |code| {
@@ -79,7 +79,7 @@ pub async fn an_invite_counts_its_uses_until_it_is_used_up(store: Arc<dyn Store>
     assert_eq!(use_once("zero").await, None);
 }
 
-pub async fn an_expired_invite_leads_nowhere(store: Arc<dyn Store>) {
+pub async fn expired_invite_cannot_be_used(store: Arc<dyn Store>) {
     let short = Invite { expires_at: Some(Timestamp(100)), ..invite("short", OWLS) };
     apply(&store, &[makes(&short)]).await;
     let at = async |now| {
@@ -92,7 +92,7 @@ pub async fn an_expired_invite_leads_nowhere(store: Arc<dyn Store>) {
     assert_eq!(kept.map(|invite| invite.uses), Some(1));
 }
 
-pub async fn a_use_that_is_given_back_lets_another_in(store: Arc<dyn Store>) {
+pub async fn returned_invite_use_is_available_again(store: Arc<dyn Store>) {
     let once = Invite { max_uses: Some(1), ..invite("once", OWLS) };
     let other = Invite { uses: 4, ..invite("other", OWLS) };
     apply(&store, &[makes(&once), makes(&other)]).await;
@@ -109,7 +109,7 @@ pub async fn a_use_that_is_given_back_lets_another_in(store: Arc<dyn Store>) {
     assert_eq!(store.invite("other").await.expect("a read"), Some(other));
 }
 
-pub async fn of_many_who_come_at_once_only_so_many_get_in(store: Arc<dyn Store>) {
+pub async fn concurrent_invite_uses_respect_limit(store: Arc<dyn Store>) {
     let limited = Invite { max_uses: Some(5), ..invite("five", OWLS) };
     apply(&store, &[makes(&limited)]).await;
     let mut coming = JoinSet::new();

@@ -27,7 +27,7 @@ async fn add(store: &Arc<dyn Store>, jobs: &[Job]) {
     apply(store, &jobs.iter().cloned().map(Box::new).map(Effect::AddJob).collect::<Vec<_>>()).await;
 }
 
-pub async fn a_job_is_added_once_and_changed_only_by_who_knows_its_version(store: Arc<dyn Store>) {
+pub async fn job_is_deduplicated_and_updates_check_version(store: Arc<dyn Store>) {
     let (first, other) = (Job { user: Some(ADA), ..job(1, "a", 5) }, Job { user: Some(BOB), ..job(2, "b", 9) });
     add(&store, &[first.clone(), first.clone(), Job { key: first.key.clone(), ..job(3, "a", 1) }, other.clone()])
         .await;
@@ -48,7 +48,7 @@ pub async fn a_job_is_added_once_and_changed_only_by_who_knows_its_version(store
     assert_eq!(store.job(other.id).await.expect("a read"), None);
 }
 
-pub async fn a_backlog_counts_what_is_due_and_what_was_given_up(store: Arc<dyn Store>) {
+pub async fn backlog_counts_due_and_abandoned_jobs(store: Arc<dyn Store>) {
     let failed = Job { due_at: Some(Timestamp(99)), error: Some("e".to_owned()), ..job(1, "a", 2) };
     let periodic = |id, due_at| Job { is_periodic: true, ..job(id, "p", due_at) };
     add(&store, &[failed, job(2, "a", 3), Job { due_at: None, ..job(3, "a", 1) }, periodic(4, 1), periodic(5, 50)])
@@ -78,7 +78,7 @@ pub async fn a_backlog_counts_what_is_due_and_what_was_given_up(store: Arc<dyn S
     assert_eq!(store.prune_jobs(Timestamp(10), 9).await.expect("a write"), 2);
 }
 
-pub async fn nodes_that_lease_together_get_different_rows(store: Arc<dyn Store>) {
+pub async fn concurrent_leases_are_disjoint(store: Arc<dyn Store>) {
     for seq in 1..=20 {
         let (room, at) = (RoomId::from_raw(1), Timestamp(1));
         let saved = Saved { user: ADA, room, seq: Seq(seq), saved_at: at, remind_at: Some(at) };
@@ -94,7 +94,7 @@ pub async fn nodes_that_lease_together_get_different_rows(store: Arc<dyn Store>)
     }
 }
 
-pub async fn a_lock_is_taken_once_and_a_rate_limit_counts_each_request(store: Arc<dyn Store>) {
+pub async fn locks_are_exclusive_and_rate_limits_atomic(store: Arc<dyn Store>) {
     let lock = async |now| store.try_lock("l", Timestamp(now), Timestamp(now + 10)).await.expect("a write");
     assert_eq!([lock(0).await, lock(9).await, lock(10).await], [true, false, true]);
     store.unlock("l").await.expect("a write");
@@ -112,7 +112,7 @@ pub async fn a_lock_is_taken_once_and_a_rate_limit_counts_each_request(store: Ar
     assert_eq!(store.rate_limit("r").await.expect("a read"), Timestamp(0));
 }
 
-pub async fn a_digest_is_due_until_its_job_is_added(store: Arc<dyn Store>) {
+pub async fn digest_is_due_until_its_job_is_added(store: Arc<dyn Store>) {
     let [address, language] = ["ada@lab.example", "en"].map(str::to_owned);
     let ada = MailAddress { user: ADA, address, language, digests: true, digested_at: Timestamp(5) };
     for address in [&ada, &MailAddress { user: BOB, ..ada.clone() }] {

@@ -43,7 +43,7 @@ fn times() -> impl Iterator<Item = Timestamp> {
         .chain([Timestamp(i64::MIN), Timestamp(i64::MAX)])
 }
 
-pub async fn recent_keys_are_those_of_the_window_newest_first(store: Arc<dyn Store>) {
+pub async fn recent_keys_cover_window_newest_first(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     for since in times() {
@@ -59,7 +59,7 @@ pub async fn recent_keys_are_those_of_the_window_newest_first(store: Arc<dyn Sto
     assert_eq!(elsewhere.expect("a read"), []);
 }
 
-pub async fn the_latest_timed_key_of_each_author_is_told(store: Arc<dyn Store>) {
+pub async fn latest_v7_key_is_returned_per_author(store: Arc<dyn Store>) {
     let timed = |ms: u64| MessageKey(uuid::Builder::from_unix_timestamp_millis(ms, &[0xFF; 10]).into_uuid());
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage_keyed(ROOM, ADA, Some(timed(0xFFFF)), says("too early"));
@@ -78,7 +78,7 @@ pub async fn the_latest_timed_key_of_each_author_is_told(store: Arc<dyn Store>) 
     assert_eq!(store.latest_keys(ROOM, since, before, 1).await.expect("a read").len(), 1);
 }
 
-pub async fn a_key_of_any_age_is_found_from_its_time_on(store: Arc<dyn Store>) {
+pub async fn key_of_any_age_is_found_within_time_bound(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     for known in &keys {
@@ -90,7 +90,7 @@ pub async fn a_key_of_any_age_is_found_from_its_time_on(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn a_key_that_was_never_used_is_not_found(store: Arc<dyn Store>) {
+pub async fn unused_key_is_not_found(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     let absent = async |room, by: UserId, key, since| {
@@ -106,7 +106,7 @@ pub async fn a_key_that_was_never_used_is_not_found(store: Arc<dyn Store>) {
 }
 
 /// A wrong clock or an archive can date a message in the future; later messages have correct times again.
-pub async fn a_message_from_the_future_hides_no_key(store: Arc<dyn Store>) {
+pub async fn future_timestamp_does_not_hide_keys(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut keys = Vec::new();
     for number in 0..MESSAGES {
@@ -123,7 +123,7 @@ pub async fn a_message_from_the_future_hides_no_key(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn two_people_may_use_one_key(store: Arc<dyn Store>) {
+pub async fn keys_are_scoped_to_author(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let shared = key(1);
     for (room, by) in [(ROOM, ADA), (ROOM, BOB), (OTHER_ROOM, ADA)] {

@@ -31,7 +31,7 @@ const fn mentions(user: Option<UserId>, room: RoomId, seq: u64) -> Effect {
     Effect::AddMention { user, room, seq }
 }
 
-pub async fn a_marker_only_moves_forward(store: Arc<dyn Store>) {
+pub async fn marker_only_moves_forward(store: Arc<dyn Store>) {
     let at = async |user| store.markers(user).await.expect("a read");
     assert!(at(ADA).await.is_empty());
     apply(&store, &[reads(ADA, ROOM, 5), reads(ADA, OTHER_ROOM, 1)]).await;
@@ -47,7 +47,7 @@ pub async fn a_marker_only_moves_forward(store: Arc<dyn Store>) {
     assert_eq!(at(ADA).await[&ROOM], Seq(9));
 }
 
-pub async fn who_may_read_a_room_from_now_on_begins_there(store: Arc<dyn Store>) {
+pub async fn opening_room_sets_initial_markers(store: Arc<dyn Store>) {
     let users = [(ADA, OWLS), (BOB, OWLS), (EVE, OWLS)];
     let rooms = [ROOM, OTHER_ROOM].map(|id| Effect::PutRoom(Box::new(room(id, Some(OWLS), RoomKind::Text))));
     let joined = users.map(|(user, community)| joins(member(community, user)));
@@ -94,20 +94,20 @@ pub async fn mentions_count_until_they_are_read(store: Arc<dyn Store>) {
     assert_eq!(counts(BOB).await, HashMap::from([(ROOM, 2)]));
 }
 
-pub async fn a_message_that_names_one_twice_is_one_mention(store: Arc<dyn Store>) {
+pub async fn duplicate_mentions_in_message_count_once(store: Arc<dyn Store>) {
     let both = [mentions(Some(ADA), ROOM, 3), mentions(None, ROOM, 3)];
     apply(&store, &both).await;
     let counts = store.mention_counts(ADA, &[ROOM, ROOM]).await;
     assert_eq!(counts.expect("a read"), HashMap::from([(ROOM, 1)]));
 }
 
-pub async fn who_calls_everyone_is_not_called(store: Arc<dyn Store>) {
+pub async fn everyone_mention_excludes_its_author(store: Arc<dyn Store>) {
     apply(&store, &[mentions(None, ROOM, 3), mentions(Some(but_for(ADA)), ROOM, 3), mentions(None, ROOM, 4)]).await;
     let counts = store.mentions_of(&[(ADA, ROOM), (BOB, ROOM)]).await.expect("a read");
     assert_eq!(counts, HashMap::from([((ADA, ROOM), 1), ((BOB, ROOM), 2)]));
 }
 
-pub async fn a_mention_that_is_taken_back_counts_no_more(store: Arc<dyn Store>) {
+pub async fn removed_mention_is_not_counted(store: Arc<dyn Store>) {
     let gone = |user, seq| Effect::RemoveMention { user, room: ROOM, seq: Seq(seq) };
     let all = [Some(ADA), None].map(|user| [3, 4].map(|seq| mentions(user, ROOM, seq))).concat();
     apply(&store, &all).await;
@@ -121,7 +121,7 @@ pub async fn a_mention_that_is_taken_back_counts_no_more(store: Arc<dyn Store>) 
     assert_eq!(count().await, None, "one that was added a moment before is gone, too");
 }
 
-pub async fn a_room_loses_the_name_that_was_words_of_a_message(store: Arc<dyn Store>) {
+pub async fn thread_name_from_deleted_message_is_cleared(store: Arc<dyn Store>) {
     let (secret, chosen) =
         (room(ROOM, Some(OWLS), RoomKind::Thread), room(OTHER_ROOM, Some(OWLS), RoomKind::Thread));
     let named = |mut room: crate::metadata::Room, name: &str| {
@@ -136,7 +136,7 @@ pub async fn a_room_loses_the_name_that_was_words_of_a_message(store: Arc<dyn St
     assert_eq!((name(secret.id).await.as_str(), name(chosen.id).await.as_str()), (THREAD_NAME, "Tides"));
 }
 
-pub async fn names_of_an_archive_lead_to_what_they_became(store: Arc<dyn Store>) {
+pub async fn imported_names_map_to_local_ids(store: Arc<dyn Store>) {
     let puts = |community, kind, ext: &str, id, seq| Effect::PutImported {
         community,
         kind,
@@ -228,7 +228,7 @@ fn every_effect() -> Vec<Effect> {
     ]
 }
 
-pub async fn an_effect_applied_twice_leaves_what_it_left_once(store: Arc<dyn Store>) {
+pub async fn effects_are_idempotent(store: Arc<dyn Store>) {
     for effect in every_effect() {
         apply(&store, std::slice::from_ref(&effect)).await;
         let once = snapshot(&store).await;

@@ -19,7 +19,7 @@ use crate::{
     metadata::{Member, User},
 };
 
-pub async fn members_are_found_by_prefix_in_a_community_of_any_size(store: Arc<dyn Store>) {
+pub async fn prefix_search_works_at_any_community_size(store: Arc<dyn Store>) {
     let mut effects = Vec::new();
     for id in 1..=2_100 {
         let display = if id % 700 == 0 { format!("Zoë {}", 9_000 - id) } else { "somebody".to_owned() };
@@ -72,7 +72,7 @@ fn one_of_a_crowd(id: u64) -> (Member, User) {
     (member, User { display: format!("Name {}", id % 37), imported: id.is_multiple_of(70), ..account })
 }
 
-pub async fn every_order_and_filter_pages_through_the_matching_members(store: Arc<dyn Store>) {
+pub async fn member_paging_supports_every_order_and_filter(store: Arc<dyn Store>) {
     type Matches = fn(u64) -> bool;
     let mut crowd: Vec<_> = (1..=2_100).map(one_of_a_crowd).collect();
     let put = |(member, user)| [Effect::PutMember(member), Effect::PutUser(Box::new(user))];

@@ -54,7 +54,7 @@ fn report(id: u64, reporter: Option<UserId>, user: UserId) -> Report {
     Report { reporter, ..Report::new(OWLS, EntryId::from_raw(id), user, "spam".into(), DAWN) }
 }
 
-pub async fn roles_belong_to_a_membership_and_end_with_it(store: Arc<dyn Store>) {
+pub async fn roles_end_with_membership(store: Arc<dyn Store>) {
     let ada = Member { roles: vec![HIGH], invite: Some("code".into()), ..Member::new(OWLS, ADA, DAWN) };
     apply(&store, &[Effect::PutMember(ada.clone()), Effect::PutMember(Member::new(CATS, ADA, DAWN))]).await;
     moderate(&store, vec![AddRole(ADA, LOW), AddRole(ADA, LOW), AddRole(BOB, LOW)]).await;
@@ -71,7 +71,7 @@ pub async fn roles_belong_to_a_membership_and_end_with_it(store: Arc<dyn Store>)
     assert_eq!(member(&store, BOB).await.roles, []);
 }
 
-pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn Store>) {
+pub async fn policy_is_replaced_and_room_keeps_overwrites(store: Arc<dyn Store>) {
     let role = Role {
         id: LOW,
         name: "\"mod\" ö".into(),
@@ -106,7 +106,7 @@ pub async fn a_policy_is_replaced_and_a_room_keeps_its_overwrites(store: Arc<dyn
     assert_eq!(store.room(OTHER_ROOM).await.expect("a read"), Some(foreign));
 }
 
-pub async fn a_sanction_outlasts_the_membership_until_it_ends_or_is_lifted(store: Arc<dyn Store>) {
+pub async fn sanction_outlasts_membership_until_expired_or_lifted(store: Arc<dyn Store>) {
     let end = DAWN.plus_ms(5);
     let timeout = Sanction { until: Some(end), by: Some(ADA), ..Sanction::new(OWLS, Timeout, BOB, DAWN) };
     let ban = Sanction { reason: Some("spam".into()), ..Sanction::new(OWLS, Ban, BOB, DAWN) };
@@ -129,7 +129,7 @@ pub async fn a_sanction_outlasts_the_membership_until_it_ends_or_is_lifted(store
     assert_eq!(store.sanctions(OWLS, Ban, end, None, 9).await.expect("a read"), bans[..1]);
 }
 
-pub async fn the_audit_log_is_read_newest_first_and_filtered(store: Arc<dyn Store>) {
+pub async fn audit_log_is_read_newest_first_and_filtered(store: Arc<dyn Store>) {
     let all = [entry(3, None, "timeout", EVE), entry(2, Some(ADA), "ban", EVE), entry(1, Some(ADA), "ban", BOB)];
     moderate(&store, all.iter().chain(&all).cloned().map(AddAuditEntry).collect()).await;
     let any = AuditFilter::default;
@@ -149,7 +149,7 @@ pub async fn the_audit_log_is_read_newest_first_and_filtered(store: Arc<dyn Stor
     assert_eq!(store.audit_entries(CATS, &any(), None, 9).await.expect("a read"), []);
 }
 
-pub async fn a_reporter_reports_the_same_thing_once(store: Arc<dyn Store>) {
+pub async fn duplicate_reports_are_merged(store: Arc<dyn Store>) {
     let message = Report { room: Some(ROOM), seq: Some(Seq(4)), ..report(2, Some(ADA), EVE) };
     let all = [report(1, Some(ADA), EVE), message, Report { excerpt: Some("buy".into()), ..report(3, None, BOB) }];
     let again = [report(4, Some(ADA), EVE), report(5, None, BOB)];
@@ -172,7 +172,7 @@ pub async fn a_reporter_reports_the_same_thing_once(store: Arc<dyn Store>) {
     assert_eq!((left[0].reason.as_str(), &left[1].reason, &left[1].excerpt), ("", &all[2].reason, &None));
 }
 
-pub async fn a_deleted_community_leaves_no_moderation_behind(store: Arc<dyn Store>) {
+pub async fn deleting_community_deletes_moderation_data(store: Arc<dyn Store>) {
     let ban = PutSanction(Sanction::new(OWLS, Ban, BOB, DAWN));
     let audited = AddAuditEntry(entry(1, None, "ban", BOB));
     moderate(&store, vec![PutPolicy(Policy::default()), ban, audited, AddReport(report(1, None, BOB))]).await;
@@ -183,7 +183,7 @@ pub async fn a_deleted_community_leaves_no_moderation_behind(store: Arc<dyn Stor
     assert_eq!(store.report_count(OWLS, None).await.expect("a read"), 0);
 }
 
-pub async fn the_messages_of_one_author_are_found_in_a_range(store: Arc<dyn Store>) {
+pub async fn messages_are_found_by_author_and_range(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for by in [BOB, BOB, ADA, BOB, BOB] {
         owner.now = owner.now.plus_ms(1);
@@ -196,7 +196,7 @@ pub async fn the_messages_of_one_author_are_found_in_a_range(store: Arc<dyn Stor
     assert_eq!(store.messages_by(ROOM, BOB, Seq(4), Seq(9)).await.expect("a read"), [at(5)]);
 }
 
-pub async fn the_rooms_that_a_user_wrote_in_are_found_by_community_and_time(store: Arc<dyn Store>) {
+pub async fn rooms_written_in_are_filtered_by_community_and_time(store: Arc<dyn Store>) {
     let put = |id| Effect::PutRoom(Box::new(room(id, Some(OWLS), RoomKind::Text)));
     apply(&store, &[ROOM, OTHER_ROOM].map(put)).await;
     let mut owner = Owner::of(&store, SHARD).await;
@@ -211,7 +211,7 @@ pub async fn the_rooms_that_a_user_wrote_in_are_found_by_community_and_time(stor
     assert_eq!(store.rooms_written_in(CATS, BOB, DAWN).await.expect("a read"), []);
 }
 
-pub async fn a_block_has_a_direction_and_shows_in_a_conversation(store: Arc<dyn Store>) {
+pub async fn block_is_directional_and_affects_conversation(store: Arc<dyn Store>) {
     let members = [(ROOM, ADA), (ROOM, BOB), (OTHER_ROOM, BOB), (OTHER_ROOM, EVE)];
     apply(&store, &members.map(|(room, user)| Effect::PutRoomMember { room, user })).await;
     for other in [BOB, BOB, EVE] {

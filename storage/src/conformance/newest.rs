@@ -15,7 +15,7 @@ const fn newest(seq: u64, by: UserId, by_others: u64) -> NewestMessage {
     NewestMessage { seq: Seq(seq), by, by_others: Seq(by_others) }
 }
 
-pub async fn the_newest_messages_are_the_last_two_of_different_people(store: Arc<dyn Store>) {
+pub async fn newest_returns_last_two_distinct_authors(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let nothing = NewestMessage::default();
     let asked = [ROOM, RoomId::from_raw(77), OTHER_ROOM];
@@ -44,7 +44,7 @@ pub async fn the_newest_messages_are_the_last_two_of_different_people(store: Arc
     assert_eq!(store.newest(&[]).await.expect("a read"), []);
 }
 
-pub async fn a_message_before_a_thousand_of_another_is_not_looked_for(store: Arc<dyn Store>) {
+pub async fn search_for_other_author_stops_after_1000_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("the first"));
     for _ in 1..NewestMessage::REACH {
@@ -94,7 +94,7 @@ pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
     expect(NewestMessage::default()).await;
 }
 
-pub async fn a_room_is_dated_by_when_its_messages_were_written(store: Arc<dyn Store>) {
+pub async fn room_date_uses_original_message_times(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let today = owner.put(ROOM, ADA, says("today")).await;
     owner.put(ROOM, EVE, imported()).await;
@@ -103,7 +103,7 @@ pub async fn a_room_is_dated_by_when_its_messages_were_written(store: Arc<dyn St
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(1, Timestamp::parse(LONG_AGO).ok())]);
 }
 
-pub async fn a_moved_message_is_no_news_and_its_old_place_points_to_it(store: Arc<dyn Store>) {
+pub async fn moved_message_is_not_unread_and_leaves_pointer(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.put(ROOM, ADA, says("one")).await;
     let moved = Some(Moved { room: ROOM, seq: target, ts: DAWN, by: BOB, edited_at: None });

@@ -37,7 +37,7 @@ async fn page(
     found.iter().map(|chosen| (chosen.room, chosen.level)).collect()
 }
 
-pub async fn a_level_is_set_replaced_paged_and_reset(store: Arc<dyn Store>) {
+pub async fn level_is_set_replaced_paged_and_reset(store: Arc<dyn Store>) {
     set(&store, ADA, OTHER_ROOM, Some(All)).await;
     set(&store, ADA, ROOM, Some(All)).await;
     set(&store, ADA, ROOM, Some(NotificationLevel::None)).await;
@@ -51,7 +51,7 @@ pub async fn a_level_is_set_replaced_paged_and_reset(store: Arc<dyn Store>) {
     assert_eq!(levels(&store, BOB).await, [(ROOM, Mentions)]);
 }
 
-pub async fn a_level_is_deleted_with_its_room_or_community(store: Arc<dyn Store>) {
+pub async fn level_is_deleted_with_its_room_or_community(store: Arc<dyn Store>) {
     for (id, community) in [(ROOM, OWLS), (OTHER_ROOM, CATS)] {
         let room = Room::new(id, Some(community), RoomKind::Text, "general", Timestamp(1));
         apply(&store, &[Effect::PutRoom(Box::new(room))]).await;

@@ -12,7 +12,7 @@ use crate::{Effect, Store, metadata::Community};
 
 const MOLES: CommunityId = CommunityId::from_raw(65);
 
-pub async fn open_communities_are_listed_by_id_and_private_ones_never(store: Arc<dyn Store>) {
+pub async fn open_community_list_excludes_private_ones(store: Arc<dyn Store>) {
     let private = |id, name: &str| puts(Community { public: false, ..community(id, name, 10) });
     let (cats, owls) = (community(CATS, "Cats", 10), community(OWLS, "Owls", 10));
     apply(&store, &[puts(owls.clone()), private(MOLES, "Moles"), puts(cats.clone())]).await;
@@ -24,7 +24,7 @@ pub async fn open_communities_are_listed_by_id_and_private_ones_never(store: Arc
     assert_eq!(store.open_communities(None, 10).await.expect("a read"), Vec::new());
 }
 
-pub async fn members_of_several_communities_are_counted_at_once(store: Arc<dyn Store>) {
+pub async fn member_counts_are_read_in_batches(store: Arc<dyn Store>) {
     apply(&store, &[OWLS, MOLES, CATS].map(|id| puts(community(id, "Some", 10)))).await;
     let members = [(OWLS, ADA), (OWLS, BOB), (CATS, EVE)];
     apply(&store, &members.map(|(id, user)| joins(member(id, user)))).await;

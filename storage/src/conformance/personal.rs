@@ -24,7 +24,7 @@ use crate::{
     threads::{Follow, ThreadFilter},
 };
 
-pub async fn a_preference_is_listed_while_any_part_of_it_is_set(store: Arc<dyn Store>) {
+pub async fn preference_is_listed_while_any_field_is_set(store: Arc<dyn Store>) {
     store.set_favourite(ADA, ROOM, true).await.expect("a write");
     store.set_unread_from(ADA, ROOM, Some(Seq(4))).await.expect("a write");
     store.set_favourite(ADA, OTHER_ROOM, true).await.expect("a write");
@@ -36,7 +36,7 @@ pub async fn a_preference_is_listed_while_any_part_of_it_is_set(store: Arc<dyn S
     assert_eq!(store.room_preferences(ADA, None, 9).await.expect("a read"), []);
 }
 
-pub async fn changing_an_account_keeps_it_invisible(store: Arc<dyn Store>) {
+pub async fn account_update_preserves_invisibility(store: Arc<dyn Store>) {
     let put = [Effect::PutUser(Box::new(User::new(ADA, "ada", Timestamp(1))))];
     apply(&store, &put).await;
     store.set_invisible(ADA, true).await.expect("a write");
@@ -87,7 +87,7 @@ pub async fn threads_are_listed_by_activity_filtered_and_followed(store: Arc<dyn
     assert_eq!(store.follows(&[tagged.id], Some(BOB)).await.expect("a read"), []);
 }
 
-pub async fn a_reminder_is_due_until_it_is_given_and_again_when_it_is_moved(store: Arc<dyn Store>) {
+pub async fn reminder_is_due_once_unless_rescheduled(store: Arc<dyn Store>) {
     let saved = Saved { user: ADA, room: ROOM, seq: Seq(1), saved_at: Timestamp(1), remind_at: Some(Timestamp(5)) };
     let moved = Saved { remind_at: Some(Timestamp(7)), ..saved };
     store.put_saved(saved).await.expect("a write");
@@ -102,7 +102,7 @@ pub async fn a_reminder_is_due_until_it_is_given_and_again_when_it_is_moved(stor
     assert_eq!(store.saved_messages(ADA).await.expect("a read"), []);
 }
 
-pub async fn a_scheduled_message_is_replaced_by_its_key(store: Arc<dyn Store>) {
+pub async fn scheduled_message_is_replaced_by_its_key(store: Arc<dyn Store>) {
     let message =
         ScheduledMessage { key: key(1), room: ROOM, text: "hi".into(), send_at: Timestamp(5), failure: None };
     let waiting = Scheduled { user: ADA, message: message.clone(), due_at: Some(Timestamp(5)) };
@@ -119,7 +119,7 @@ pub async fn a_scheduled_message_is_replaced_by_its_key(store: Arc<dyn Store>) {
     assert_eq!(store.scheduled_messages(ADA).await.expect("a read"), []);
 }
 
-pub async fn drafts_are_limited_and_go_with_their_age_their_room_and_their_user(store: Arc<dyn Store>) {
+pub async fn drafts_are_capped_and_deleted_by_age_room_or_user(store: Arc<dyn Store>) {
     let thread = RoomId::from_raw(9_000);
     let parent = Some(Parent { room: ROOM, seq: Seq(1) });
     let room = Room { parent, ..Room::new(thread, Some(OWLS), RoomKind::Thread, "t", Timestamp(1)) };
@@ -152,7 +152,7 @@ pub async fn drafts_are_limited_and_go_with_their_age_their_room_and_their_user(
     assert_eq!(preferences.expect("a read").remove(&ADA).unwrap_or_default().drafts, []);
 }
 
-pub async fn message_requests_change_only_from_the_state_that_was_read(store: Arc<dyn Store>) {
+pub async fn message_request_update_is_compare_and_swap(store: Arc<dyn Store>) {
     let [open, declined] = [RequestState::Open, RequestState::Declined].map(|state| Requests::from([(BOB, state)]));
     let room = Room { requests: open.clone(), ..Room::new(ROOM, None, RoomKind::Group, "g", Timestamp(1)) };
     let (put, none) = ([Effect::PutRoom(Box::new(room))], Requests::new());

@@ -49,7 +49,7 @@ async fn note_ids(store: &Arc<dyn Store>, filter: NoteFilter) -> Vec<u64> {
     store.notes(filter, None, 9).await.expect("a read").iter().map(|note| note.id.raw()).collect()
 }
 
-pub async fn a_profile_changes_by_field_and_outlasts_writes_of_the_account(store: Arc<dyn Store>) {
+pub async fn profile_updates_by_field_and_survives_account_writes(store: Arc<dyn Store>) {
     let ada = join(&store, ADA).await;
     let update = |fields| Effect::UpdateProfile(ADA, Box::new(profile(fields)));
     apply(&store, &[update([Some("Hi"), Some("she"), None]), update([None, Some(""), Some("UTC")])]).await;
@@ -61,7 +61,7 @@ pub async fn a_profile_changes_by_field_and_outlasts_writes_of_the_account(store
     assert_eq!(profile_of(&store, ADA).await.pronouns, None);
 }
 
-pub async fn a_nickname_is_found_and_ends_with_the_membership(store: Arc<dyn Store>) {
+pub async fn nickname_is_searchable_and_ends_with_membership(store: Arc<dyn Store>) {
     let ada = [join(&store, ADA).await];
     let effects = [
         Effect::PutMember(Member { nickname: Some("Cat".into()), ..Member::new(CATS, ADA, DAWN) }),
@@ -83,7 +83,7 @@ pub async fn a_nickname_is_found_and_ends_with_the_membership(store: Arc<dyn Sto
     assert_eq!(store.members_by_name(CATS, "cat", 9).await.expect("a read"), ada);
 }
 
-pub async fn notes_outlast_the_membership_and_warnings_wait_for_a_member(store: Arc<dyn Store>) {
+pub async fn notes_outlast_membership_and_pending_warnings_require_it(store: Arc<dyn Store>) {
     let notes = [note(1, BOB, false), note(2, BOB, true), note(2, BOB, true), note(3, EVE, true)];
     apply(&store, &notes.map(|note| AddNote(note).of(OWLS))).await;
     let waiting = async || {
@@ -111,7 +111,7 @@ pub async fn notes_outlast_the_membership_and_warnings_wait_for_a_member(store: 
     assert!(note_ids(&store, NoteFilter::By(ADA)).await.is_empty());
 }
 
-pub async fn an_erasure_takes_the_profile_nicknames_and_notes_of_one_person(store: Arc<dyn Store>) {
+pub async fn erasure_removes_one_users_profile_nicknames_and_notes(store: Arc<dyn Store>) {
     for user in [BOB, EVE] {
         join(&store, user).await;
         let (id, nickname) = (EntryId::from_raw(user.raw()), Some("Owl".to_owned()));

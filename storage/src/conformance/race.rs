@@ -73,7 +73,7 @@ async fn serve_term(store: &Arc<dyn Store>, epoch: Epoch) -> Option<Term> {
     Some(term)
 }
 
-pub async fn each_head_counts_every_append_accepted_before(store: Arc<dyn Store>) {
+pub async fn activation_head_includes_all_accepted_appends(store: Arc<dyn Store>) {
     let epochs = Arc::new(AtomicU64::new(1));
     let mut owners = JoinSet::new();
     for _ in 0..OWNERS {
@@ -108,7 +108,7 @@ pub async fn each_head_counts_every_append_accepted_before(store: Arc<dyn Store>
     assert!(epochs.is_sorted(), "epochs fell back: {epochs:?}");
 }
 
-pub async fn of_equal_epochs_one_is_activated(store: Arc<dyn Store>) {
+pub async fn concurrent_activations_of_one_epoch_have_one_winner(store: Arc<dyn Store>) {
     let mut owners = JoinSet::new();
     for _ in 0..OWNERS {
         let store = Arc::clone(&store);
@@ -123,7 +123,7 @@ pub async fn of_equal_epochs_one_is_activated(store: Arc<dyn Store>) {
     assert_eq!(others, answers.len() - 1, "{answers:?}");
 }
 
-pub async fn a_batch_sent_twice_at_once_is_written_once(store: Arc<dyn Store>) {
+pub async fn concurrent_duplicate_batch_is_written_once(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for round in 1..=20 {
         let seq = owner.stage(ROOM, ADA, says("once"));
@@ -146,7 +146,7 @@ pub async fn a_batch_sent_twice_at_once_is_written_once(store: Arc<dyn Store>) {
 }
 
 /// Concurrent appends to many shards neither deadlock nor interfere.
-pub async fn shards_append_side_by_side(store: Arc<dyn Store>) {
+pub async fn shards_append_concurrently(store: Arc<dyn Store>) {
     let mut owners = JoinSet::new();
     for shard in 0..8 {
         let store = Arc::clone(&store);

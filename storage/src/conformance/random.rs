@@ -124,7 +124,7 @@ async fn assert_same(owner: &Owner, room: RoomId) {
     }
 }
 
-pub async fn a_random_history_reads_as_it_was_written(store: Arc<dyn Store>) {
+pub async fn random_history_matches_model(store: Arc<dyn Store>) {
     for seed in 0..3 {
         let shard = hubbub_protocol::shard::ShardId(SHARD.0 + seed);
         let mut dice = Dice(u64::from(seed));

@@ -10,7 +10,7 @@ use hubbub_protocol::{
 use super::world::{ADA, BOB, DAWN, MANY, Owner, ROOM, SHARD, edits, key, pins, says};
 use crate::{Store, Window};
 
-pub async fn old_events_leave_without_a_trace_and_the_log_goes_on(store: Arc<dyn Store>) {
+pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 1..=100 {
         owner.stage_keyed(ROOM, ADA, Some(key(number)), says(if number <= 90 { "expired" } else { "kept" }));

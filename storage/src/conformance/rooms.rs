@@ -34,7 +34,7 @@ fn private(raw: u64, community: CommunityId) -> Room {
     Room { private: true, ..room(RoomId::from_raw(raw), Some(community), RoomKind::Text) }
 }
 
-pub async fn a_room_is_kept_and_replaced(store: Arc<dyn Store>) {
+pub async fn room_is_stored_and_replaced(store: Arc<dyn Store>) {
     let id = RoomId::from_raw(1);
     for kind in RoomKind::ALL {
         let plain = room(id, None, kind);
@@ -80,7 +80,7 @@ pub async fn rooms_of_a_community_are_listed_by_position(store: Arc<dyn Store>) 
     assert!(none.expect("a read").is_empty());
 }
 
-pub async fn a_room_of_own_membership_has_its_members(store: Arc<dyn Store>) {
+pub async fn private_room_tracks_its_members(store: Arc<dyn Store>) {
     let (secret, group) = (RoomId::from_raw(20), RoomId::from_raw(10));
     let rooms = [private(20, OWLS), room(group, None, RoomKind::Group)];
     apply(&store, &rooms.map(|room| opens(&room))).await;
@@ -119,7 +119,7 @@ pub async fn a_room_of_own_membership_has_its_members(store: Arc<dyn Store>) {
     assert_eq!(ids(&own), [10]);
 }
 
-pub async fn a_conversation_is_found_by_its_two_people(store: Arc<dyn Store>) {
+pub async fn direct_conversation_is_found_by_user_pair(store: Arc<dyn Store>) {
     let between = async |one, other| {
         let there = store.dm_of(one, other).await.expect("a read");
         let back = store.dm_of(other, one).await.expect("a read");
@@ -146,7 +146,7 @@ pub async fn a_conversation_is_found_by_its_two_people(store: Arc<dyn Store>) {
     assert_eq!(between(ADA, EVE).await, None, "a group is no conversation of two");
 }
 
-pub async fn who_leaves_a_community_leaves_its_private_rooms(store: Arc<dyn Store>) {
+pub async fn leaving_community_ends_private_room_memberships(store: Arc<dyn Store>) {
     let rooms = [private(1, OWLS), private(2, CATS)];
     let (owls, cats) = (rooms[0].id, rooms[1].id);
     apply(&store, &rooms.map(|room| opens(&room))).await;
@@ -169,7 +169,7 @@ pub async fn who_leaves_a_community_leaves_its_private_rooms(store: Arc<dyn Stor
     assert_eq!(store.member(OWLS, ADA).await.expect("a read"), None);
 }
 
-pub async fn a_deleted_room_is_forgotten_and_its_log_stays(store: Arc<dyn Store>) {
+pub async fn deleting_room_keeps_its_log(store: Arc<dyn Store>) {
     let room = private(1, OWLS);
     apply(&store, &[opens(&room), enters(room.id, ADA)]).await;
     let mut owner = Owner::of(&store, SHARD).await;
@@ -183,7 +183,7 @@ pub async fn a_deleted_room_is_forgotten_and_its_log_stays(store: Arc<dyn Store>
     assert_eq!(store.room_member_count(room.id).await.expect("a read"), 0);
 }
 
-pub async fn a_deleted_community_takes_its_metadata_along_and_its_logs_stay(store: Arc<dyn Store>) {
+pub async fn deleting_community_removes_metadata_and_keeps_logs(store: Arc<dyn Store>) {
     let rooms = [private(1, OWLS), private(2, CATS)];
     apply(&store, &rooms.clone().map(|room| opens(&room))).await;
     let effects = [

@@ -35,7 +35,7 @@ async fn signed_in(store: &Arc<dyn Store>, id: DeviceId, of: UserId, at: i64) ->
     session
 }
 
-pub async fn sessions_of_a_user_are_listed_newest_first_until_they_end(store: Arc<dyn Store>) {
+pub async fn active_sessions_are_listed_newest_first(store: Arc<dyn Store>) {
     let laptop = signed_in(&store, LAPTOP, ADA, 10).await;
     let phone = signed_in(&store, PHONE, ADA, 20).await;
     signed_in(&store, OF_BOB, BOB, 15).await;
@@ -59,7 +59,7 @@ pub async fn sessions_of_a_user_are_listed_newest_first_until_they_end(store: Ar
     nobody.await.expect("nothing to end");
 }
 
-pub async fn all_sessions_of_a_user_end_at_once_but_for_those_that_are_kept(store: Arc<dyn Store>) {
+pub async fn ending_all_sessions_spares_kept_ones(store: Arc<dyn Store>) {
     signed_in(&store, LAPTOP, ADA, 10).await;
     let phone = signed_in(&store, PHONE, ADA, 20).await;
     signed_in(&store, OF_BOB, BOB, 15).await;
@@ -87,7 +87,7 @@ pub async fn all_sessions_of_a_user_end_at_once_but_for_those_that_are_kept(stor
     assert_eq!(laptop.ended_at, Some(Timestamp(60)));
 }
 
-pub async fn a_refresh_token_is_replaced_only_while_it_is_in_force(store: Arc<dyn Store>) {
+pub async fn only_current_refresh_token_rotates(store: Arc<dyn Store>) {
     let session = signed_in(&store, PHONE, ADA, 10).await;
     let rotate = async |old: u8, new: u8, now| {
         let (old, new) = ([old; 32], [new; 32]);
@@ -122,7 +122,7 @@ pub async fn a_refresh_token_is_replaced_only_while_it_is_in_force(store: Arc<dy
     assert!(!unknown.expect("a write"), "no such session");
 }
 
-pub async fn of_many_uses_of_one_refresh_token_one_succeeds(store: Arc<dyn Store>) {
+pub async fn concurrent_token_rotations_have_one_winner(store: Arc<dyn Store>) {
     signed_in(&store, PHONE, ADA, 10).await;
     let mut uses = JoinSet::new();
     for new in 2..10 {
@@ -139,7 +139,7 @@ pub async fn of_many_uses_of_one_refresh_token_one_succeeds(store: Arc<dyn Store
     assert_eq!(won, [found.expect("kept").refresh_hash]);
 }
 
-pub async fn what_a_session_resumes_from_is_replaced_and_forgotten(store: Arc<dyn Store>) {
+pub async fn resume_state_is_replaced_and_pruned(store: Arc<dyn Store>) {
     let state = |session, at, bytes: &[u8]| ResumeState {
         session: SessionId::from_raw(session),
         user: ADA,
@@ -179,7 +179,7 @@ pub async fn what_a_session_resumes_from_is_replaced_and_forgotten(store: Arc<dy
     assert_eq!(kept(3).await, None);
 }
 
-pub async fn tokens_of_programs_are_listed_until_they_end(store: Arc<dyn Store>) {
+pub async fn api_tokens_are_listed_until_they_end(store: Arc<dyn Store>) {
     signed_in(&store, LAPTOP, ADA, 10).await;
     for (id, user, expires_at) in [(11, ADA, 500), (12, BOB, 600), (13, ADA, 700)] {
         let device = signed_in(&store, DeviceId::from_raw(id + 10), user, 10).await;
@@ -206,7 +206,7 @@ pub async fn tokens_of_programs_are_listed_until_they_end(store: Arc<dyn Store>)
     assert_eq!(listed(Some(ADA), 20, None, 10).await, [11]);
 }
 
-pub async fn the_last_use_of_a_session_only_moves_forward(store: Arc<dyn Store>) {
+pub async fn session_last_use_only_moves_forward(store: Arc<dyn Store>) {
     signed_in(&store, PHONE, ADA, 10).await;
     for (at, known) in [(40, 40), (30, 40), (41, 41)] {
         store.note_use(PHONE, Timestamp(at)).await.expect("a write");

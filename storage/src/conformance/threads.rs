@@ -21,7 +21,7 @@ pub(super) fn puts_thread(id: RoomId, name: &str) -> Effect {
     Effect::PutRoom(Box::new(thread))
 }
 
-pub async fn a_new_title_replaces_the_old_one_in_room_and_log(store: Arc<dyn Store>) {
+pub async fn retitling_updates_room_and_log(store: Arc<dyn Store>) {
     let (first, second) = (r#"it's "SWORDFISH" \ é 🐟"#, r#""title":"ü""#);
     let retitle = |from: &str, to: &str| Effect::RetitleThread {
         thread: OTHER_ROOM,

@@ -71,7 +71,7 @@ mod tests {
     };
 
     #[tokio::test]
-    async fn a_database_says_how_durable_it_is_which_time_it_has_and_which_schema() {
+    async fn info_reports_durability_clock_and_schema() {
         let database = Database::bare().await;
         let before = PostgresStore::inspect(&database.url).await.expect("a look");
         assert_eq!((before.schema, before.schema_known), (0, SCHEMA_VERSION));

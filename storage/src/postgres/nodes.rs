@@ -44,7 +44,7 @@ mod tests {
     };
 
     #[tokio::test]
-    async fn a_node_counts_for_its_own_schema_only() {
+    async fn connected_nodes_are_scoped_to_schema() {
         let database = Database::fresh().await;
         let nodes = async |url: &PostgresUrl| PostgresStore::connected_nodes(url).await.expect("a look").len();
         assert_eq!(nodes(&database.url).await, 0);

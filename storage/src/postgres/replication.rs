@@ -210,7 +210,7 @@ mod tests {
 
     /// A proxy without a backend does this. It used to count as a refusal, which made a waiting node exit.
     #[tokio::test]
-    async fn a_server_that_closes_the_connection_before_its_first_byte_is_away() {
+    async fn immediately_closed_connection_counts_as_unreachable() {
         let listener = TcpListener::bind(("127.0.0.1", hubbub_tests::free_port())).await.expect("a free port");
         let url = format!("postgres://ada@{}/chat?sslmode=prefer", listener.local_addr().expect("it is bound"));
         let url: PostgresUrl = url.parse().expect("a URL");

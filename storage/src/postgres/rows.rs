@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_comes_back_and_different_ones_stay_different() {
+    fn text_escaping_round_trips_without_collisions() {
         let texts = ["", "plain", "a\0b", "\0", "\u{E000}", "\u{E000}0", "\u{E000}1", "\0\u{E000}\0"];
         let kept: Vec<String> = texts.iter().map(|text| stored_text(text).into_owned()).collect();
         assert!(kept.iter().all(|text| !text.contains('\0')), "{kept:?}");

@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_shown_without_its_password() {
+    fn url_is_shown_without_its_password() {
         let text = "postgres://ada:s%2Fecret@db.example:6000/chat?sslmode=require";
         let url: PostgresUrl = text.parse().expect("a URL");
         assert_eq!(url.to_string(), "postgres://ada@db.example:6000/chat");
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn several_hosts_share_all_else() {
+    fn multiple_hosts_share_other_options() {
         let text =
             "postgresql://ada:a,b@one,two:6000,[::1]:7000/chat?target_session_attrs=read-write&sslmode=require";
         let url: PostgresUrl = text.parse().expect("a URL");
@@ -135,7 +135,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn no_text_panics_or_shows_its_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {
+        fn url_parsing_never_panics_or_leaks_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {
             let shown = match format!("postgres://ada:secret@{rest}").parse::<PostgresUrl>() {
                 Ok(url) => url.to_string(),
                 Err(refusal) => refusal,
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_url_is_refused_without_repeating_it() {
+    fn invalid_url_is_rejected_without_echo() {
         for text in [
             "postgres://ada:secret@host:port/x",
             "postgres://ada:secret@one,,two/x",

@@ -132,7 +132,7 @@ mod tests {
     use crate::postgres::PostgresUrl;
 
     #[tokio::test]
-    async fn requests_that_wait_together_share_a_connection_for_their_checks() {
+    async fn concurrent_liveness_checks_share_a_connection() {
         let database = fresh_database();
         let (url, watch) = (database.parse::<PostgresUrl>().expect("a URL"), Watch::default());
         let checks = (0..20).map(|_| watch.session_state(url.options(), "hubbub gone"));

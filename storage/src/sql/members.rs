@@ -270,7 +270,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_prefix_is_matched_literally() {
+    fn prefix_is_matched_literally() {
         assert_eq!(beginning(None), "%");
         assert_eq!(beginning(Some("Ada_%\\Ö")), "ada\\_\\%\\\\Ö%");
     }

@@ -92,7 +92,7 @@ mod tests {
     use crate::{SecretStore as _, SqliteStore};
 
     #[tokio::test]
-    async fn a_copy_without_its_journal_is_refused_and_others_open() {
+    async fn only_copy_without_journal_is_refused() {
         let folder = TempDir::new().expect("a temporary folder");
         let at = |name: &str| folder.path().join(name);
         let copy = |to: &str| std::fs::copy(at("hubbub.sqlite"), at(to)).expect("a writable folder");

@@ -65,7 +65,7 @@ mod tests {
     use crate::LogStore as _;
 
     #[tokio::test]
-    async fn an_embedded_store_says_that_it_syncs_each_commit_and_which_schema_it_has() {
+    async fn info_reports_durability_and_schema() {
         let folder = TempDir::new().expect("a temporary folder");
         let file = folder.path().join("hubbub.sqlite");
         assert!(SqliteStore::inspect(&file).await.is_err(), "a look makes no store");

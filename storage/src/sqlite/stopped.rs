@@ -121,7 +121,7 @@ mod tests {
     use crate::SecretStore as _;
 
     #[tokio::test]
-    async fn a_copy_of_a_store_that_was_not_closed_is_whole_and_private() {
+    async fn copy_of_unclosed_store_is_complete_and_private() {
         let folder = TempDir::new().expect("a temporary folder");
         let (file, to) = (folder.path().join("hubbub.sqlite"), folder.path().join("copy"));
         let store = SqliteStore::open(&file).await.expect("a fresh store opens");

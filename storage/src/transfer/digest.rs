@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_digest_is_of_the_rows_and_not_of_their_order() {
+    fn digest_ignores_row_order() {
         let text = |text: &str| Cell::Text(Some(text.to_owned()));
         let (one, two) = ([text("a"), text("bc")], [text("ab"), text("c")]);
         assert_eq!(of(&[&one, &two]), of(&[&two, &one]));

@@ -30,7 +30,7 @@ const NOT_WRITTEN: &str = "\
     security_log.hash job.kind job.job_key job.error named_lock.name room.requests file.voice rate_limit.name";
 
 #[test]
-fn every_column_with_text_is_erased_listed_or_not_written_by_people() {
+fn every_text_column_has_an_erasure_policy() {
     let columns = TABLES.iter().flat_map(|table| table.columns.iter().map(move |column| (table.name, column)));
     let with_text = columns.filter(|(_, (_, kind))| matches!(kind, Kind::Text | Kind::Bytes));
     let with_text: BTreeSet<String> = with_text.map(|(table, (name, _))| format!("{table}.{name}")).collect();

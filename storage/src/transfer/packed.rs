@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_come_back_as_they_were_and_nothing_else_is_taken_for_rows() {
+    fn rows_round_trip_and_malformed_input_is_rejected() {
         let kinds = [Kind::Number, Kind::Text, Kind::Bytes, Kind::Key, Kind::Flag];
         let shape = Shape::of("t", &kinds.map(|kind| ("c", kind)));
         let row = |number, text: &str| {

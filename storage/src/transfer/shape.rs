@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shape_is_read_as_it_was_written_and_no_statement_hides_in_one() {
+    fn shape_round_trips_and_rejects_sql_injection() {
         for shape in shapes() {
             assert!(shape.is_sound(), "{shape:?}");
             let text = serde_json::to_string(&shape).expect("JSON");

@@ -49,7 +49,7 @@ async fn moved(from: &SqliteStore, to: &Database) -> Result<(TransferSummary, Ve
 }
 
 #[tokio::test]
-async fn postgres_has_every_row_of_every_table_afterwards() {
+async fn transfer_copies_every_row() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
@@ -64,7 +64,7 @@ async fn postgres_has_every_row_of_every_table_afterwards() {
 }
 
 #[tokio::test]
-async fn a_target_that_garbles_what_it_is_given_gets_nothing() {
+async fn corrupting_target_rolls_back_transfer() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
@@ -79,7 +79,7 @@ async fn a_target_that_garbles_what_it_is_given_gets_nothing() {
 }
 
 #[tokio::test]
-async fn a_transfer_that_was_broken_off_is_begun_anew() {
+async fn interrupted_transfer_can_be_restarted() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
@@ -104,7 +104,7 @@ async fn a_transfer_that_was_broken_off_is_begun_anew() {
 }
 
 #[tokio::test]
-async fn an_account_can_be_used_after_the_move() {
+async fn account_works_after_transfer() {
     let (store, _folder) = embedded().await;
     let ada = User {
         display: "Ada\0\u{E000}".to_owned(),
@@ -134,7 +134,7 @@ fn listed() -> Columns {
 }
 
 #[tokio::test]
-async fn the_list_of_tables_is_that_of_both_schemas() {
+async fn table_list_matches_both_schemas() {
     let (store, _folder) = embedded().await;
     let mut reader = store.detached_reader().await.expect("a reader");
     let sql = "SELECT t.name, c.name FROM sqlite_schema t JOIN pragma_table_info(t.name) c \

@@ -26,7 +26,7 @@ use tempfile::TempDir;
 
 /// Where a child finds the store; unset in the parent.
 const CHILDS_FILE: &str = "HUBBUB_CRASH_TEST_FILE";
-const NAME: &str = "crash::what_was_acknowledged_survives_kill_9";
+const NAME: &str = "crash::acknowledged_appends_survive_kill_9";
 const KILLS: u64 = 12;
 const USER: UserId = UserId::from_raw(9);
 const SHARDS: [ShardId; 2] = [ShardId(1), ShardId(2)];
@@ -133,7 +133,7 @@ async fn check(file: &Path, acknowledged: u64) -> u64 {
 }
 
 #[tokio::test]
-async fn what_was_acknowledged_survives_kill_9() {
+async fn acknowledged_appends_survive_kill_9() {
     if let Some(file) = env::var_os(CHILDS_FILE) {
         return append_for_ever(Path::new(&file)).await;
     }

@@ -51,7 +51,7 @@ async fn store_and_batch() -> (Arc<MemStore>, AppendBatch) {
 }
 
 #[tokio::test]
-async fn an_append_that_fails_before_it_writes_can_be_sent_again() {
+async fn append_failing_before_write_can_be_retried() {
     for fault in [AppendFault::FailBefore, AppendFault::AmbiguousBefore] {
         let (store, batch) = store_and_batch().await;
         store.faults().next_append(fault);
@@ -67,7 +67,7 @@ async fn an_append_that_fails_before_it_writes_can_be_sent_again() {
 }
 
 #[tokio::test]
-async fn an_append_that_fails_after_it_wrote_is_found_committed() {
+async fn append_failing_after_write_resolves_as_committed() {
     for fault in [AppendFault::FailAfter, AppendFault::AmbiguousAfter] {
         let (store, batch) = store_and_batch().await;
         store.faults().next_append(fault);
@@ -82,7 +82,7 @@ async fn an_append_that_fails_after_it_wrote_is_found_committed() {
 }
 
 #[tokio::test]
-async fn a_held_append_writes_only_once_released() {
+async fn held_append_writes_only_once_released() {
     let (store, batch) = store_and_batch().await;
     store.faults().hold_appends();
     let appending = tokio::spawn({
@@ -97,7 +97,7 @@ async fn a_held_append_writes_only_once_released() {
 }
 
 #[tokio::test]
-async fn reads_and_writes_fail_until_they_are_called_off() {
+async fn injected_failures_last_until_cleared() {
     let (store, _) = store_and_batch().await;
     store.faults().fail_reads(true);
     store.faults().fail_writes(true);
@@ -111,7 +111,7 @@ async fn reads_and_writes_fail_until_they_are_called_off() {
 }
 
 #[tokio::test]
-async fn an_owner_that_counts_wrongly_is_told_and_nothing_is_written() {
+async fn append_with_wrong_seqs_is_rejected() {
     let (store, mut batch) = store_and_batch().await;
     batch.shards[0].events[0].seq = Seq(2);
     let error = store.append(&batch).await.expect_err("a hole");

@@ -46,7 +46,7 @@ async fn refusal(folder: &TempDir) -> String {
 }
 
 #[tokio::test]
-async fn a_damaged_file_is_named_with_the_remedy() {
+async fn damaged_file_error_includes_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     fs::write(folder.path().join("hubbub.sqlite"), [7_u8; 8192]).expect("a writable folder");
     let sentence = refusal(&folder).await;
@@ -54,7 +54,7 @@ async fn a_damaged_file_is_named_with_the_remedy() {
 }
 
 #[tokio::test]
-async fn a_newer_file_is_left_alone() {
+async fn newer_file_is_refused() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     SqliteStore::open(&file).await.expect("a fresh store opens").close().await;
@@ -67,7 +67,7 @@ async fn a_newer_file_is_left_alone() {
 }
 
 #[tokio::test]
-async fn what_was_written_is_there_after_opening_again() {
+async fn writes_survive_reopening() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let store = SqliteStore::open(&file).await.expect("a fresh store opens");

@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_reads_the_same_is_the_same() {
+    fn equivalent_spellings_fold_equally() {
         for (one, other) in [
             ("CAFÉ", "cafe"),
             ("cafe\u{301}", "café"),

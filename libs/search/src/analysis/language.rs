@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_tells_its_language() {
+    fn language_is_detected_from_text() {
         for (text, expected) in [
             ("The server is down and I do not know why", Language::English),
             ("docker compose", Language::English),

@@ -57,7 +57,7 @@ mod tests {
     use super::{super::units::units, *};
 
     #[test]
-    fn a_word_that_is_known_has_the_stem_of_its_language() {
+    fn stem_cache_distinguishes_languages() {
         let mut stems = Stems::default();
         for text in ["number readNumber Häuser café 東京 🎉", "numbers NUMBER number cafe haus"] {
             for language in [Language::English, Language::German, Language::English] {
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn no_number_of_words_takes_more_than_so_much_memory() {
+    fn stem_cache_is_bounded() {
         let mut stems = Stems::default();
         for number in 0..WORDS_MAX + 10 {
             stems.of(&units(&format!("w{number}"))[0], Language::English);

@@ -218,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_has_few_events_or_one_shard() {
+    fn step_has_few_events_or_one_shard() {
         let behind: Vec<(u64, ShardId)> = [1, 100, 140, 200, 9_000].into_iter().zip((0..).map(ShardId)).collect();
         assert_eq!(steps(&behind).iter().map(Vec::len).collect::<Vec<_>>(), [3, 1, 1]);
         let quiet: Vec<(u64, ShardId)> = (0..20).map(|shard| (1, ShardId(shard))).collect();
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn rests_never_add_up_to_the_time_until_the_next_round() {
+    fn pauses_total_less_than_round_interval() {
         let interval = Duration::from_secs(2);
         for backlog in [0, 1, 8_000, 100_000, 20_000_000] {
             assert!(rest_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");

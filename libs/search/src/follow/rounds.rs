@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_search_waits_for_a_round_that_began_after_it() {
+    async fn search_waits_for_a_round_that_began_after_it() {
         let rounds = Arc::new(Rounds::default());
         let running = rounds.begin();
         let search = tokio::spawn({

@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shard_goes_on_where_the_index_ends_and_leaves_it_when_it_is_followed_no_more() {
+    fn shard_resumes_at_watermark_and_is_dropped_when_unfollowed() {
         let mut shards = Shards::default();
         let [one, two, three] = [ShardId(1), ShardId(2), ShardId(3)];
         shards.opened(Watermarks::from([(one, mark(7)), (three, mark(9))]));
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_is_shorter_than_what_was_read_of_it_is_read_again() {
+    fn log_shorter_than_watermark_is_reread() {
         let mut shards = Shards::default();
         shards.opened(Watermarks::from([(ShardId(1), mark(7))]));
         shards.follow(&BTreeSet::from([ShardId(1)]));

@@ -204,7 +204,7 @@ mod tests {
     use crate::analysis::tokens;
 
     #[test]
-    fn the_index_reads_the_tokens_that_were_prepared() {
+    fn prepared_tokens_round_trip() {
         let mut tokens = tokens("call read_file, it's 東京都 🎉!");
         let last = tokens.last().expect("a token").position;
         let title = |position| Token { word: "title".into(), stem: "etitl".into(), position, at: 0..0 };

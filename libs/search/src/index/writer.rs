@@ -194,7 +194,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_small_segment_is_purged_within_seconds_and_any_within_a_third_of_a_day() {
+    fn purge_age_ranges_from_seconds_to_eight_hours() {
         assert!(purged_at_age(100) <= Duration::from_secs(2));
         for messages in [20_000_000, u32::MAX] {
             assert_eq!(purged_at_age(messages), Duration::from_secs(8 * 3_600));

@@ -143,7 +143,7 @@ mod tests {
     };
 
     #[test]
-    fn a_mention_matches_whatever_the_text_that_readers_see_would_match() {
+    fn mention_matches_like_its_displayed_name() {
         let (bob, desk) = (UserId::from_raw(7), RoomId::from_raw(9));
         let aliases = [Alias::person(bob, "Bob Müller"), Alias::room(desk, "help-desk")];
         let stored = tokens(&format!("ask <@{bob}> in <#{desk}> today"));

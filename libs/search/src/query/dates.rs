@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn days_are_read_as_people_write_them() {
+    fn common_date_formats_are_parsed() {
         for text in
             ["2024-05-03", "3.5.2024", "03.05.2024", "3 May 2024", "may-3-2024", "May 3rd, 2024", "3 may", "3.5."]
         {
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn a_day_may_have_a_time() {
+    fn date_accepts_time_of_day() {
         for (text, from) in [
             ("2024-05-03 14:30", "2024-05-03T12:30:00.000Z"),
             ("2024-05-03T14:30:05", "2024-05-03T12:30:05.000Z"),
@@ -339,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_day_is_explained() {
+    fn invalid_dates_are_explained() {
         for (text, why) in [
             ("2024-02-31", "there is no day"),
             ("31.2.2024", "there is no day"),

@@ -167,7 +167,7 @@ mod tests {
     use super::{super::parse, *};
 
     #[test]
-    fn the_operators_of_time_of_other_products_are_understood_before_a_time() {
+    fn time_operator_synonyms_apply_only_before_a_time() {
         let read = |text: &str| {
             let parsed = parse(text, &Zone::utc(Timestamp(1_743_400_000_000)));
             parsed.and_then(|parsed| parsed.resolve(&crate::query::Names::default()))

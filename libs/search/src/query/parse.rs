@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_is_read_as_it_is_typed() {
+    fn query_syntax_is_parsed() {
         let query =
             read(r##"refused -apache "no route" nginx OR caddy conf* from:@ana in:"#help desk" is:pinned"##);
         let query = query.expect("a search");
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_looked_up_by_others() {
+    fn names_are_resolved_by_the_caller() {
         let parsed = parse(&format!("from:ana from:me mentions:bo in:help from:{ANA} -from:ana"), &zone())
             .expect("a search");
         assert_eq!((parsed.people(), parsed.rooms()), (vec!["ana", "bo"], vec!["help"]));
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_names_its_place() {
+    fn parse_error_has_position() {
         for (text, at, why) in [
             ("é from:eve", 2..10, "nobody here is called eve"),
             ("in:attic", 0..8, "no room here is called attic"),
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn text_that_looks_like_a_command_is_text() {
+    fn command_line_parses_as_plain_text() {
         for text in
             ["https://example.org", "std::fs", "10:30", "--verbose", "-", "a OR", "OR b", "\"from:ana\"", "\"open"]
         {
@@ -296,7 +296,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(500) })]
 
         #[test]
-        fn any_text_is_answered(text in "\\PC{0,60}|((from:|in:|has:|before:|during:|OR|-|\"|\\*| )?[a-zé0-9.]{0,3} ?){0,12}") {
+        fn parser_never_panics(text in "\\PC{0,60}|((from:|in:|has:|before:|during:|OR|-|\"|\\*| )?[a-zé0-9.]{0,3} ?){0,12}") {
             if let Err(error) = read(&text) {
                 prop_assert!(error.at.start < error.at.end && error.at.end <= text.chars().count(), "{error:?}");
             }

@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_phrases_and_filters_are_told_apart() {
+    fn query_splits_into_words_phrases_and_filters() {
         let read = |text| -> Vec<(Range<usize>, bool, Content<'_>)> {
             pieces(text).into_iter().map(|piece| (piece.at, piece.excluded, piece.content)).collect()
         };
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_excludes_nothing() {
+    fn command_options_are_not_exclusions() {
         let excluded = |text| pieces(text).iter().filter(|piece| piece.excluded).count();
         for text in ["tar -x -zf a.tar", "gcc -o a a.c -lssl", "cargo build --release -vv", "git log -p"] {
             assert_eq!(excluded(text), 0, "{text}");
@@ -167,7 +167,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
 
         #[test]
-        fn pieces_stand_one_after_the_other(text in "[a-c\"“:é -]{0,30}|\\PC{0,30}|(from:|in:|-|\"| |a){0,20}") {
+        fn pieces_are_ordered_and_disjoint(text in "[a-c\"“:é -]{0,30}|\\PC{0,30}|(from:|in:|-|\"| |a){0,20}") {
             let pieces = pieces(&text);
             prop_assert!(pieces.iter().all(|piece| piece.at.start < piece.at.end));
             prop_assert!(pieces.windows(2).all(|pair| pair[0].at.end <= pair[1].at.start));

@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typed_says_what_may_come() {
+    fn partial_query_determines_completion_kind() {
         let expected = |text: &str, cursor| {
             let typing = typing(text, cursor);
             (typing.at, typing.expected)

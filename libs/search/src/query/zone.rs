@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_day_begins_where_the_reader_is() {
+    fn day_starts_in_readers_time_zone() {
         let now = Timestamp::parse("2024-07-10T22:30:00Z").expect("a time");
         let starts = |name: &str, month, day| {
             let zone = Zone::named(name, now).expect("a zone");

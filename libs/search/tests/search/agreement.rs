@@ -253,7 +253,7 @@ fn passes(query: &Query, message: &MessageState, scope: RoomId) -> bool {
 }
 
 #[test]
-fn the_index_answers_what_every_message_by_itself_gives() {
+fn index_agrees_with_per_message_matching() {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().expect("a runtime");
     let config =
         ProptestConfig { failure_persistence: None, max_shrink_iters: 200, ..ProptestConfig::with_cases(40) };

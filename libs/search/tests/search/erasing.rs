@@ -78,7 +78,7 @@ async fn take_secrets_back(talk: &mut Talk, room: RoomId) {
 }
 
 #[tokio::test]
-async fn a_clean_stop_erases_what_was_taken_back_a_moment_before() {
+async fn clean_shutdown_purges_recent_deletions() {
     let folder = TempDir::new().expect("a folder");
     let (mut talk, room) = index_with_secrets(folder.path(), 40).await;
     let searcher = talk.searcher(folder.path(), NEVER).await;
@@ -92,7 +92,7 @@ async fn a_clean_stop_erases_what_was_taken_back_a_moment_before() {
 }
 
 #[tokio::test]
-async fn an_idle_node_erases_an_old_segment_that_it_finds_at_its_start() {
+async fn idle_node_purges_old_segment_after_start() {
     let folder = TempDir::new().expect("a folder");
     // A new segment of this size is left alone for longer than the test waits.
     let (mut talk, room) = index_with_secrets(folder.path(), 4_000).await;
@@ -109,7 +109,7 @@ async fn an_idle_node_erases_an_old_segment_that_it_finds_at_its_start() {
 }
 
 #[tokio::test]
-async fn a_running_node_erases_everything_from_a_small_index_within_seconds() {
+async fn running_node_purges_small_index() {
     let folder = TempDir::new().expect("a folder");
     let (mut talk, room) = index_with_secrets(folder.path(), 10).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
@@ -121,7 +121,7 @@ async fn a_running_node_erases_everything_from_a_small_index_within_seconds() {
 }
 
 #[tokio::test]
-async fn messages_are_found_once_when_a_good_commit_could_not_be_loaded() {
+async fn failed_reload_after_commit_causes_no_duplicates() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
@@ -138,7 +138,7 @@ async fn messages_are_found_once_when_a_good_commit_could_not_be_loaded() {
 }
 
 #[test]
-fn indexes_of_all_releases_are_removed_and_nothing_else() {
+fn remove_index_deletes_all_formats_and_spares_other_files() {
     let folder = TempDir::new().expect("a folder");
     for name in ["2", INDEX, "lost+found"] {
         fs::create_dir(folder.path().join(name)).expect("a folder");

@@ -30,7 +30,7 @@ async fn seqs(searcher: &Searcher, text: &str, room: RoomId) -> Vec<u64> {
 }
 
 #[tokio::test]
-async fn a_message_is_found_at_once_and_as_it_is_now() {
+async fn message_changes_are_searchable_immediately() {
     for commit_every in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let room = talk.room(1, "sea", None).await;
@@ -63,7 +63,7 @@ async fn a_message_is_found_at_once_and_as_it_is_now() {
 }
 
 #[tokio::test]
-async fn a_thread_is_read_by_those_who_read_its_room_and_found_by_its_title() {
+async fn thread_inherits_room_access_and_matches_by_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let first = talk.happen(room, ANA, said("How high?", None)).await;
@@ -82,7 +82,7 @@ async fn a_thread_is_read_by_those_who_read_its_room_and_found_by_its_title() {
 }
 
 #[tokio::test]
-async fn a_thread_that_is_searched_elsewhere_is_found_by_its_new_title() {
+async fn renamed_thread_on_another_node_matches_new_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let first = talk.happen(room, ANA, said("How high?", None)).await;
@@ -100,7 +100,7 @@ async fn a_thread_that_is_searched_elsewhere_is_found_by_its_new_title() {
 }
 
 #[tokio::test]
-async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
+async fn index_deleted_while_open_is_rebuilt() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said("first wave", None)).await;
@@ -123,7 +123,7 @@ async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
 }
 
 #[tokio::test]
-async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_damaged() {
+async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..50 {
@@ -172,7 +172,7 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
 }
 
 #[tokio::test]
-async fn a_mention_in_the_index_is_found_by_a_name_that_changed_while_the_node_was_down() {
+async fn mention_matches_name_changed_during_downtime() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said(&format!("ask <@{BOB}> now"), None)).await;
@@ -190,7 +190,7 @@ async fn a_mention_in_the_index_is_found_by_a_name_that_changed_while_the_node_w
 }
 
 #[tokio::test]
-async fn another_log_that_is_as_long_is_read_from_its_beginning() {
+async fn replaced_log_of_equal_length_is_reindexed() {
     let folder = TempDir::new().expect("a folder");
     for (word, other, ts) in [("tide", "moon", 1_000), ("moon", "tide", 2_000)] {
         let mut talk = Talk::new().await;
@@ -203,7 +203,7 @@ async fn another_log_that_is_as_long_is_read_from_its_beginning() {
 }
 
 #[tokio::test]
-async fn a_shard_that_is_followed_no_more_leaves_the_index() {
+async fn unfollowed_shard_is_removed_from_index() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let rooms = [talk.room(1, "a", None).await, talk.room(2, "b", None).await, talk.room(3, "c", None).await];
     for room in rooms {
@@ -230,7 +230,7 @@ async fn a_shard_that_is_followed_no_more_leaves_the_index() {
 }
 
 #[tokio::test]
-async fn pages_neither_skip_nor_repeat_while_people_talk() {
+async fn paging_is_stable_while_messages_arrive() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..90 {
@@ -259,7 +259,7 @@ async fn pages_neither_skip_nor_repeat_while_people_talk() {
 }
 
 #[tokio::test]
-async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
+async fn completions_and_corrections_use_only_readable_messages() {
     for commit_every in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let (room, secret) = (talk.room(1, "open", None).await, talk.room(2, "secret", None).await);
@@ -291,7 +291,7 @@ async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
 }
 
 #[tokio::test]
-async fn odd_searches_are_answered_in_bounded_time() {
+async fn degenerate_queries_return_no_hits() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said("the tide", None)).await;

@@ -103,7 +103,7 @@ async fn ask(searcher: &Searcher, told: &archive::Told, question: &Question) -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn answers_are_better_than_those_of_plain_bm25() {
+async fn ranking_beats_plain_bm25() {
     let (mut report, mut least) = (Report::default(), 1.0);
     match env::var(DATA) {
         Ok(folder) => {

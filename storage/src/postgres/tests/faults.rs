@@ -36,7 +36,7 @@ async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
 }
 
 #[tokio::test]
-async fn what_is_said_of_an_append_given_up_stays_true() {
+async fn resolution_of_cancelled_append_is_final() {
     let (store, _database) = ours(PostgresConfig::default()).await;
     let mut committed = 0;
     for turn in 0..60 {
@@ -64,7 +64,7 @@ async fn time_to_fail<T, E>(request: impl Future<Output = Result<T, E>>) -> Dura
 }
 
 #[tokio::test]
-async fn requests_that_queue_while_the_server_is_down_do_not_add_up_their_waits() {
+async fn queued_requests_do_not_accumulate_waits_during_outage() {
     let server = Server::start();
     let url: PostgresUrl = server.url().parse().expect("a URL");
     let config = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
@@ -81,7 +81,7 @@ async fn requests_that_queue_while_the_server_is_down_do_not_add_up_their_waits(
 
 /// Appends across restarts until told to stop: every message is stored once, and no acknowledged one is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
+async fn store_survives_server_restart_and_crash() {
     let server = Arc::new(Server::start());
     let url: PostgresUrl = server.url().parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
@@ -138,7 +138,7 @@ async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
 }
 
 #[tokio::test]
-async fn a_server_that_turns_read_only_is_said_to_be_and_serves_again_after() {
+async fn read_only_server_is_reported_then_recovers() {
     let (store, database) = ours(PostgresConfig::default()).await;
     store.append(&messages(0, 1)).await.expect("the store appends");
     let name = database.url.options().first().get_database().expect("a name").to_owned();

@@ -38,7 +38,7 @@ fn password(url: &str) -> &str {
 }
 
 #[tokio::test]
-async fn what_does_not_fit_is_told_with_its_remedy() {
+async fn open_errors_include_remedy() {
     let server = Server::start();
     let url = server.url();
     let wrong = url.replace(password(url), "nonsense");
@@ -60,7 +60,7 @@ async fn what_does_not_fit_is_told_with_its_remedy() {
 }
 
 #[tokio::test]
-async fn a_user_who_may_not_make_tables_is_told_so() {
+async fn missing_create_privilege_is_reported() {
     let database = Database::bare().await;
     let mut admin = database.connect().await;
     let role = format!("guest_{}", std::process::id());
@@ -74,7 +74,7 @@ async fn a_user_who_may_not_make_tables_is_told_so() {
 }
 
 #[tokio::test]
-async fn a_server_out_of_connections_is_named_with_the_remedy() {
+async fn connection_limit_error_includes_remedy() {
     let database = Database::bare().await;
     let mut admin = database.connect().await;
     let role = format!("narrow_{}", std::process::id());
@@ -91,7 +91,7 @@ async fn a_server_out_of_connections_is_named_with_the_remedy() {
 }
 
 #[tokio::test]
-async fn a_newer_schema_is_left_alone() {
+async fn newer_schema_is_refused() {
     let database = Database::fresh().await;
     let newer = "INSERT INTO schema_version (version, made_at) VALUES (9999, now())";
     database.connect().await.execute(newer).await.expect("a row");
@@ -101,7 +101,7 @@ async fn a_newer_schema_is_left_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn those_who_open_a_new_database_at_once_make_its_tables_once() {
+async fn concurrent_opens_create_tables_once() {
     let database = Database::bare().await;
     let opening: Vec<_> = (0..4)
         .map(|_| {
@@ -118,7 +118,7 @@ async fn those_who_open_a_new_database_at_once_make_its_tables_once() {
 }
 
 #[tokio::test]
-async fn a_step_of_the_schema_that_fails_changes_nothing_and_can_be_tried_again() {
+async fn failed_migration_rolls_back_and_can_be_retried() {
     const FIRST: &str = "CREATE TABLE kept (number bigint); INSERT INTO kept VALUES (42)";
     let database = Database::bare().await;
     let session = async || Session::connect(database.url.options(), "test").await.expect("it connects");
@@ -138,7 +138,7 @@ async fn a_step_of_the_schema_that_fails_changes_nothing_and_can_be_tried_again(
 }
 
 #[tokio::test]
-async fn words_of_what_was_deleted_under_the_release_before_are_taken_out() {
+async fn upgrade_redacts_previously_deleted_text() {
     const SECRET: &str = "SWORDFISH";
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
@@ -174,7 +174,7 @@ async fn words_of_what_was_deleted_under_the_release_before_are_taken_out() {
 
 /// A rolling upgrade: the first new node alters the tables while old nodes are still running.
 #[tokio::test]
-async fn nodes_of_the_release_before_go_on_writing_sessions() {
+async fn previous_release_can_write_sessions_after_upgrade() {
     const WRITE: &str = "INSERT INTO session (id, user_id, device, refresh_hash, previous_hash, previous_at, \
                          created_at, used_at, expires_at, ended_at) VALUES ($1, 101, 'api', '\\x01', NULL, NULL, 1, 2, 3, NULL)";
     let database = Database::bare().await;

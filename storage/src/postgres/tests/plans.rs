@@ -144,7 +144,7 @@ fn look(node: &Value, bad: &mut Vec<String>, partitions: &mut Vec<String>) {
 }
 
 #[tokio::test]
-async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_partition() {
+async fn hot_statements_use_indexes_and_one_partition() {
     let statements = Statements::listen();
     let database = Database::fresh().await;
     // The URL's options log statements; those of a normally opened store do not.
@@ -204,7 +204,7 @@ async fn reads_of_all_partitions_are_planned_once() {
 
 /// An import of 30,000 lines into a new database ran into the statement timeout.
 #[tokio::test]
-async fn imported_names_are_found_by_their_whole_key_in_a_table_without_statistics() {
+async fn imported_name_lookup_uses_full_key_without_statistics() {
     let statements = Statements::listen();
     let database = Database::fresh().await;
     let options = database.url.options().clone();

@@ -18,7 +18,7 @@ async fn newest(store: &PostgresStore) -> u64 {
 }
 
 #[tokio::test]
-async fn a_page_that_many_wait_for_is_read_once() {
+async fn concurrent_page_reads_are_coalesced() {
     let (store, _database) = ours(ONE_READER).await;
     store.append(&messages(0, 20)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");
@@ -38,7 +38,7 @@ async fn a_page_that_many_wait_for_is_read_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_asks_after_a_write_sees_it_whoever_asked_before() {
+async fn coalesced_reads_see_preceding_writes() {
     let (store, _database) = ours(ONE_READER).await;
     let crowd = store.clone();
     let asking = tokio::spawn(async move {
@@ -58,7 +58,7 @@ async fn who_asks_after_a_write_sees_it_whoever_asked_before() {
 }
 
 #[tokio::test]
-async fn who_gives_up_waiting_leaves_nothing_behind() {
+async fn cancelled_page_request_leaves_no_waiter() {
     let (store, _database) = ours(ONE_READER).await;
     store.append(&messages(0, 3)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");

@@ -21,7 +21,7 @@ fn follows(server: &Server, names: &str) {
 /// PostgreSQL hides a commit until the standby has it, unless the waiting session is terminated. Nodes used to
 /// terminate it to resolve an append.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_message_is_read_by_nobody_before_the_synchronous_standby_has_it() {
+async fn message_is_invisible_until_synchronous_standby_has_it() {
     let server = Server::start();
     let url = server.url().parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");

@@ -17,7 +17,7 @@ async fn open(url: &str) -> Result<PostgresStore, String> {
 }
 
 #[tokio::test]
-async fn a_server_is_spoken_to_in_tls_as_the_url_says_or_not_at_all() {
+async fn connections_honour_sslmode() {
     let (server, ours, theirs) = (Server::start(), Authority::new(), Authority::new());
     let url = |rest: &str| format!("{}?{rest}", server.url());
     let by_name = |rest: &str| url(rest).replacen("@127.0.0.1:", "@localhost:", 1);

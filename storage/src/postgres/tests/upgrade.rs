@@ -46,7 +46,7 @@ async fn waiting_build(connection: &mut PgConnection) -> i32 {
 }
 
 #[tokio::test]
-async fn an_index_build_lets_messages_through_and_is_completed_after_an_interruption() {
+async fn index_build_allows_appends_and_resumes_after_interruption() {
     let database = first_schema().await;
     // An open snapshot holds the build up, as a large table would.
     let mut snapshot = database.connect().await;
@@ -72,7 +72,7 @@ async fn an_index_build_lets_messages_through_and_is_completed_after_an_interrup
 }
 
 #[tokio::test]
-async fn an_upgrade_moves_locks_rate_limits_and_mail_addresses_out_of_the_credentials() {
+async fn upgrade_moves_non_credentials_to_own_tables() {
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
     upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..10])

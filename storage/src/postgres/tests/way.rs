@@ -66,7 +66,7 @@ async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
 /// The statement is waiting for a lock on the server when its connection is cut. It might still execute, so it is
 /// terminated before any outcome is reported.
 #[tokio::test]
-async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved() {
+async fn disconnected_append_cannot_commit_after_resolve() {
     let database = Database::fresh().await;
     let (fate, store) = store_by_cable(&database).await;
     let mut other = database.connect().await;
@@ -116,7 +116,7 @@ async fn opens_all(store: &PostgresStore) {
 /// A firewall drops connections that stay idle for long. Each of them used to cost twelve seconds, one after
 /// another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_answered() {
+async fn first_dead_connection_evicts_all_idle_ones() {
     let database = Database::fresh().await;
     let (fate, store) = store_by_cable(&database).await;
     opens_all(&store).await;
@@ -139,7 +139,7 @@ async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_a
 
 /// A connection that has just responded is not pinged, so its death only shows when a response fails to arrive.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_same() {
+async fn request_recovers_from_connection_that_just_died() {
     let database = Database::fresh().await;
     let (fate, store) = store_by_cable(&database).await;
     opens_all(&store).await;
@@ -157,7 +157,7 @@ async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_s
 
 /// A slow statement must not be mistaken for a dead connection.
 #[tokio::test]
-async fn a_server_that_is_at_work_is_waited_for() {
+async fn slow_statement_is_not_treated_as_dead_connection() {
     let database = Database::fresh().await;
     let (_fate, store) = store_by_cable(&database).await;
     let slow = crate::sql::statement::Statement::of("SELECT 7::bigint FROM pg_sleep(2.5)");

@@ -68,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn a_migration_names_its_tables_and_indexes() {
+    fn migration_is_parsed_into_tables_and_indexes() {
         let step =
             Step::parse("ALTER TABLE room ADD COLUMN a bigint;\nCREATE INDEX room_a ON room (a, id) WHERE a > 0;");
         assert_eq!(step.changes, "ALTER TABLE room ADD COLUMN a bigint;\n");

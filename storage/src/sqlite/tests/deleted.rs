@@ -46,7 +46,7 @@ fn is_told(folder: &TempDir) -> bool {
 }
 
 #[tokio::test]
-async fn the_text_of_a_deleted_message_is_in_the_file_no_more() {
+async fn deleted_text_is_erased_from_file() {
     let (store, folder) = ours(&[]).await;
     for (at, event) in events().into_iter().enumerate() {
         let mut batch = messages(at as u64, 1);
@@ -64,7 +64,7 @@ async fn the_text_of_a_deleted_message_is_in_the_file_no_more() {
 }
 
 #[tokio::test]
-async fn what_was_deleted_under_the_release_before_is_told_no_more() {
+async fn upgrade_redacts_previously_deleted_text() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");

@@ -33,7 +33,7 @@ async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
 /// Single-threaded, so that spawned tasks run only while this test waits. In that order, resolving an append could
 /// overtake the append itself.
 #[tokio::test]
-async fn what_is_said_of_an_append_given_up_stays_true() {
+async fn resolution_of_cancelled_append_is_final() {
     let (store, _folder) = ours(&[]).await;
     let mut committed = 0;
     for turn in 0..72 {
@@ -64,7 +64,7 @@ impl AsyncWork<()> for Panics {
 }
 
 #[tokio::test]
-async fn work_that_panics_is_rolled_back_and_the_store_goes_on() {
+async fn panicking_write_rolls_back_and_store_recovers() {
     let (store, _folder) = ours(&[]).await;
     let error = store.write("a test", Panics).await.expect_err("it panicked");
     assert!(matches!(error, StoreError::Write { .. }), "{error}");
@@ -75,7 +75,7 @@ async fn work_that_panics_is_rolled_back_and_the_store_goes_on() {
 }
 
 #[tokio::test]
-async fn on_a_full_disk_nothing_is_acknowledged_until_there_is_room() {
+async fn full_disk_fails_appends_until_space_is_freed() {
     for size in SIZES {
         fill_up_and_make_room(size).await;
     }
@@ -110,7 +110,7 @@ async fn fill_up_and_make_room(size: u64) {
 }
 
 #[tokio::test]
-async fn a_closed_store_refuses_and_leaves_one_file() {
+async fn closed_store_rejects_calls_and_leaves_one_file() {
     let (store, folder) = ours(&[]).await;
     store.append(&messages(0, 3)).await.expect("the store appends");
     store.close().await;

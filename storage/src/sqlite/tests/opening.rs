@@ -31,7 +31,7 @@ async fn number(connection: &mut SqliteConnection, sql: &'static str) -> i64 {
 }
 
 #[tokio::test]
-async fn a_step_of_the_schema_that_fails_changes_nothing_and_can_be_tried_again() {
+async fn failed_migration_rolls_back_and_can_be_retried() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut connection = raw(&file).await;
@@ -48,7 +48,7 @@ async fn a_step_of_the_schema_that_fails_changes_nothing_and_can_be_tried_again(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn those_who_open_a_new_file_at_once_make_it_once() {
+async fn concurrent_opens_create_file_once() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let opening: Vec<_> = (0..4)
@@ -64,7 +64,7 @@ async fn those_who_open_a_new_file_at_once_make_it_once() {
 }
 
 #[tokio::test]
-async fn a_file_in_use_by_another_process_is_said_to_be() {
+async fn file_locked_by_another_process_is_reported() {
     let (store, folder) = ours(&[]).await;
     store.close().await;
     let file = folder.path().join("hubbub.sqlite");
@@ -79,7 +79,7 @@ async fn a_file_in_use_by_another_process_is_said_to_be() {
 }
 
 #[tokio::test]
-async fn a_file_cut_short_is_named_with_the_remedy() {
+async fn truncated_file_error_includes_remedy() {
     let (store, folder) = ours(&[]).await;
     store.append(&messages(0, 200)).await.expect("the store appends");
     store.close().await;
@@ -95,7 +95,7 @@ async fn a_file_cut_short_is_named_with_the_remedy() {
 }
 
 #[tokio::test]
-async fn a_file_that_cannot_be_made_is_named_with_the_remedy() {
+async fn uncreatable_file_error_includes_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let in_the_way = folder.path().join("a file");
     std::fs::write(&in_the_way, "in the way").expect("a writable folder");
@@ -113,7 +113,7 @@ const OLD_SESSION: &str = "INSERT INTO session (id, user_id, device, refresh_has
                            created_at, used_at, expires_at, ended_at) VALUES (7, 101, 'api', x'01', NULL, NULL, 1, 2, 3, NULL)";
 
 #[tokio::test]
-async fn sessions_of_the_release_before_go_on_and_are_no_tokens_of_programs() {
+async fn upgraded_sessions_stay_valid_and_are_not_api_tokens() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = raw(&file).await;
@@ -127,7 +127,7 @@ async fn sessions_of_the_release_before_go_on_and_are_no_tokens_of_programs() {
 }
 
 #[tokio::test]
-async fn nobody_else_reads_the_file_wherever_it_is() {
+async fn store_files_are_not_world_readable() {
     let folder = TempDir::new().expect("a temporary folder");
     let open_to_all = |path: &Path| {
         fs::set_permissions(path, Permissions::from_mode(0o755)).expect("our own");
@@ -148,7 +148,7 @@ async fn nobody_else_reads_the_file_wherever_it_is() {
 }
 
 #[tokio::test]
-async fn an_upgrade_moves_locks_rate_limits_and_mail_addresses_out_of_the_credentials() {
+async fn upgrade_moves_non_credentials_to_own_tables() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");

@@ -36,7 +36,7 @@ async fn whole_reads(store: &SqliteStore, statement: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn no_statement_that_runs_often_reads_a_table_or_a_room_whole() {
+async fn hot_statements_avoid_full_scans() {
     let statements = Statements::listen();
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 40)).await.expect("the store appends");

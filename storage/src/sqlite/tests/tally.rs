@@ -23,7 +23,7 @@ fn first(events: u64) -> (u64, Option<Timestamp>) {
 }
 
 #[tokio::test]
-async fn a_count_goes_on_from_where_one_was_kept() {
+async fn count_resumes_from_stored_tally() {
     let (store, folder) = ours(&[]).await;
     for (head, events, kept) in [(0, 63, None), (63, 1, Some(64)), (64, 63, Some(64)), (127, 1, Some(128))] {
         store.append(&messages(head, events)).await.expect("the store appends");
@@ -37,7 +37,7 @@ async fn a_count_goes_on_from_where_one_was_kept() {
 }
 
 #[tokio::test]
-async fn a_count_is_given_though_it_cannot_be_kept() {
+async fn count_succeeds_when_tally_cannot_be_stored() {
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 200)).await.expect("the store appends");
     // The writing connection is gone; readers are not.
@@ -47,7 +47,7 @@ async fn a_count_is_given_though_it_cannot_be_kept() {
 }
 
 #[tokio::test]
-async fn of_two_counts_the_longer_one_is_kept() {
+async fn tally_with_higher_seq_wins() {
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 100)).await.expect("the store appends");
     let counts = tokio::join!(counted(&store), counted(&store), async {

@@ -65,7 +65,7 @@ fn digests(backup: &[u8]) -> Vec<Vec<u8>> {
 }
 
 #[tokio::test]
-async fn a_store_comes_back_to_the_row_by_way_of_the_other_kind() {
+async fn backup_round_trips_between_sqlite_and_postgres() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     store.secret_or("cluster", b"the number of one").await.expect("a write");
@@ -93,7 +93,7 @@ async fn a_store_comes_back_to_the_row_by_way_of_the_other_kind() {
 }
 
 #[tokio::test]
-async fn what_is_written_after_the_moment_is_not_in_the_backup() {
+async fn backup_excludes_writes_after_snapshot() {
     let (store, folder) = embedded().await;
     store.secret_or("before", b"1").await.expect("a write");
     let snapshot = store.snapshot().await.expect("a read").expect("it is kept on disk");
@@ -122,7 +122,7 @@ async fn refused(backup: &[u8], folder: &TempDir) -> Flaw {
 }
 
 #[tokio::test]
-async fn a_backup_that_is_not_whole_or_not_ours_is_refused_and_leaves_nothing() {
+async fn damaged_or_foreign_backup_is_refused_without_leftovers() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let whole = backup(&store).await;
@@ -166,7 +166,7 @@ fn changed(backup: &[u8], without: &[usize], change: impl Fn(&mut serde_json::Va
 }
 
 #[tokio::test]
-async fn a_backup_of_an_earlier_release_is_brought_up_to_date_and_one_of_a_later_is_refused() {
+async fn older_backup_is_upgraded_and_newer_is_refused() {
     let (store, folder) = embedded().await;
     store.secret_or("key", b"1").await.expect("a write");
     let whole = backup(&store).await;
@@ -269,7 +269,7 @@ impl std::io::Read for WrongSums {
 }
 
 #[tokio::test]
-async fn a_changed_name_of_a_table_or_column_is_the_fault_of_the_backup() {
+async fn corrupt_table_or_column_name_reports_damaged_backup() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let whole = backup(&store).await;
@@ -288,7 +288,7 @@ async fn a_changed_name_of_a_table_or_column_is_the_fault_of_the_backup() {
 }
 
 #[test]
-fn a_header_is_found_in_pieces_of_any_size() {
+fn header_parses_from_chunks_of_any_size() {
     let header = Header {
         hubbub: "1".to_owned(),
         cut: Timestamp(0),

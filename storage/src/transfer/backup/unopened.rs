@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_stores_get_a_migration_together() {
+    fn migrations_of_both_stores_come_in_pairs() {
         assert_eq!(Schemas::KNOWN.sqlite, Schemas::KNOWN.postgres + SQLITE_AHEAD);
     }
 }

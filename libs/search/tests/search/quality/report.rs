@@ -101,7 +101,7 @@ pub(super) fn is_filtered(set: &str) -> bool {
 }
 
 #[test]
-fn what_is_worse_than_plain_bm25_is_named() {
+fn report_lists_sets_worse_than_plain_bm25() {
     let question = |set: &str| Question {
         set: set.to_owned(),
         text: "tide".to_owned(),
