@@ -33,8 +33,8 @@ const QUIET_FOR: Duration = Duration::from_millis(3);
 /// The same in a [patient](BatchLoader::patient) loader.
 const PATIENT_QUIET_FOR: Duration = Duration::from_millis(8);
 /// This many keys count as a burst. Bursts come in waves, so their quiet period is longer.
-const RUSH_KEYS: usize = 300;
-const RUSH_QUIET_FOR: Duration = Duration::from_millis(15);
+const BURST_KEYS: usize = 300;
+const BURST_QUIET_FOR: Duration = Duration::from_millis(15);
 /// After a batch of this many requests more are expected, so the next one is not read alone.
 const STORM_REQUESTS: usize = 3;
 /// Longest wait for more keys: at least ten reads a second, whatever arrives.
@@ -216,7 +216,7 @@ where
         let start = Instant::now();
         let mut waiting = self.queue.lock().waiters.len();
         while (waiting > 0 || expects_more) && waiting < KEYS_MAX && start.elapsed() < WAIT_MAX {
-            tokio::time::sleep(if waiting < RUSH_KEYS { self.quiet_for } else { RUSH_QUIET_FOR }).await;
+            tokio::time::sleep(if waiting < BURST_KEYS { self.quiet_for } else { BURST_QUIET_FOR }).await;
             let now = self.queue.lock().waiters.len();
             if now == waiting {
                 return;
@@ -252,7 +252,7 @@ mod tests {
     use super::*;
 
     /// The duration of a slow read.
-    const READ_TAKES: Duration = Duration::from_millis(2);
+    const READ_DURATION: Duration = Duration::from_millis(2);
 
     /// A gated loader that doubles even keys and records the size of each batch.
     fn doubles(permits: Arc<Semaphore>, sizes: Arc<Mutex<Vec<usize>>>, takes: Duration) -> BatchLoader<u32, u32> {
@@ -294,18 +294,18 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn sequential_requests_are_not_delayed() {
         let (permits, sizes) = (Arc::new(Semaphore::new(100)), Arc::default());
-        let loader = doubles(permits, sizes, READ_TAKES);
+        let loader = doubles(permits, sizes, READ_DURATION);
         let began = tokio::time::Instant::now();
         for key in 0..100 {
             loader.get(key).await.expect("a value");
         }
-        assert_eq!((began.elapsed(), loader.reads()), (100 * READ_TAKES, 100));
+        assert_eq!((began.elapsed(), loader.reads()), (100 * READ_DURATION, 100));
     }
 
     #[tokio::test(start_paused = true)]
     async fn sustained_burst_is_read_ten_times_a_second() {
         let (permits, sizes) = (Arc::new(Semaphore::new(1_000)), Arc::default());
-        let loader = Arc::new(doubles(permits, sizes, READ_TAKES));
+        let loader = Arc::new(doubles(permits, sizes, READ_DURATION));
         let mut asked = Vec::new();
         for key in 0..4_000 {
             let loader = loader.clone();
@@ -321,7 +321,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn patient_loader_batches_keys_that_arrive_milliseconds_apart() {
         let loader = Arc::new(BatchLoader::patient(|keys: Vec<u32>| {
-            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+            tokio::time::sleep(READ_DURATION).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         }));
         let mut asked = tokio::task::JoinSet::new();
         for key in 0..400 {
@@ -337,12 +337,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn eager_loader_starts_next_batch_immediately() {
         let loader = BatchLoader::eager(|keys: Vec<u32>| {
-            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+            tokio::time::sleep(READ_DURATION).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         });
         let began = tokio::time::Instant::now();
-        let later = tokio::time::sleep(READ_TAKES / 2).then(|()| loader.get_all(1..9));
+        let later = tokio::time::sleep(READ_DURATION / 2).then(|()| loader.get_all(1..9));
         tokio::try_join!(loader.get(0), later).expect("values");
-        assert_eq!((began.elapsed(), loader.reads()), (2 * READ_TAKES, 2));
+        assert_eq!((began.elapsed(), loader.reads()), (2 * READ_DURATION, 2));
     }
 
     #[tokio::test(start_paused = true)]

@@ -7,7 +7,7 @@
 //!
 //! # Invariants
 //!
-//! * No call fails, and none takes longer than [`ANSWER_WITHIN`]: without an answer it returns `None`.
+//! * No call fails, and none takes longer than [`RESPONSE_TIMEOUT`]: without an answer it returns `None`.
 //! * The cache is never authoritative. A caller either verifies a hint against the store, or would do the same without
 //!   it, only later. See docs/decisions/0012-redis-hints.md.
 //! * Every key is scoped to the installation and has a TTL; every value has a size limit.
@@ -27,7 +27,7 @@ use bytes::Bytes;
 use hubbub_protocol::ids::{RoomId, SessionId};
 
 /// The timeout of a call. A nearby server responds within 1 ms; beyond this, the database would be faster.
-pub const ANSWER_WITHIN: Duration = Duration::from_millis(50);
+pub const RESPONSE_TIMEOUT: Duration = Duration::from_millis(50);
 /// Maximum bytes per hint. A room's tail of 256 events is about 100 KB, and is truncated to fit.
 pub const HINT_BYTES_MAX: usize = 64 * 1024;
 /// Maximum bytes per put: at 100 MB/s they take 3 ms of the 50 ms timeout.

@@ -11,7 +11,7 @@ use crate::{Aftermath, ErrorChain, StoreError};
 const UNAVAILABLE_RETRY_MS: u64 = 1_000;
 
 /// How often repeated failures are logged: an unavailable store fails every request.
-const LOGGED_EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Decides which failures are logged.
 #[derive(Debug)]
@@ -23,7 +23,7 @@ struct FailureLog {
 impl FailureLog {
     /// Counts a failure. If it should be logged, returns how many were suppressed since the last logged one.
     pub(crate) fn count(&mut self, now: Instant) -> Option<u64> {
-        if self.last.is_some_and(|last| now.duration_since(last) < LOGGED_EVERY) {
+        if self.last.is_some_and(|last| now.duration_since(last) < LOG_INTERVAL) {
             self.left_out += 1;
             return None;
         }

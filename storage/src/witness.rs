@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::SetOnce;
 
 /// Maximum remote commits kept between checks. A store loses its newest commits first.
-const HEARD_MAX: usize = 256;
+const REMOTE_COMMITS_MAX: usize = 256;
 
 /// Identifies one unbroken history of a database. All zero for the embedded store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -104,7 +104,7 @@ impl Witness {
     /// Records a commit that another node has reported.
     pub fn heard(&self, shard: ShardId, room: RoomId, head: Seq) {
         let heard = &mut self.seen.lock().heard;
-        if heard.len() >= HEARD_MAX {
+        if heard.len() >= REMOTE_COMMITS_MAX {
             heard.pop_front();
         }
         heard.push_back((shard, room, head));

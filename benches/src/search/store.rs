@@ -36,7 +36,7 @@ const READ_ONE_IN: usize = 5;
 /// Number of authors. Coprime with the room count, so everyone writes in every room.
 const PEOPLE: u64 = 4_999;
 /// The time of the first message, and the interval between messages: ten million span five years.
-const DAWN: Timestamp = Timestamp(1_600_000_000_000);
+const START_TIME: Timestamp = Timestamp(1_600_000_000_000);
 const STEP_MS: u64 = 15_000;
 
 #[derive(Debug)]
@@ -90,7 +90,8 @@ impl EndlessStore {
         let (round, at) = ((place - 1) / rooms.len() as u64, (place - 1) % rooms.len() as u64);
         let number = round * ROOMS + rooms[at as usize];
         let (room, seq, text) = self.nth(number);
-        let (by, ts) = (UserId::from_raw(1 + number % PEOPLE), DAWN.plus_ms((number * STEP_MS).cast_signed()));
+        let (by, ts) =
+            (UserId::from_raw(1 + number % PEOPLE), START_TIME.plus_ms((number * STEP_MS).cast_signed()));
         let body = EventBody::MessageCreated(Box::new(MessageContent { text, ..MessageContent::default() }));
         let event = Event { room, seq, ts, by, key: None, body };
         let (kind, push) = (event.body.kind(), event.encode());
@@ -122,7 +123,7 @@ impl MessageSource for EndlessStore {
     }
 
     async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
-        Ok(ids.iter().map(|id| Room::new(*id, None, RoomKind::Text, id.to_string(), DAWN)).collect())
+        Ok(ids.iter().map(|id| Room::new(*id, None, RoomKind::Text, id.to_string(), START_TIME)).collect())
     }
 
     async fn users(&self, _: &[UserId]) -> Result<Vec<User>, StoreError> {

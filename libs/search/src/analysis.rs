@@ -73,7 +73,7 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
 
 /// The stem of a mention.
 pub(crate) fn mention_stem(mention: &str) -> String {
-    language::as_it_is(mention)
+    language::unstemmed(mention)
 }
 
 /// The user that an indexed word mentions, if it is a user mention.

@@ -63,7 +63,7 @@ impl Plan {
     /// Plans `query`, with `corrections` for words that occur in no message.
     pub(crate) fn of(query: &Query, corrections: &[Correction]) -> Self {
         let mut plan = Self { all_words: query.order() == Sort::Newest, ..Self::default() };
-        let (mut small, is_small) = (Vec::new(), small_words(query));
+        let (mut small, is_small) = (Vec::new(), stop_words(query));
         let (mut characters, all_words) = (Vec::new(), plan.all_words);
         for clause in &query.clauses {
             match &clause.any_of[..] {
@@ -242,7 +242,7 @@ pub(crate) fn frequency(in_any_form: f32, as_typed: f32) -> f32 {
 
 /// Recognises the stop words of `query`: English ones always, and another language's if the query has at least two.
 /// A single one may well be a real search term: *MIT*, *die*.
-fn small_words(query: &Query) -> impl Fn(&str) -> bool + use<> {
+fn stop_words(query: &Query) -> impl Fn(&str) -> bool + use<> {
     let words =
         query.clauses.iter().filter(|clause| !clause.excluded).filter_map(|clause| match &clause.any_of[..] {
             [Term::Word(word)] => Some(&**word),

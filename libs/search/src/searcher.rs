@@ -28,11 +28,11 @@ use crate::{
 };
 
 /// How long a search waits for the newest messages to be read.
-const CATCH_UP_WITHIN: Duration = Duration::from_millis(150);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(150);
 /// How long a search may run; it then returns what it has found.
-const SEARCH_WITHIN: Duration = Duration::from_millis(250);
+const SEARCH_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long a search waits for a permit.
-const TURN_WITHIN: Duration = Duration::from_millis(200);
+const PERMIT_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Search settings.
 #[derive(Debug, Clone)]
@@ -147,7 +147,7 @@ impl Searcher {
         if request.query.is_empty() || request.scope.rooms().is_empty() {
             return Ok(nothing(&request));
         }
-        let is_read = self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
+        let is_read = self.0.follower.rounds.next(CATCH_UP_TIMEOUT).await;
         let found = self.look(move |inner| inner.find(&inner.with_people(request))).await?;
         Ok(Found { complete: found.complete && is_read, ..found })
     }
@@ -166,12 +166,12 @@ impl Searcher {
         let beginning = beginning.to_owned();
         let request = Request::new(Query::default(), scope, limit);
         // Do not wait for a slower round: the user is typing.
-        self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
+        self.0.follower.rounds.next(CATCH_UP_TIMEOUT).await;
         self.look(move |inner| {
             let (plan, conditions) = (Plan::default(), Conditions::of(&request, inner.bits));
             let (view, _) = inner.follower.view(&[]);
             let Some(segments) = &view.segments else { return Ok(Vec::new()) };
-            let until = Instant::now() + SEARCH_WITHIN;
+            let until = Instant::now() + SEARCH_TIMEOUT;
             let lookup = Lookup { segments, tail: &view.tail, plan: &plan, conditions: &conditions, until };
             lookup.beginning_with(&beginning, limit)
         })
@@ -183,7 +183,7 @@ impl Searcher {
         &self,
         look: impl FnOnce(&Inner) -> tantivy::Result<T> + Send + 'static,
     ) -> Result<T, SearchError> {
-        let turn = tokio::time::timeout(TURN_WITHIN, self.0.turns.clone().acquire_owned()).await;
+        let turn = tokio::time::timeout(PERMIT_TIMEOUT, self.0.turns.clone().acquire_owned()).await;
         let Ok(Ok(turn)) = turn else { return Err(SearchError::Busy) };
         let inner = self.0.clone();
         let looked = tokio::task::spawn_blocking(move || {
@@ -219,7 +219,7 @@ impl Searcher {
     /// Discards the index and rereads the logs from the beginning. Returns at once; [`Searcher::status`] reports
     /// progress.
     pub fn rebuild(&self) {
-        self.0.follower.begin_anew();
+        self.0.follower.reset_index();
     }
 
     /// Stops following the logs, once the last events are on disk and small segments are purged of deleted words.
@@ -248,7 +248,7 @@ impl Inner {
             // The query contains only punctuation.
             return Ok(nothing(request));
         }
-        let until = Instant::now() + SEARCH_WITHIN;
+        let until = Instant::now() + SEARCH_TIMEOUT;
         let lookup = Lookup { segments, tail: &view.tail, plan: &plan, conditions: &conditions, until };
         let corrections = lookup.corrections()?;
         if !corrections.is_empty() {

@@ -27,7 +27,7 @@ use super::{
 };
 
 /// Concurrent store reads per search.
-const READS_AT_ONCE: usize = 8;
+const CONCURRENT_READS: usize = 8;
 /// Extra hits requested, to make up for those that are gone.
 const SPARE_HITS: usize = 8;
 /// How many times a search is continued because its hits were gone.
@@ -117,7 +117,7 @@ impl SearchService {
             first.get_or_insert(found);
 
             let mut seen = 0;
-            for some in hits.chunks(READS_AT_ONCE) {
+            for some in hits.chunks(CONCURRENT_READS) {
                 let states: Vec<_> = some.iter().map(|hit| self.current(reader.caller, *hit, &marks)).collect();
                 for (hit, state) in some.iter().zip(join_all(states).await) {
                     if messages.len() < question.limit {
@@ -173,7 +173,7 @@ impl SearchService {
         claimed::credit(self.hub.metadata_cache(), &mut messages, counts.as_mut()).await;
         let threads = self.threads_of(&messages).await?;
         let mut answers = Vec::with_capacity(messages.len());
-        for some in messages.chunks(READS_AT_ONCE) {
+        for some in messages.chunks(CONCURRENT_READS) {
             let reads: Vec<_> = some.iter().map(|(_, state)| self.answer_to(caller, state)).collect();
             answers.extend(try_join_all(reads).await?);
         }

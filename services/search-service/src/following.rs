@@ -20,7 +20,7 @@ use super::{
 };
 
 /// How often the set of live nodes is checked.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The kind of job that keeps the index. The index reads the logs itself, since it stores its own positions.
 const KIND: &str = "search_index";
@@ -67,7 +67,7 @@ impl Indexing {
         let _ = search.searcher.set(searcher.clone());
         let status = search.status();
         search.hub.jobs().meter(KIND).set_lag(status.behind, search.hub.now());
-        status.failure.map_or(Ok(LOOK_EVERY), |failure| Err(JobError::transient(failure)))
+        status.failure.map_or(Ok(POLL_INTERVAL), |failure| Err(JobError::transient(failure)))
     }
 
     /// Commits and closes the index.

@@ -17,7 +17,7 @@
 //! * Hits, counts, corrections and suggestions come only from messages that the reader may read, under the same
 //!   permissions as history; each hit is checked again when it is shown.
 //! * When `search.enabled` is off, nothing is indexed and every search is told that search is off.
-//! * A search ends within [`ANSWER_WITHIN`], and at most [`SEARCHES_MAX`] run at once.
+//! * A search ends within [`SEARCH_TIMEOUT`], and at most [`SEARCHES_MAX`] run at once.
 //!
 //! # Failure
 //!
@@ -71,7 +71,7 @@ const BY_USER: Limit = Limit { burst: 60, every_ms: 100 };
 /// Concurrent searches on a node; each holds a few hundred KB of text.
 const SEARCHES_MAX: usize = 64;
 /// How long a search may take: the index takes at most 0.4 s, and each message is then read from the store.
-const ANSWER_WITHIN: Duration = Duration::from_secs(5);
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client is told to wait before retrying.
 const RETRY_MS: u64 = 1_000;
 
@@ -208,7 +208,7 @@ impl SearchService {
         self.limit.take(caller.user, self.hub.now())?;
         let _turn = self.turns.try_acquire().map_err(|_| busy())?;
         let late = || Refusal::new(ErrorCode::Unavailable, "the search takes too long").after_ms(RETRY_MS);
-        tokio::time::timeout(ANSWER_WITHIN, Box::pin(work)).await.unwrap_or_else(|_| Err(late()))
+        tokio::time::timeout(SEARCH_TIMEOUT, Box::pin(work)).await.unwrap_or_else(|_| Err(late()))
     }
 
     fn searcher(&self) -> Result<&Searcher, Refusal> {

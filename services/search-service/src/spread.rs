@@ -28,9 +28,9 @@ use super::{
 };
 
 /// The timeout for one node, whose own search takes at most 0.4 s.
-const NODE_WITHIN: Duration = Duration::from_millis(500);
+const NODE_TIMEOUT: Duration = Duration::from_millis(500);
 /// No further node is tried after this time.
-const ASKED_WITHIN: Duration = Duration::from_millis(600);
+const FAILOVER_TIMEOUT: Duration = Duration::from_millis(600);
 /// The largest backlog of events that counts as up to date: one second's worth on a busy node.
 const BEHIND_MAX: u64 = 1_000;
 /// The attempts for a partition: the holder's rank, and whether a lagging result is accepted.
@@ -48,7 +48,7 @@ impl SearchService {
         if nodes.len() < 2 {
             return self.searcher()?.search(request).await.map_err(|error| refused(&error));
         }
-        let (order, limit, until) = (request.query.order(), request.limit, Instant::now() + ASKED_WITHIN);
+        let (order, limit, until) = (request.query.order(), request.limit, Instant::now() + FAILOVER_TIMEOUT);
         let mut open: Vec<u32> = (0..PARTITIONS).collect();
         let mut parts = Vec::new();
         for (rank, although_behind) in TRIES {
@@ -110,7 +110,7 @@ impl SearchService {
         let (question, begun) = (SearchWithAliases { search, aliases }, Instant::now());
         match self.request(node, &question).await {
             // A node of an earlier release refuses that at once, and has no mentions in its index anyway.
-            None if begun.elapsed() < NODE_WITHIN / 2 => self.request(node, &question.search).await,
+            None if begun.elapsed() < NODE_TIMEOUT / 2 => self.request(node, &question.search).await,
             answer => answer,
         }
     }
@@ -119,7 +119,7 @@ impl SearchService {
         let envelope = Envelope::pack(self.placement.map_version(), question);
         let envelope =
             envelope.inspect_err(|error| tracing::warn!(%error, "a search is too large to be sent")).ok()?;
-        match self.bus.request(node, STREAM, envelope, NODE_WITHIN).await {
+        match self.bus.request(node, STREAM, envelope, NODE_TIMEOUT).await {
             Ok(answer) => answer.open::<A>().ok(),
             Err(error) => {
                 tracing::debug!(node.id = %node, %error, "a node did not answer a search");

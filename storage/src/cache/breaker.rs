@@ -15,7 +15,7 @@ pub const WAIT_MIN: Duration = Duration::from_millis(250);
 /// The maximum backoff.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);
 /// A probe without a result after this time was cancelled; an answer takes 50 ms at most.
-const ASKED_FOR_MAX: Duration = Duration::from_secs(1);
+const PROBE_EXPIRY: Duration = Duration::from_secs(1);
 
 /// Times are measured from an arbitrary fixed instant.
 #[derive(Debug, Default)]
@@ -29,13 +29,13 @@ struct Open {
     wait: Duration,
     until: Duration,
     /// When the current probe started.
-    asking: Option<Duration>,
+    probing_since: Option<Duration>,
 }
 
 /// Whether a call may be made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Decision {
-    Ask,
+    Allow,
     /// Make the call as a probe of whether the cache has recovered.
     Probe,
     Skip,
@@ -53,12 +53,12 @@ pub enum After {
 impl Breaker {
     /// Whether a call may be made now.
     pub fn decide(&mut self, now: Duration) -> Decision {
-        let Some(open) = &mut self.open else { return Decision::Ask };
-        let under_way = open.asking.is_some_and(|since| now.saturating_sub(since) < ASKED_FOR_MAX);
+        let Some(open) = &mut self.open else { return Decision::Allow };
+        let under_way = open.probing_since.is_some_and(|since| now.saturating_sub(since) < PROBE_EXPIRY);
         if now < open.until || under_way {
             return Decision::Skip;
         }
-        open.asking = Some(now);
+        open.probing_since = Some(now);
         Decision::Probe
     }
 
@@ -76,11 +76,11 @@ impl Breaker {
             Some(open) if decision == Decision::Probe => {
                 open.wait = open.wait.saturating_mul(2).min(WAIT_MAX);
                 open.until = now.saturating_add(open.wait);
-                open.asking = None;
+                open.probing_since = None;
                 After::Same
             }
             None if self.failures >= FAILURES_MAX => {
-                self.open = Some(Open { wait: WAIT_MIN, until: now.saturating_add(WAIT_MIN), asking: None });
+                self.open = Some(Open { wait: WAIT_MIN, until: now.saturating_add(WAIT_MIN), probing_since: None });
                 After::Opened
             }
             Some(_) | None => After::Same,
@@ -105,8 +105,8 @@ mod tests {
     fn opened() -> Breaker {
         let mut breaker = Breaker::default();
         for failure in 1..=FAILURES_MAX {
-            assert_eq!(breaker.decide(ms(0)), Decision::Ask);
-            let after = breaker.failed(Decision::Ask, ms(0));
+            assert_eq!(breaker.decide(ms(0)), Decision::Allow);
+            let after = breaker.failed(Decision::Allow, ms(0));
             assert_eq!(after == After::Opened, failure == FAILURES_MAX);
         }
         breaker
@@ -117,9 +117,9 @@ mod tests {
         let mut breaker = Breaker::default();
         for _ in 0..3 {
             for _ in 1..FAILURES_MAX {
-                assert_eq!(breaker.failed(Decision::Ask, ms(0)), After::Same);
+                assert_eq!(breaker.failed(Decision::Allow, ms(0)), After::Same);
             }
-            assert!(!breaker.answered(Decision::Ask));
+            assert!(!breaker.answered(Decision::Allow));
         }
         assert!(!breaker.is_open());
         let mut breaker = opened();
@@ -134,7 +134,7 @@ mod tests {
         assert_eq!(breaker.decide(ms(251)), Decision::Skip, "one at a time");
         assert!(breaker.answered(Decision::Probe));
         assert!(!breaker.is_open());
-        assert_eq!(breaker.decide(ms(252)), Decision::Ask);
+        assert_eq!(breaker.decide(ms(252)), Decision::Allow);
     }
 
     #[test]
@@ -154,9 +154,9 @@ mod tests {
     #[test]
     fn late_results_do_not_change_backoff() {
         let mut breaker = opened();
-        assert!(!breaker.answered(Decision::Ask));
+        assert!(!breaker.answered(Decision::Allow));
         assert!(breaker.is_open());
-        assert_eq!(breaker.failed(Decision::Ask, ms(200)), After::Same);
+        assert_eq!(breaker.failed(Decision::Allow, ms(200)), After::Same);
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
     }
 

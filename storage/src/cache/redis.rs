@@ -27,7 +27,7 @@ use tokio::{
 };
 
 use super::{
-    ANSWER_WITHIN, BucketUsage, CacheStatus, HINT_BYTES_MAX, Hint, HintCache, PUT_BYTES_MAX, USAGE_MAX,
+    BucketUsage, CacheStatus, HINT_BYTES_MAX, Hint, HintCache, PUT_BYTES_MAX, RESPONSE_TIMEOUT, USAGE_MAX,
     breaker::{After, Breaker, Decision},
     seal::{HEAD_BYTES, Sealer},
     url::RedisUrl,
@@ -36,9 +36,9 @@ use super::{
 /// Maximum concurrent calls; the next is skipped. At 1 ms a call they are 64,000 calls a second.
 const CALLS_MAX: usize = 64;
 /// The timeout for connecting. Callers still wait no longer than for a response.
-const CONNECTS_WITHIN: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The timeout of a probe at startup or by an operator.
-const PROBE_WITHIN: Duration = Duration::from_secs(1);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Automatic reconnection attempts; after these, the next call reconnects.
 const CONNECT_TRIES: usize = 1;
 
@@ -125,7 +125,7 @@ impl RedisCache {
     }
 
     /// Sends a request, subject to the concurrency limit, breaker and timeout.
-    async fn ask<T: FromRedisValue>(&self, question: Question<'_>) -> Option<T> {
+    async fn ask<T: FromRedisValue>(&self, request: Request<'_>) -> Option<T> {
         let Ok(_call) = self.calls.try_acquire() else {
             count(&self.counts.skipped);
             return None;
@@ -136,7 +136,7 @@ impl RedisCache {
             return None;
         }
         let mut manager = self.manager.read().clone();
-        match timeout(ANSWER_WITHIN, question.ask::<T>(&mut manager)).await {
+        match timeout(RESPONSE_TIMEOUT, request.ask::<T>(&mut manager)).await {
             Ok(Ok(answer)) => {
                 if self.breaker.lock().answered(decision) {
                     tracing::info!(redis = %self.url, "Redis answers again");
@@ -150,7 +150,7 @@ impl RedisCache {
                 {
                     *self.manager.write() = fresh;
                 }
-                self.failed(decision, &format!("no answer within {} ms", ANSWER_WITHIN.as_millis()))
+                self.failed(decision, &format!("no answer within {} ms", RESPONSE_TIMEOUT.as_millis()))
             }
         }
     }
@@ -166,21 +166,21 @@ impl RedisCache {
 
 fn connects(client: &Client) -> Result<ConnectionManager, RedisError> {
     let config = ConnectionManagerConfig::new()
-        .set_response_timeout(Some(ANSWER_WITHIN))
-        .set_connection_timeout(Some(CONNECTS_WITHIN))
+        .set_response_timeout(Some(RESPONSE_TIMEOUT))
+        .set_connection_timeout(Some(CONNECT_TIMEOUT))
         .set_number_of_retries(CONNECT_TRIES)
-        .set_max_delay(CONNECTS_WITHIN)
+        .set_max_delay(CONNECT_TIMEOUT)
         .set_pipeline_buffer_size(CALLS_MAX);
     ConnectionManager::new_lazy_with_config(client.clone(), config)
 }
 
 /// A single command or a pipeline.
-enum Question<'a> {
+enum Request<'a> {
     One(&'a Cmd),
     Many(&'a Pipeline),
 }
 
-impl Question<'_> {
+impl Request<'_> {
     async fn ask<T: FromRedisValue>(&self, connection: &mut impl ConnectionLike) -> Result<T, RedisError> {
         match self {
             Self::One(command) => command.query_async(connection).await,
@@ -197,7 +197,7 @@ impl HintCache for RedisCache {
         // The stored value may have any length, so read a bounded range.
         let mut command = Cmd::new();
         command.arg("GETRANGE").arg(&key).arg(0).arg(bytes_max);
-        let value = Bytes::from(self.ask::<Vec<u8>>(Question::One(&command)).await?);
+        let value = Bytes::from(self.ask::<Vec<u8>>(Request::One(&command)).await?);
         if value.is_empty() {
             count(&self.counts.misses);
             return None;
@@ -224,7 +224,7 @@ impl HintCache for RedisCache {
         if commands.is_empty() {
             return Some(());
         }
-        self.ask(Question::Many(&commands)).await
+        self.ask(Request::Many(&commands)).await
     }
 
     async fn add_usage(&self, usage: &[BucketUsage]) -> Option<Vec<u64>> {
@@ -240,7 +240,7 @@ impl HintCache for RedisCache {
         for one in usage {
             command.arg(one.cost_ms).arg(one.full_ms);
         }
-        let left: Vec<u64> = self.ask(Question::One(&command)).await?;
+        let left: Vec<u64> = self.ask(Request::One(&command)).await?;
         (left.len() == usage.len()).then_some(left)
     }
 
@@ -250,14 +250,14 @@ impl HintCache for RedisCache {
         let mut manager = connects(&self.client).map_err(|error| error.to_string())?;
         let mut command = Cmd::new();
         command.arg("PING");
-        match timeout(PROBE_WITHIN, Question::One(&command).ask::<String>(&mut manager)).await {
+        match timeout(PROBE_TIMEOUT, Request::One(&command).ask::<String>(&mut manager)).await {
             Ok(Ok(_)) => {
                 let took = begun.elapsed();
                 *self.manager.write() = manager;
                 Ok(took)
             }
             Ok(Err(error)) => Err(error.to_string()),
-            Err(_) => Err(format!("no answer within {} s", PROBE_WITHIN.as_secs())),
+            Err(_) => Err(format!("no answer within {} s", PROBE_TIMEOUT.as_secs())),
         }
     }
 

@@ -10,7 +10,7 @@ use hubbub_protocol::ids::{RoomId, SessionId};
 use hubbub_tests::redis::{Server, shared, tell};
 
 use super::{
-    ANSWER_WITHIN, BucketUsage, HINT_BYTES_MAX, Hint, HintCache, NoCache, mem::MemCache, redis::RedisCache,
+    BucketUsage, HINT_BYTES_MAX, Hint, HintCache, NoCache, RESPONSE_TIMEOUT, mem::MemCache, redis::RedisCache,
 };
 
 const TAIL: Hint = Hint::Tail(RoomId::from_raw(7));
@@ -182,7 +182,7 @@ async fn killed_server_opens_breaker_until_restart() {
     for _ in 0..200 {
         assert_eq!(cache.get(TAIL).await, None);
     }
-    assert!(begun.elapsed() < 7 * ANSWER_WITHIN + SLACK, "{:?}", begun.elapsed());
+    assert!(begun.elapsed() < 7 * RESPONSE_TIMEOUT + SLACK, "{:?}", begun.elapsed());
     assert!(cache.status().open, "{cache:?}");
     server.start_again();
     until_it_answers(&cache).await;
@@ -209,7 +209,7 @@ async fn calls_to_hung_server_time_out() {
     for call in calls {
         longest = longest.max(call.await.expect("no call panics"));
     }
-    assert!(longest < ANSWER_WITHIN + SLACK, "{longest:?}");
+    assert!(longest < RESPONSE_TIMEOUT + SLACK, "{longest:?}");
     let status = cache.status();
     assert!(status.open && status.failures + status.skipped == 500 && status.skipped > 0, "{status:?}");
     server.go_on();

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::{Seq, ShardSeq},
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, MANY, Owner, ROOM, SHARD, deletes, edits, key, purges, says};
+use super::world::{ADA, BOB, EVE, MANY, Owner, ROOM, SHARD, START_TIME, deletes, edits, key, purges, says};
 use crate::{Store, Window};
 
 const SECRET: &str = "SWORDFISH";
@@ -25,7 +25,7 @@ async fn room_with_a_secret(store: &Arc<dyn Store>) -> Owner {
 }
 
 /// Cross-checks every way of reading events, and returns whether any reveals the secret.
-async fn is_told(owner: &Owner) -> bool {
+async fn reveals_secret(owner: &Owner) -> bool {
     let store = &owner.store;
     let events = store.events(ROOM, Seq(0), MANY).await.expect("a read");
     assert_eq!(events, owner.stored(ROOM));
@@ -40,19 +40,19 @@ async fn is_told(owner: &Owner) -> bool {
 
 pub async fn deletion_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
-    assert!(is_told(&owner).await);
+    assert!(reveals_secret(&owner).await);
     owner.put(ROOM, ADA, deletes(Seq(1))).await;
-    assert!(!is_told(&owner).await);
-    let known = store.find_key(ROOM, ADA, key(1), DAWN).await.expect("a read");
+    assert!(!reveals_secret(&owner).await);
+    let known = store.find_key(ROOM, ADA, key(1), START_TIME).await.expect("a read");
     assert_eq!(known.map(|known| known.seq), Some(Seq(1)), "a repeat still finds it");
 }
 
 pub async fn purge_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
     owner.put(ROOM, EVE, purges(Some(BOB), 1, 9)).await;
-    assert!(is_told(&owner).await, "only what Bob said is gone");
+    assert!(reveals_secret(&owner).await, "only what Bob said is gone");
     owner.put(ROOM, EVE, purges(Some(ADA), 1, 9)).await;
-    assert!(!is_told(&owner).await);
+    assert!(!reveals_secret(&owner).await);
 }
 
 pub async fn deletion_in_same_batch_redacts_message(store: Arc<dyn Store>) {
@@ -61,5 +61,5 @@ pub async fn deletion_in_same_batch_redacts_message(store: Arc<dyn Store>) {
     owner.stage(ROOM, ADA, deletes(target));
     owner.stage(ROOM, ADA, says("never mind"));
     owner.commit().await;
-    assert!(!is_told(&owner).await);
+    assert!(!reveals_secret(&owner).await);
 }

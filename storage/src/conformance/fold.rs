@@ -11,8 +11,8 @@ use hubbub_protocol::{
 use super::{
     history::assert_pages,
     world::{
-        ADA, BOB, DAWN, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, purges, reacts, says,
-        unpins, unreacts,
+        ADA, BOB, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, edits, pins, purges, reacts,
+        says, unpins, unreacts,
     },
 };
 use crate::Store;
@@ -21,7 +21,7 @@ use crate::Store;
 async fn assert_folded(owner: &Owner, room: RoomId) {
     for seq in (0..=owner.room_head(room).0).map(Seq) {
         let message = owner.store.message(room, seq).await.expect("a read");
-        assert_eq!(message, owner.by_hand(room, seq), "{seq}");
+        assert_eq!(message, owner.expected_message(room, seq), "{seq}");
     }
     assert_pages(owner, room, &[1, 3, 100]).await;
 }
@@ -37,7 +37,7 @@ pub async fn message_shows_latest_edit_until_deleted(store: Arc<dyn Store>) {
     assert_folded(&owner, ROOM).await;
     let message = store.message(ROOM, first).await.expect("a read");
     let message = message.expect("a message");
-    assert_eq!(message.edited_at, Some(DAWN.plus_ms(10)));
+    assert_eq!(message.edited_at, Some(START_TIME.plus_ms(10)));
     owner.put(ROOM, ADA, deletes(second)).await;
     owner.put(ROOM, ADA, edits(second, "too late")).await;
     assert_folded(&owner, ROOM).await;

@@ -24,7 +24,7 @@ fn windows(head: Seq) -> impl Iterator<Item = Window> {
 }
 
 /// The expected page, selected from all messages of the room.
-fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePage {
+fn expected_page(all: &[MessageState], window: Window, limit: usize) -> MessagePage {
     let (split, before_max, after_max) = match window {
         Window::Newest => (all.len(), limit, 0),
         Window::Before(seq) => (all.partition_point(|m| m.seq < seq), limit, 0),
@@ -39,11 +39,11 @@ fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePa
 /// Compares every page of `room` with the expected one.
 pub(super) async fn assert_pages(owner: &Owner, room: RoomId, limits: &[usize]) {
     let head = owner.room_head(room);
-    let all: Vec<MessageState> = (1..=head.0).filter_map(|seq| owner.by_hand(room, Seq(seq))).collect();
+    let all: Vec<MessageState> = (1..=head.0).filter_map(|seq| owner.expected_message(room, Seq(seq))).collect();
     for window in windows(head) {
         for &limit in limits {
             let page = owner.store.messages(room, window, limit).await;
-            let wanted = page_by_hand(&all, window, limit);
+            let wanted = expected_page(&all, window, limit);
             assert_eq!(page.expect("a read"), wanted, "{window:?}, {limit}");
         }
     }
@@ -123,7 +123,7 @@ pub async fn message_lookup_ignores_other_events(store: Arc<dyn Store>) {
     owner.commit().await;
     for seq in edges(Seq(9)) {
         let message = store.message(ROOM, seq).await.expect("a read");
-        assert_eq!(message, owner.by_hand(ROOM, seq), "{seq}");
+        assert_eq!(message, owner.expected_message(ROOM, seq), "{seq}");
         let elsewhere = store.message(OTHER_ROOM, seq).await.expect("a read");
         assert_eq!(elsewhere, None);
     }

@@ -7,7 +7,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, deletes, key, reacts, says};
+use super::world::{ADA, BOB, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, key, reacts, says};
 use crate::{RecentKey, Store};
 
 /// Messages of a room under test.
@@ -39,7 +39,7 @@ async fn filled(owner: &mut Owner) -> Vec<RecentKey> {
 fn times() -> impl Iterator<Item = Timestamp> {
     let rounds = i64::try_from(MESSAGES / EQUAL).expect("small") + 2;
     (0..rounds)
-        .flat_map(|round| [-1, 0, 1].map(|off| DAWN.plus_ms(round * 1_000 + off)))
+        .flat_map(|round| [-1, 0, 1].map(|off| START_TIME.plus_ms(round * 1_000 + off)))
         .chain([Timestamp(i64::MIN), Timestamp(i64::MAX)])
 }
 
@@ -55,7 +55,7 @@ pub async fn recent_keys_cover_window_newest_first(store: Arc<dyn Store>) {
             assert_eq!(got.expect("a read"), wanted, "since {since}");
         }
     }
-    let elsewhere = store.recent_keys(OTHER_ROOM, DAWN, MANY).await;
+    let elsewhere = store.recent_keys(OTHER_ROOM, START_TIME, MANY).await;
     assert_eq!(elsewhere.expect("a read"), []);
 }
 
@@ -110,7 +110,7 @@ pub async fn future_timestamp_does_not_hide_keys(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut keys = Vec::new();
     for number in 0..MESSAGES {
-        let now = DAWN.plus_ms(1_000 * i64::try_from(number).expect("small"));
+        let now = START_TIME.plus_ms(1_000 * i64::try_from(number).expect("small"));
         owner.now = if number % 7 == 3 { now.plus_ms(86_400_000) } else { now };
         keys.push((key(number), owner.stage_keyed(ROOM, ADA, Some(key(number)), says("keyed")), now));
     }
@@ -132,7 +132,7 @@ pub async fn keys_are_scoped_to_author(store: Arc<dyn Store>) {
     }
     owner.commit().await;
     for (room, by, seq) in [(ROOM, ADA, 2), (ROOM, BOB, 4), (OTHER_ROOM, ADA, 2)] {
-        let got = store.find_key(room, by, shared, DAWN).await;
+        let got = store.find_key(room, by, shared, START_TIME).await;
         let seq_found = got.expect("a read").map(|known| known.seq);
         assert_eq!(seq_found, Some(Seq(seq)));
     }

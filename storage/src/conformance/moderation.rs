@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::{
     fixtures::{CATS, OWLS, apply, room},
-    world::{ADA, BOB, DAWN, EVE, OTHER_ROOM, Owner, ROOM, SHARD},
+    world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME},
 };
 use crate::{
     AuditFilter, Effect,
@@ -38,7 +38,7 @@ async fn moderate(store: &Arc<dyn Store>, effects: Vec<ModerationEffect>) {
 }
 
 async fn join(store: &Arc<dyn Store>, user: UserId) {
-    apply(store, &[Effect::PutMember(Member::new(OWLS, user, DAWN))]).await;
+    apply(store, &[Effect::PutMember(Member::new(OWLS, user, START_TIME))]).await;
 }
 
 async fn member(store: &Arc<dyn Store>, user: UserId) -> Member {
@@ -46,20 +46,20 @@ async fn member(store: &Arc<dyn Store>, user: UserId) -> Member {
 }
 
 fn entry(id: u64, by: Option<UserId>, action: &str, user: UserId) -> AuditEntry {
-    let entry = AuditEntry::new(EntryId::from_raw(id), DAWN, by, action).about_user(user);
+    let entry = AuditEntry::new(EntryId::from_raw(id), START_TIME, by, action).about_user(user);
     AuditEntry { reason: Some("why".into()), ..entry }.with_values(&json!({"until": 5}))
 }
 
 fn report(id: u64, reporter: Option<UserId>, user: UserId) -> Report {
-    Report { reporter, ..Report::new(OWLS, EntryId::from_raw(id), user, "spam".into(), DAWN) }
+    Report { reporter, ..Report::new(OWLS, EntryId::from_raw(id), user, "spam".into(), START_TIME) }
 }
 
 pub async fn roles_end_with_membership(store: Arc<dyn Store>) {
-    let ada = Member { roles: vec![HIGH], invite: Some("code".into()), ..Member::new(OWLS, ADA, DAWN) };
-    apply(&store, &[Effect::PutMember(ada.clone()), Effect::PutMember(Member::new(CATS, ADA, DAWN))]).await;
+    let ada = Member { roles: vec![HIGH], invite: Some("code".into()), ..Member::new(OWLS, ADA, START_TIME) };
+    apply(&store, &[Effect::PutMember(ada.clone()), Effect::PutMember(Member::new(CATS, ADA, START_TIME))]).await;
     moderate(&store, vec![AddRole(ADA, LOW), AddRole(ADA, LOW), AddRole(BOB, LOW)]).await;
     let both = store.memberships(&[ADA]).await.expect("a read");
-    assert_eq!(both, [Member::new(CATS, ADA, DAWN), Member { roles: vec![LOW, HIGH], ..ada }]);
+    assert_eq!(both, [Member::new(CATS, ADA, START_TIME), Member { roles: vec![LOW, HIGH], ..ada }]);
     join(&store, BOB).await;
     assert_eq!(member(&store, BOB).await.roles, [], "he was no member when he got it");
     moderate(&store, vec![AddRole(BOB, LOW), AddRole(BOB, HIGH), RemoveRole(ADA, HIGH), ClearRole(LOW)]).await;
@@ -107,11 +107,11 @@ pub async fn policy_is_replaced_and_room_keeps_overwrites(store: Arc<dyn Store>)
 }
 
 pub async fn sanction_outlasts_membership_until_expired_or_lifted(store: Arc<dyn Store>) {
-    let end = DAWN.plus_ms(5);
-    let timeout = Sanction { until: Some(end), by: Some(ADA), ..Sanction::new(OWLS, Timeout, BOB, DAWN) };
-    let ban = Sanction { reason: Some("spam".into()), ..Sanction::new(OWLS, Ban, BOB, DAWN) };
-    let short_ban = Sanction { until: Some(end), ..Sanction::new(OWLS, Ban, EVE, DAWN) };
-    let invite = |code, by| Invite { roles: vec![LOW, HIGH], ..Invite::new(code, OWLS, by, DAWN) };
+    let end = START_TIME.plus_ms(5);
+    let timeout = Sanction { until: Some(end), by: Some(ADA), ..Sanction::new(OWLS, Timeout, BOB, START_TIME) };
+    let ban = Sanction { reason: Some("spam".into()), ..Sanction::new(OWLS, Ban, BOB, START_TIME) };
+    let short_ban = Sanction { until: Some(end), ..Sanction::new(OWLS, Ban, EVE, START_TIME) };
+    let invite = |code, by| Invite { roles: vec![LOW, HIGH], ..Invite::new(code, OWLS, by, START_TIME) };
     apply(&store, &[invite("a", ADA), invite("b", BOB)].map(|invite| Effect::PutInvite(Box::new(invite)))).await;
     join(&store, BOB).await;
     moderate(&store, [&timeout, &ban, &short_ban].map(|one| PutSanction(one.clone())).to_vec()).await;
@@ -124,8 +124,8 @@ pub async fn sanction_outlasts_membership_until_expired_or_lifted(store: Arc<dyn
     apply(&store, &[Effect::RemoveMember { community: OWLS, user: BOB }]).await;
     assert_eq!(store.sanctions_of(OWLS, BOB).await.expect("a read"), [ban.clone(), timeout]);
     let bans = [ban, short_ban];
-    assert_eq!(store.sanctions(OWLS, Ban, DAWN, None, 9).await.expect("a read"), bans);
-    assert_eq!(store.sanctions(OWLS, Ban, DAWN, Some(BOB), 9).await.expect("a read"), bans[1..]);
+    assert_eq!(store.sanctions(OWLS, Ban, START_TIME, None, 9).await.expect("a read"), bans);
+    assert_eq!(store.sanctions(OWLS, Ban, START_TIME, Some(BOB), 9).await.expect("a read"), bans[1..]);
     assert_eq!(store.sanctions(OWLS, Ban, end, None, 9).await.expect("a read"), bans[..1]);
 }
 
@@ -173,7 +173,7 @@ pub async fn duplicate_reports_are_merged(store: Arc<dyn Store>) {
 }
 
 pub async fn deleting_community_deletes_moderation_data(store: Arc<dyn Store>) {
-    let ban = PutSanction(Sanction::new(OWLS, Ban, BOB, DAWN));
+    let ban = PutSanction(Sanction::new(OWLS, Ban, BOB, START_TIME));
     let audited = AddAuditEntry(entry(1, None, "ban", BOB));
     moderate(&store, vec![PutPolicy(Policy::default()), ban, audited, AddReport(report(1, None, BOB))]).await;
     apply(&store, &[Effect::DeleteCommunity(OWLS)]).await;
@@ -191,7 +191,7 @@ pub async fn messages_are_found_by_author_and_range(store: Arc<dyn Store>) {
     }
     owner.stage(OTHER_ROOM, BOB, EventBody::MessageCreated(Box::default()));
     owner.put(ROOM, BOB, EventBody::MessagePinned { target: Seq(1) }).await;
-    let at = |seq: u8| -> (Seq, Timestamp) { (Seq(seq.into()), DAWN.plus_ms(seq.into())) };
+    let at = |seq: u8| -> (Seq, Timestamp) { (Seq(seq.into()), START_TIME.plus_ms(seq.into())) };
     assert_eq!(store.messages_by(ROOM, BOB, Seq(1), Seq(4)).await.expect("a read"), [at(2), at(4)]);
     assert_eq!(store.messages_by(ROOM, BOB, Seq(4), Seq(9)).await.expect("a read"), [at(5)]);
 }
@@ -207,8 +207,8 @@ pub async fn rooms_written_in_are_filtered_by_community_and_time(store: Arc<dyn 
     }
     owner.put(OTHER_ROOM, BOB, EventBody::MessagePinned { target: Seq(1) }).await;
     assert_eq!(store.rooms_written_in(OWLS, BOB, owner.now).await.expect("a read"), [ROOM]);
-    assert_eq!(store.rooms_written_in(OWLS, BOB, DAWN).await.expect("a read").len(), 2);
-    assert_eq!(store.rooms_written_in(CATS, BOB, DAWN).await.expect("a read"), []);
+    assert_eq!(store.rooms_written_in(OWLS, BOB, START_TIME).await.expect("a read").len(), 2);
+    assert_eq!(store.rooms_written_in(CATS, BOB, START_TIME).await.expect("a read"), []);
 }
 
 pub async fn block_is_directional_and_affects_conversation(store: Arc<dyn Store>) {

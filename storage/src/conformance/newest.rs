@@ -8,7 +8,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, reacts, says};
+use super::world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, edits, pins, reacts, says};
 use crate::{Store, log::NewestMessage};
 
 const fn newest(seq: u64, by: UserId, by_others: u64) -> NewestMessage {
@@ -98,7 +98,7 @@ pub async fn room_date_uses_original_message_times(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let today = owner.put(ROOM, ADA, says("today")).await;
     owner.put(ROOM, EVE, imported()).await;
-    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(DAWN))]);
+    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(START_TIME))]);
     owner.put(ROOM, ADA, deletes(today)).await;
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(1, Timestamp::parse(LONG_AGO).ok())]);
 }
@@ -106,7 +106,7 @@ pub async fn room_date_uses_original_message_times(store: Arc<dyn Store>) {
 pub async fn moved_message_is_not_unread_and_leaves_pointer(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.put(ROOM, ADA, says("one")).await;
-    let moved = Some(Moved { room: ROOM, seq: target, ts: DAWN, by: BOB, edited_at: None });
+    let moved = Some(Moved { room: ROOM, seq: target, ts: START_TIME, by: BOB, edited_at: None });
     let copy = MessageContent { text: "one".into(), moved, ..MessageContent::default() };
     let seq = owner.put(OTHER_ROOM, ADA, EventBody::MessageCreated(Box::new(copy))).await;
     let moved_to = Some(MovedMessage { room: OTHER_ROOM, seq });

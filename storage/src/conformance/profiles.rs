@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{
     fixtures::{CATS, OWLS, apply, room},
-    world::{ADA, BOB, DAWN, EVE, ROOM},
+    world::{ADA, BOB, EVE, ROOM, START_TIME},
 };
 use crate::{
     Effect,
@@ -28,8 +28,9 @@ fn profile(fields: [Option<&str>; 3]) -> Profile {
 }
 
 async fn join(store: &Arc<dyn Store>, id: UserId) -> User {
-    let user = User::new(id, format!("u{}", id.raw()), DAWN);
-    apply(store, &[Effect::PutUser(Box::new(user.clone())), Effect::PutMember(Member::new(OWLS, id, DAWN))]).await;
+    let user = User::new(id, format!("u{}", id.raw()), START_TIME);
+    apply(store, &[Effect::PutUser(Box::new(user.clone())), Effect::PutMember(Member::new(OWLS, id, START_TIME))])
+        .await;
     user
 }
 
@@ -42,7 +43,7 @@ async fn nickname_of(store: &Arc<dyn Store>, user: UserId) -> Option<String> {
 }
 
 fn note(id: u64, user: UserId, is_warning: bool) -> Note {
-    Note { is_warning, by: Some(ADA), ..Note::new(OWLS, EntryId::from_raw(id), user, "rude".into(), DAWN) }
+    Note { is_warning, by: Some(ADA), ..Note::new(OWLS, EntryId::from_raw(id), user, "rude".into(), START_TIME) }
 }
 
 async fn note_ids(store: &Arc<dyn Store>, filter: NoteFilter) -> Vec<u64> {
@@ -64,11 +65,11 @@ pub async fn profile_updates_by_field_and_survives_account_writes(store: Arc<dyn
 pub async fn nickname_is_searchable_and_ends_with_membership(store: Arc<dyn Store>) {
     let ada = [join(&store, ADA).await];
     let effects = [
-        Effect::PutMember(Member { nickname: Some("Cat".into()), ..Member::new(CATS, ADA, DAWN) }),
+        Effect::PutMember(Member { nickname: Some("Cat".into()), ..Member::new(CATS, ADA, START_TIME) }),
         Effect::PutRoom(Box::new(room(ROOM, Some(OWLS), RoomKind::Text))),
         Effect::PutRoomMember { room: ROOM, user: ADA },
         PutNickname(ADA, Some("Owl".into())).of(OWLS),
-        Effect::PutMember(Member::new(OWLS, ADA, DAWN)),
+        Effect::PutMember(Member::new(OWLS, ADA, START_TIME)),
     ];
     apply(&store, &effects).await;
     assert_eq!(nickname_of(&store, ADA).await.as_deref(), Some("Owl"));
@@ -87,7 +88,7 @@ pub async fn notes_outlast_membership_and_pending_warnings_require_it(store: Arc
     let notes = [note(1, BOB, false), note(2, BOB, true), note(2, BOB, true), note(3, EVE, true)];
     apply(&store, &notes.map(|note| AddNote(note).of(OWLS))).await;
     let waiting = async || {
-        let all = store.preferences(&[BOB], DAWN, PreferenceLimits { entries: 9, threads: 9 }).await;
+        let all = store.preferences(&[BOB], START_TIME, PreferenceLimits { entries: 9, threads: 9 }).await;
         let has_warnings = all.expect("a read").get(&BOB).is_some_and(|his| his.has_warnings);
         (note_ids(&store, NoteFilter::Unacknowledged(BOB)).await, has_warnings)
     };
@@ -95,12 +96,12 @@ pub async fn notes_outlast_membership_and_pending_warnings_require_it(store: Arc
     join(&store, BOB).await;
     assert_eq!(waiting().await, (vec![2], true));
     for (id, ms, is_his) in [(1, 0, false), (3, 0, false), (2, 0, true), (2, 5, true)] {
-        let found = store.acknowledge_warning(BOB, EntryId::from_raw(id), DAWN.plus_ms(ms)).await;
+        let found = store.acknowledge_warning(BOB, EntryId::from_raw(id), START_TIME.plus_ms(ms)).await;
         assert_eq!(found.expect("a write"), is_his);
     }
     assert_eq!(waiting().await, (vec![], false));
     let second = store.notes(NoteFilter::In(OWLS), Some(EntryId::from_raw(1)), 1).await.expect("a read");
-    assert_eq!(second, [Note { acknowledged_at: Some(DAWN), ..note(2, BOB, true) }]);
+    assert_eq!(second, [Note { acknowledged_at: Some(START_TIME), ..note(2, BOB, true) }]);
     apply(&store, &[Effect::RemoveMember { community: OWLS, user: BOB }]).await;
     assert_eq!(note_ids(&store, NoteFilter::About(OWLS, BOB)).await, [1, 2]);
     assert_eq!(note_ids(&store, NoteFilter::WarningsTo(BOB)).await, [2]);
@@ -115,11 +116,14 @@ pub async fn erasure_removes_one_users_profile_nicknames_and_notes(store: Arc<dy
     for user in [BOB, EVE] {
         join(&store, user).await;
         let (id, nickname) = (EntryId::from_raw(user.raw()), Some("Owl".to_owned()));
-        let entry = AuditEntry::new(id, DAWN, Some(ADA), RENAME_ACTION).about_user(user);
+        let entry = AuditEntry::new(id, START_TIME, Some(ADA), RENAME_ACTION).about_user(user);
         let effects = [
             AddAuditEntry(entry.with_values(&json!({"nickname": nickname}))).of(OWLS),
-            AddReport(Report { excerpt: nickname.clone(), ..Report::new(OWLS, id, user, "rule".into(), DAWN) })
-                .of(OWLS),
+            AddReport(Report {
+                excerpt: nickname.clone(),
+                ..Report::new(OWLS, id, user, "rule".into(), START_TIME)
+            })
+            .of(OWLS),
             AddNote(note(user.raw(), user, false)).of(OWLS),
             PutNickname(user, nickname).of(OWLS),
             Effect::UpdateProfile(user, Box::new(profile([Some("Hi"), Some("they"), Some("UTC")]))),

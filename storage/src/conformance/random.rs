@@ -53,7 +53,7 @@ fn event(dice: &mut Dice, head: u64) -> EventBody {
 }
 
 /// The expected pins. Rooms ensure that a message is pinned again only after it was unpinned.
-fn pins_by_hand(owner: &Owner, room: RoomId) -> Vec<Seq> {
+fn expected_pins(owner: &Owner, room: RoomId) -> Vec<Seq> {
     let mut pinned: Vec<Seq> = Vec::new();
     for (at, event) in owner.log.iter().enumerate() {
         if event.room != room {
@@ -88,7 +88,7 @@ async fn assert_same(owner: &Owner, room: RoomId) {
     assert_eq!(store.heads(&[room]).await.expect("a read"), [head]);
     for seq in (0..=head.0).map(Seq) {
         let message = store.message(room, seq).await.expect("a read");
-        assert_eq!(message, owner.by_hand(room, seq), "{seq}");
+        assert_eq!(message, owner.expected_message(room, seq), "{seq}");
         let edits = store.edits(room, seq, MANY).await.expect("a read");
         let about = |event: &hubbub_protocol::event::Event| {
             event.seq == seq
@@ -99,11 +99,11 @@ async fn assert_same(owner: &Owner, room: RoomId) {
         assert_eq!(edits.iter().map(|e| e.seq).collect::<Vec<_>>(), told);
     }
     let pins = store.pins(room).await.expect("a read");
-    assert_eq!(pins, pins_by_hand(owner, room));
+    assert_eq!(pins, expected_pins(owner, room));
     let messages =
         owner.log.iter().filter(|event| event.room == room && event.body.kind() == EventKind::MessageCreated);
     let stands = |event: &&hubbub_protocol::event::Event| {
-        owner.by_hand(room, event.seq).is_some_and(|message| !message.deleted)
+        owner.expected_message(room, event.seq).is_some_and(|message| !message.deleted)
     };
     let standing: Vec<_> = messages.clone().filter(stands).collect();
     let count = (standing.len() as u64, standing.last().map(|event| event.ts));
@@ -115,7 +115,7 @@ async fn assert_same(owner: &Owner, room: RoomId) {
             event.key.map(|key| RecentKey { by, key, seq, ts })
         })
         .collect();
-    let since = super::world::DAWN;
+    let since = super::world::START_TIME;
     let recent = store.recent_keys(room, since, MANY).await;
     assert_eq!(recent.expect("a read"), keys);
     for known in keys {
@@ -140,7 +140,7 @@ pub async fn random_history_matches_model(store: Arc<dyn Store>) {
                     owner.stage_keyed(room, by, key, says("random"));
                 } else {
                     let body = event(&mut dice, owner.room_head(room).0);
-                    let again = |target| owner.by_hand(room, target).is_some_and(|m| m.pinned);
+                    let again = |target| owner.expected_message(room, target).is_some_and(|m| m.pinned);
                     match body {
                         EventBody::MessagePinned { target } if again(target) => {}
                         body => {

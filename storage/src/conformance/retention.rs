@@ -7,7 +7,7 @@ use hubbub_protocol::{
     ids::{Seq, ShardSeq},
 };
 
-use super::world::{ADA, BOB, DAWN, MANY, Owner, ROOM, SHARD, edits, key, pins, says};
+use super::world::{ADA, BOB, MANY, Owner, ROOM, SHARD, START_TIME, edits, key, pins, says};
 use crate::{Store, Window};
 
 pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store>) {
@@ -36,7 +36,7 @@ pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store
     assert!(page.messages.len() == 10 && !page.more_before && page.messages.iter().all(|kept| kept.text == "kept"));
     assert_eq!(store.counts(&[ROOM]).await.expect("a read")[0].0, 10);
     assert_eq!(store.pins(ROOM).await.expect("a read"), []);
-    let found = store.find_key(ROOM, ADA, key(95), DAWN).await.expect("a read");
+    let found = store.find_key(ROOM, ADA, key(95), START_TIME).await.expect("a read");
     assert_eq!(found.map(|found| found.seq), Some(Seq(95)), "a repeat of what is kept is still found");
     assert_eq!(store.heads(&[ROOM]).await.expect("a read"), [head]);
     assert_eq!(owner.put(ROOM, ADA, says("on")).await, head.next());

@@ -25,7 +25,7 @@ pub(super) const SHARD: ShardId = ShardId(7);
 pub(super) const OTHER_SHARD: ShardId = ShardId(8);
 pub(super) const NODE: NodeId = NodeId(1);
 /// When the first event of an owner happens.
-pub(super) const DAWN: Timestamp = Timestamp(1_795_435_200_000);
+pub(super) const START_TIME: Timestamp = Timestamp(1_795_435_200_000);
 /// More events than any case creates.
 pub(super) const MANY: usize = 1_000_000;
 
@@ -55,7 +55,7 @@ impl Owner {
             shard,
             epoch,
             head: ShardSeq(0),
-            now: DAWN,
+            now: START_TIME,
             log: Vec::new(),
             staged: Vec::new(),
             effects: Vec::new(),
@@ -128,7 +128,7 @@ impl Owner {
     }
 
     /// The message at `seq`, folded from everything this owner stored or staged.
-    pub(super) fn by_hand(&self, room: RoomId, seq: Seq) -> Option<MessageState> {
+    pub(super) fn expected_message(&self, room: RoomId, seq: Seq) -> Option<MessageState> {
         let staged = self.staged.iter().map(|(event, _)| event);
         let mut later = self.log.iter().chain(staged).filter(|event| event.room == room && event.seq >= seq);
         let first = later.next().filter(|event| event.seq == seq)?;

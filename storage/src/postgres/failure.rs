@@ -126,7 +126,7 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
              the schema"
         ),
         (DISK_FULL, _) => format!("the disk of {url} is full: free up space on the server and start again"),
-        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => not_believed(url, error),
+        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => handshake_failed(url, error),
         ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::NotFound => format!(
             "cannot speak TLS with {url}: a file that `store.url` names in `sslrootcert`, `sslcert` or `sslkey` is \
              not there ({error})"
@@ -147,7 +147,7 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
 }
 
 /// The message for a failed handshake, usually caused by a certificate that `sslmode` rejects.
-fn not_believed(url: &PostgresUrl, error: &std::io::Error) -> String {
+fn handshake_failed(url: &PostgresUrl, error: &std::io::Error) -> String {
     format!(
         "cannot speak TLS with {url}: its certificate must end in the file `sslrootcert` in `store.url`, or in a \
          public authority, and with `sslmode=verify-full` name the host of `store.url` ({error})"

@@ -19,7 +19,7 @@ use tokio::{
 /// How long only the last primary is tried, and how long to wait for a newer one once a primary has responded.
 const HEAD_START: Duration = Duration::from_secs(1);
 /// How long to look for a primary before falling back to a standby. Shorter than the connection timeout.
-const PRIMARY_WITHIN: Duration = Duration::from_secs(3);
+const PRIMARY_TIMEOUT: Duration = Duration::from_secs(3);
 /// Stands for "no server has been found yet".
 const NONE: usize = usize::MAX;
 /// The driver's message when a connection is closed before the server's first byte.
@@ -105,8 +105,8 @@ impl Hosts {
                         if at == last && rank.is_writable {
                             break;
                         }
-                        let wait = if rank.is_primary { begun.elapsed() + HEAD_START } else { PRIMARY_WITHIN };
-                        deadline = Some(begun + wait.min(PRIMARY_WITHIN));
+                        let wait = if rank.is_primary { begun.elapsed() + HEAD_START } else { PRIMARY_TIMEOUT };
+                        deadline = Some(begun + wait.min(PRIMARY_TIMEOUT));
                     }
                 }
                 // A refusal is more informative than a timeout.

@@ -13,9 +13,9 @@ use super::{
 use crate::error::StoreError;
 
 /// How long a statement may take, other than a promotion.
-const STATEMENT_WITHIN: Duration = Duration::from_secs(5);
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a promotion may take, as in `pg_promote`.
-const PROMOTION_WITHIN: Duration = Duration::from_secs(60);
+const PROMOTION_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum scans for sessions that predate a fence, and the pause between scans.
 const SWEEPS_MAX: u32 = 50;
 const SWEEP_PAUSE: Duration = Duration::from_millis(100);
@@ -115,7 +115,7 @@ impl Server {
             }
             Ok(state)
         };
-        within(STATEMENT_WITHIN, &self.url, read).await
+        within(STATEMENT_TIMEOUT, &self.url, read).await
     }
 
     /// How many bytes of the write-ahead log it has written, or as a standby replayed.
@@ -123,7 +123,7 @@ impl Server {
     /// # Errors
     /// [`StoreError::Open`].
     pub async fn wal_position(&mut self) -> Result<u64, StoreError> {
-        let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
+        let row = within(STATEMENT_TIMEOUT, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
         Ok(row.get::<Option<i64>, _>(0).unwrap_or(0).cast_unsigned())
     }
 
@@ -144,7 +144,9 @@ impl Server {
     }
 
     async fn ask(&mut self, question: &'static str) -> Result<bool, StoreError> {
-        Ok(within(STATEMENT_WITHIN, &self.url, sqlx::query(question).fetch_one(&mut self.connection)).await?.get(0))
+        Ok(within(STATEMENT_TIMEOUT, &self.url, sqlx::query(question).fetch_one(&mut self.connection))
+            .await?
+            .get(0))
     }
 
     /// Makes a standby the primary, and waits for that.
@@ -152,7 +154,7 @@ impl Server {
     /// # Errors
     /// [`StoreError::Open`].
     pub async fn promote(&mut self) -> Result<(), StoreError> {
-        within(PROMOTION_WITHIN, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
+        within(PROMOTION_TIMEOUT, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
     }
 
     /// Makes the database read-only, sets a secret in the same transaction, and ends this user's earlier sessions. The
@@ -176,7 +178,7 @@ impl Server {
             }
             Err(no_answer())
         };
-        within(STATEMENT_WITHIN + SWEEP_PAUSE * SWEEPS_MAX, &self.url, sweep).await
+        within(STATEMENT_TIMEOUT + SWEEP_PAUSE * SWEEPS_MAX, &self.url, sweep).await
     }
 
     /// Lets new sessions write again.
@@ -198,7 +200,7 @@ impl Server {
             }
             connection.execute("COMMIT").await.map(drop)
         };
-        within(STATEMENT_WITHIN, &self.url, alter).await
+        within(STATEMENT_TIMEOUT, &self.url, alter).await
     }
 }
 

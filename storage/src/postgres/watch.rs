@@ -1,6 +1,6 @@
 //! Distinguishes a slow server from a dead connection.
 //!
-//! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_EVERY`] the server is
+//! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_INTERVAL`] the server is
 //! asked over another connection whether it is working on the request. Waiting requests share one check, since a
 //! new connection for each would slow a busy server or node further.
 
@@ -20,7 +20,7 @@ use super::{
 };
 
 /// Time between two checks; few statements take as long.
-const CHECK_EVERY: Duration = Duration::from_secs(2);
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// How long one check may take.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the server may be unreachable, or wait for its standby: a sender gets its answer within five seconds.
@@ -28,7 +28,7 @@ const UNREACHABLE_MAX: Duration = Duration::from_secs(4);
 /// The timeout for one unit of work: longer than two statement timeouts.
 const WORK_MAX: Duration = Duration::from_secs(12);
 
-/// How long other requests reuse a check. Less than [`CHECK_EVERY`], so that the check began after they did.
+/// How long other requests reuse a check. Less than [`CHECK_INTERVAL`], so that the check began after they did.
 const SHARED_FOR: Duration = Duration::from_secs(1);
 
 /// The sessions that are running a statement, or finished one within the last second, whose result may be on its way.
@@ -93,7 +93,7 @@ impl Watch {
     pub(super) async fn wait_until_lost(&self, options: &Hosts, name: &str) -> LostReason {
         let begun = Instant::now();
         loop {
-            tokio::time::sleep(CHECK_EVERY).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
             // On the heap, since work rarely takes long enough to need it.
             let seen = Box::pin(tokio::time::timeout(CHECK_TIMEOUT, self.session_state(options, name))).await;
             let (lost, after) = match seen {

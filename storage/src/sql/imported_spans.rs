@@ -43,7 +43,7 @@ struct Search {
 
 impl Search {
     /// Skips the remembered span; returns whether there is more to read.
-    fn goes_on(&mut self) -> bool {
+    fn has_more(&mut self) -> bool {
         if !self.is_found && self.span.0 < self.cursor && self.cursor <= self.span.1 {
             self.cursor = self.span.0;
         }
@@ -93,7 +93,7 @@ pub(super) async fn newest_not_imported<D: Database>(
     );
     loop {
         let open: Vec<&mut Search> =
-            searches.iter_mut().filter_map(|search| search.goes_on().then_some(search)).collect();
+            searches.iter_mut().filter_map(|search| search.has_more().then_some(search)).collect();
         if open.is_empty() {
             break;
         }

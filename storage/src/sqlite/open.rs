@@ -64,7 +64,7 @@ impl SqliteStore {
             // Overwritten data, such as a deleted message's text, must not linger in the free space of its page.
             .pragma("secure_delete", "fast");
         copy_guard::check(file)?;
-        close_to_others(file);
+        restrict_permissions(file);
         let mut writer = connect(&writing, busy).await.map_err(fail)?;
         migrate(&mut writer, file, MIGRATIONS).await?;
         if has_space_for_journal(file) {
@@ -100,7 +100,7 @@ impl SqliteStore {
 /// is: it holds password hashes and token signing keys. SQLite gives a new journal the file's permissions.
 ///
 /// Permissions that cannot be changed are left alone; an unusable file is reported when it is opened.
-fn close_to_others(file: &Path) {
+fn restrict_permissions(file: &Path) {
     let _ = OpenOptions::new().append(true).create(true).mode(0o600).open(file);
     for end in ["", "-wal", "-shm"] {
         let mut name = OsString::from(file);

@@ -156,12 +156,12 @@ impl Language {
     /// German, `number` stems to `numb`.
     pub(super) fn stem(self, word: &str, lower: &str) -> String {
         let (letter, algorithm) = match lower.chars().next() {
-            _ if !lower.chars().all(char::is_alphabetic) => return as_it_is(word),
+            _ if !lower.chars().all(char::is_alphabetic) => return unstemmed(word),
             Some('a'..='z' | '\u{df}'..='\u{24f}') => self.algorithm(),
             Some('\u{370}'..='\u{3ff}' | '\u{1f00}'..='\u{1fff}') => ('g', Algorithm::Greek),
             Some('\u{400}'..='\u{4ff}') => ('r', Algorithm::Russian),
             Some('\u{600}'..='\u{6ff}') => ('a', Algorithm::Arabic),
-            _ => return as_it_is(word),
+            _ => return unstemmed(word),
         };
         behind(letter, algorithm, lower)
     }
@@ -177,7 +177,7 @@ pub(super) fn part(word: &str) -> String {
 }
 
 /// The stem of a token that has no inflections.
-pub(super) fn as_it_is(word: &str) -> String {
+pub(super) fn unstemmed(word: &str) -> String {
     format!("x{word}")
 }
 

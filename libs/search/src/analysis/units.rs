@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{
     Language, emoji, fold,
-    language::{as_it_is, part},
+    language::{part, unstemmed},
     pieces::{Kind, Piece, canonical_mention, pieces},
     typed_word::{PART_WEIGHT, Typed},
 };
@@ -59,7 +59,7 @@ impl Unit {
         match self.source {
             Source::Word | Source::Compound => language.stem(&self.word, self.lower()),
             Source::Part => part(&self.word),
-            Source::Pair | Source::Sign => as_it_is(&self.word),
+            Source::Pair | Source::Sign => unstemmed(&self.word),
             Source::Last => String::new(),
         }
     }
@@ -78,7 +78,7 @@ impl Unit {
             }
             stems.push((part(&self.word), PART_WEIGHT));
         } else {
-            stems.push((as_it_is(&self.word), 1.0));
+            stems.push((unstemmed(&self.word), 1.0));
         }
         Typed { word: self.word.clone(), stems, position: self.position, is_pair: self.source == Source::Pair }
     }

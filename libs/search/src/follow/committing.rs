@@ -49,12 +49,12 @@ impl Committer {
     pub(super) fn open(&self) -> tantivy::Result<(Segments, Watermarks)> {
         self.try_open().or_else(|error| {
             tracing::warn!(%error, "the search index cannot be opened; it is made anew");
-            self.begin_anew()
+            self.reset_index()
         })
     }
 
     /// Begins with an empty index.
-    pub(super) fn begin_anew(&self) -> tantivy::Result<(Segments, Watermarks)> {
+    pub(super) fn reset_index(&self) -> tantivy::Result<(Segments, Watermarks)> {
         *self.open.lock() = None;
         Index::remove(&self.folder)?;
         self.try_open()

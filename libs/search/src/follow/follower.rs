@@ -34,11 +34,11 @@ use crate::{
 };
 
 /// How often the logs are polled while people search; each search triggers an extra poll.
-pub(super) const EVERY: Duration = Duration::from_millis(250);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long search counts as in use after the last query.
-const SEARCHED_WITHIN: Duration = Duration::from_secs(60);
+const IDLE_AFTER: Duration = Duration::from_secs(60);
 /// While nobody searches, logs are read this many times less often: a round costs the same however little is new.
-const READS_AT_REST: u32 = 8;
+const IDLE_POLL_FACTOR: u32 = 8;
 /// How long to wait before retrying a failing store or disk.
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(5);
 /// The number of pending messages that forces a commit.
@@ -156,7 +156,7 @@ impl Follower {
     }
 
     /// Requests a rebuild of the index.
-    pub(crate) fn begin_anew(&self) {
+    pub(crate) fn reset_index(&self) {
         self.anew.store(true, Ordering::Release);
         self.rounds.wake();
     }
@@ -217,7 +217,7 @@ impl Follower {
 
     /// Time from the beginning of one round to the next.
     pub(super) fn round_interval(&self) -> Duration {
-        EVERY * self.unless_searched(READS_AT_REST)
+        POLL_INTERVAL * self.unless_searched(IDLE_POLL_FACTOR)
     }
 
     /// Whether the tail is full, which pauses reading.
@@ -227,6 +227,6 @@ impl Follower {
 
     /// The factor by which to slow down: `times`, or 1 while people are searching.
     pub(super) fn unless_searched(&self, times: u32) -> u32 {
-        if self.rounds.were_wanted(SEARCHED_WITHIN) { 1 } else { times }
+        if self.rounds.were_requested(IDLE_AFTER) { 1 } else { times }
     }
 }

@@ -17,7 +17,7 @@ use crate::{
 /// Maximum people whose names are cached, at about 400 bytes each. Any others are found only by `mentions:`.
 const PEOPLE_MAX: usize = 200_000;
 /// Accounts read per batch.
-pub(super) const NAMES_AT_ONCE: usize = 250;
+pub(super) const NAMES_BATCH: usize = 250;
 
 /// People by the words of their names.
 #[derive(Debug, Default)]

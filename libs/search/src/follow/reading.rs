@@ -19,7 +19,7 @@ use hubbub_storage::{
     feed::{FeedPage, Watermark},
 };
 
-use super::{Shards, changes::Changed, follower::Follower, people::NAMES_AT_ONCE};
+use super::{Shards, changes::Changed, follower::Follower, people::NAMES_BATCH};
 use crate::{analysis::person_of, document::Key};
 
 /// Maximum events read, or messages reread, in one step: about a millisecond of work for the runtime.
@@ -27,13 +27,13 @@ const STEP_MAX: usize = 250;
 /// Maximum shards per step. They are read concurrently while a search waits.
 const FEEDS_MAX: usize = 16;
 /// Shards read concurrently while no search waits, which leaves store connections for other work.
-const FEEDS_AT_REST: usize = 2;
+const IDLE_FEEDS_MAX: usize = 2;
 /// Maximum events per round, so that a search never waits for a long log to be read.
 const ROUND_MAX: usize = 5_000;
 /// The longest pause per event read.
-const REST_PER_EVENT_MAX: Duration = Duration::from_micros(250);
+const PAUSE_PER_EVENT_MAX: Duration = Duration::from_micros(250);
 /// Shorter pauses are skipped: they are below the timer's resolution.
-const REST_MIN: Duration = Duration::from_millis(1);
+const PAUSE_MIN: Duration = Duration::from_millis(1);
 
 /// Groups shards, given with their counts of new events, so that each group has at most [`STEP_MAX`] events or is a
 /// single shard.
@@ -53,8 +53,8 @@ fn steps(behind: &[(u64, ShardId)]) -> Vec<Vec<ShardId>> {
 }
 
 /// The pause per event that spreads `backlog` events over three quarters of `interval`.
-fn rest_per_event(interval: Duration, backlog: u64) -> Duration {
-    (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(REST_PER_EVENT_MAX)
+fn pause_per_event(interval: Duration, backlog: u64) -> Duration {
+    (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(PAUSE_PER_EVENT_MAX)
 }
 
 impl Follower {
@@ -62,7 +62,7 @@ impl Follower {
     pub(super) async fn read_logs(&self) -> Result<bool, StoreError> {
         let has_more = self.read_feeds().await?;
         let has_more = self.read_titles().await? || has_more;
-        self.read_wanted_names().await?;
+        self.read_queued_names().await?;
         Ok(has_more)
     }
 
@@ -107,7 +107,7 @@ impl Follower {
             self.read_again(shard);
         }
         let behind = self.shards.lock().behind();
-        let rest = rest_per_event(self.round_interval(), behind.iter().map(|(events, _)| events).sum());
+        let rest = pause_per_event(self.round_interval(), behind.iter().map(|(events, _)| events).sum());
         let mut left = ROUND_MAX;
         for shards in steps(&behind) {
             loop {
@@ -117,7 +117,7 @@ impl Follower {
                 let (read, is_all) = self.read_shards(&shards).await?;
                 left = left.saturating_sub(read.max(1));
                 let rest = rest * u32::try_from(read).unwrap_or(0);
-                if rest >= REST_MIN {
+                if rest >= PAUSE_MIN {
                     let _ = tokio::time::timeout(rest, self.rounds.urgent()).await;
                 }
                 if is_all {
@@ -143,7 +143,7 @@ impl Follower {
             ids.iter().filter_map(|id| Some((*id, shards.read(*id)?))).collect()
         };
         let mut feeds = Vec::with_capacity(reads.len());
-        for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { FEEDS_AT_REST }) {
+        for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { IDLE_FEEDS_MAX }) {
             let some = some.iter().map(|(id, read)| self.store.feed(*id, *read, STEP_MAX));
             feeds.extend(try_join_all(some).await?);
         }
@@ -197,9 +197,9 @@ impl Follower {
 
 impl Follower {
     /// Reads the names queued for lookup.
-    pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
+    pub(super) async fn read_queued_names(&self) -> Result<(), StoreError> {
         let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
-        for people in wanted.chunks(NAMES_AT_ONCE) {
+        for people in wanted.chunks(NAMES_BATCH) {
             self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
         }
         Ok(())
@@ -229,8 +229,8 @@ mod tests {
     fn pauses_total_less_than_round_interval() {
         let interval = Duration::from_secs(2);
         for backlog in [0, 1, 8_000, 100_000, 20_000_000] {
-            assert!(rest_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");
+            assert!(pause_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");
         }
-        assert!(rest_per_event(interval, 8_000) * 8_000 > interval / 2, "a busy node reads evenly");
+        assert!(pause_per_event(interval, 8_000) * 8_000 > interval / 2, "a busy node reads evenly");
     }
 }

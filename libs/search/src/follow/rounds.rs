@@ -20,7 +20,7 @@ pub(crate) struct Rounds {
     /// The number of waiters. Reading is not throttled while there are any.
     waiting: watch::Sender<usize>,
     /// When a round was last requested.
-    wanted_at: Mutex<Option<Instant>>,
+    requested_at: Mutex<Option<Instant>>,
 }
 
 /// Makes reading urgent until it is dropped.
@@ -39,7 +39,7 @@ impl Default for Rounds {
             done: watch::Sender::new(0),
             wake: Notify::new(),
             waiting: watch::Sender::new(0),
-            wanted_at: Mutex::default(),
+            requested_at: Mutex::default(),
         }
     }
 }
@@ -81,15 +81,15 @@ impl Rounds {
     }
 
     /// Whether a round was requested within this time.
-    pub(super) fn were_wanted(&self, within: Duration) -> bool {
-        self.wanted_at.lock().is_some_and(|at| at.elapsed() < within)
+    pub(super) fn were_requested(&self, within: Duration) -> bool {
+        self.requested_at.lock().is_some_and(|at| at.elapsed() < within)
     }
 
     /// Waits for a round that begins after this call; returns whether it was over in time.
     pub(crate) async fn next(&self, at_most: Duration) -> bool {
         let wanted = self.begun.load(Ordering::SeqCst) + 1;
         let mut done = self.done.subscribe();
-        *self.wanted_at.lock() = Some(Instant::now());
+        *self.requested_at.lock() = Some(Instant::now());
         let _urgency = self.urge();
         self.wake();
         let wait = done.wait_for(|done| *done >= wanted);

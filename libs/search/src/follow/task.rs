@@ -12,18 +12,18 @@ use tokio::time::Instant;
 
 use super::{
     committing::Committer,
-    follower::{EVERY, Follower, RETRY_AFTER},
+    follower::{Follower, POLL_INTERVAL, RETRY_AFTER},
     upkeep::Upkeep,
 };
 
 /// How often store failures are logged.
-const LOGGED_EVERY: Duration = Duration::from_secs(60);
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 /// How long shutdown waits for the last events to be read and deleted rooms to be found.
-const LAST_READ_WITHIN: Duration = Duration::from_secs(3);
+const LAST_READ_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How long shutdown waits in total. Anything not committed by then is read again after the next start.
-const CLOSE_WITHIN: Duration = Duration::from_secs(8);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl Follower {
     /// Follows the logs until [`Follower::close`].
@@ -40,12 +40,12 @@ impl Follower {
         let last = async {
             upkeep.idle().await;
             if self.anew.load(Ordering::Acquire) {
-                self.open_index(Committer::begin_anew).await;
+                self.open_index(Committer::reset_index).await;
             }
-            let _ = tokio::time::timeout(LAST_READ_WITHIN, self.read_last()).await;
+            let _ = tokio::time::timeout(LAST_READ_TIMEOUT, self.read_last()).await;
             self.finish().await;
         };
-        if tokio::time::timeout(CLOSE_WITHIN, last).await.is_err() {
+        if tokio::time::timeout(CLOSE_TIMEOUT, last).await.is_err() {
             tracing::info!("stopped waiting for the search index; it catches up after the next start");
         }
     }
@@ -61,7 +61,7 @@ impl Follower {
         loop {
             if self.anew.load(Ordering::Acquire) {
                 upkeep.idle().await;
-                self.open_index(Committer::begin_anew).await;
+                self.open_index(Committer::reset_index).await;
                 self.anew.store(false, Ordering::Release);
             }
             let (round, begun) = (self.rounds.begin(), Instant::now());
@@ -70,7 +70,7 @@ impl Follower {
                 Ok(false) => self.round_interval().saturating_sub(begun.elapsed()),
                 Ok(true) => Duration::ZERO,
                 Err(error) => {
-                    if logged_at.is_none_or(|at| at.elapsed() >= LOGGED_EVERY) {
+                    if logged_at.is_none_or(|at| at.elapsed() >= LOG_INTERVAL) {
                         tracing::warn!(error = %ErrorChain(error), "could not read the logs for the search");
                         logged_at = Some(Instant::now());
                     }
@@ -85,7 +85,7 @@ impl Follower {
                 self.committer.pace.hurry(true);
                 upkeep.idle().await;
                 // Back off while the disk cannot be written.
-                pause = if self.is_full() { pause.max(EVERY) } else { pause };
+                pause = if self.is_full() { pause.max(POLL_INTERVAL) } else { pause };
             }
             if !pause.is_zero() {
                 self.rounds.pause(pause).await;

@@ -23,7 +23,7 @@ use tokio::{task::JoinHandle, time::Instant};
 
 use super::{
     follower::{COMMIT_AT, Follower, RETRY_AFTER},
-    people::NAMES_AT_ONCE,
+    people::NAMES_BATCH,
 };
 use crate::{
     background::detached,
@@ -31,26 +31,26 @@ use crate::{
 };
 
 /// While nobody searches, messages are committed this many times less often: a commit costs the same however small it is.
-const COMMITS_AT_REST: u32 = 30;
+const IDLE_COMMIT_FACTOR: u32 = 30;
 /// The same factor while an edit or deletion is pending, since the old words should be erased soon.
-const CHANGES_AT_REST: u32 = 5;
+const IDLE_EDIT_COMMIT_FACTOR: u32 = 5;
 /// Pending messages that trigger a commit while the index keeps up. Small commits cause less latency.
 const EVEN_COMMIT_AT: usize = COMMIT_AT / 4;
 /// At this many small segments, merging has fallen behind and is no longer throttled.
 const UNMERGED_MAX: usize = 24;
 /// How often watermarks are committed when no message has changed.
-const NOTE_EVERY: Duration = Duration::from_secs(60);
+const WATERMARK_INTERVAL: Duration = Duration::from_secs(60);
 /// Minimum time between checks for damage, however many searches fail.
-const CHECK_EVERY: Duration = Duration::from_secs(300);
+const CHECK_INTERVAL: Duration = Duration::from_secs(300);
 /// The interval between purge checks, and the minimum between sweeps, in commit intervals.
 const PURGES: u32 = 3;
 const SWEEPS: u32 = 15;
 /// The sweep interval per room, and its maximum.
 const SWEEP_PER_ROOM: Duration = Duration::from_millis(50);
-const SWEEP_EVERY_MAX: Duration = Duration::from_secs(2 * 3_600);
+const SWEEP_INTERVAL_MAX: Duration = Duration::from_secs(2 * 3_600);
 /// Rooms per store query, and the pause after each query.
-const SWEPT_AT_ONCE: usize = 250;
-const SWEEP_REST: Duration = Duration::from_millis(5);
+const SWEEP_BATCH: usize = 250;
+const SWEEP_PAUSE: Duration = Duration::from_millis(5);
 
 /// Decides which job is next.
 pub(super) struct Upkeep {
@@ -71,11 +71,11 @@ impl Upkeep {
     /// Starts the jobs that are due, unless the last ones are still under way.
     pub(super) fn step(&mut self) {
         let (follower, now) = (self.follower.clone(), Instant::now());
-        follower.committer.pace.hurry(follower.is_pressed());
+        follower.committer.pace.hurry(follower.is_far_behind());
         if self.job.as_ref().is_some_and(|job| !job.is_finished()) {
             return;
         }
-        let may_check = self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_EVERY);
+        let may_check = self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
         if may_check && follower.suspect.swap(false, Ordering::AcqRel) {
             self.checked_at = Some(now);
             self.job = Some(tokio::spawn(follower.check()));
@@ -114,7 +114,7 @@ impl Upkeep {
 
 impl Follower {
     /// Whether indexing is too far behind to be throttled.
-    fn is_pressed(&self) -> bool {
+    fn is_far_behind(&self) -> bool {
         let view = self.view.lock().clone();
         self.is_catching_up()
             || view.tail.len() >= COMMIT_AT
@@ -132,25 +132,25 @@ impl Follower {
         }
         let enough = if self.is_catching_up() { COMMIT_AT } else { EVEN_COMMIT_AT };
         let tail = self.view.lock().tail.clone();
-        let at_rest = if tail.hides_any() { CHANGES_AT_REST } else { COMMITS_AT_REST };
+        let at_rest = if tail.hides_any() { IDLE_EDIT_COMMIT_FACTOR } else { IDLE_COMMIT_FACTOR };
         let shards = self.shards.lock();
         let has_changed = tail.len() > 0 || shards.have_dropped();
         tail.len() >= enough
             || !self.deleted_rooms.lock().is_empty()
             || !self.cuts.lock().is_empty()
             || has_changed && since >= self.commit_every * self.unless_searched(at_rest)
-            || shards.have_changed() && since >= NOTE_EVERY
+            || shards.have_changed() && since >= WATERMARK_INTERVAL
     }
 
     fn sweep_interval(&self) -> Duration {
         let by_size = SWEEP_PER_ROOM * self.rooms_swept.load(Ordering::Relaxed);
-        by_size.min(SWEEP_EVERY_MAX).max(self.commit_every * SWEEPS)
+        by_size.min(SWEEP_INTERVAL_MAX).max(self.commit_every * SWEEPS)
     }
 
     async fn check(self: Arc<Self>) {
         let committer = self.committer.clone();
         if self.writing.run(move || committer.is_damaged()).await == Some(true) {
-            self.begin_anew();
+            self.reset_index();
         }
     }
 
@@ -167,7 +167,7 @@ impl Follower {
     async fn commit(&self) {
         if self.view.lock().segments.is_none() {
             // The index could not be opened, so rebuild it.
-            self.begin_anew();
+            self.reset_index();
             return;
         }
         let batch = Arc::new(self.batch());
@@ -178,7 +178,7 @@ impl Follower {
             let committer = self.committer.clone();
             if self.writing.run(move || committer.is_deleted()).await == Some(true) {
                 tracing::warn!("the search index was deleted; it is made anew");
-                self.begin_anew();
+                self.reset_index();
             }
         }
         let replaced = self.committed(&batch, outcome);
@@ -231,9 +231,9 @@ impl Follower {
         let titled = indexed.with_titles.keys().filter(|thread| !indexed.with_messages.contains(thread));
         let rooms: Vec<RoomId> = indexed.with_messages.iter().chain(titled).copied().collect();
         self.rooms_swept.store(u32::try_from(rooms.len()).unwrap_or(u32::MAX), Ordering::Relaxed);
-        for (number, rooms) in rooms.chunks(SWEPT_AT_ONCE).enumerate() {
+        for (number, rooms) in rooms.chunks(SWEEP_BATCH).enumerate() {
             if number > 0 && !self.is_closing() {
-                tokio::time::sleep(SWEEP_REST).await;
+                tokio::time::sleep(SWEEP_PAUSE).await;
             }
             let existing: BTreeSet<RoomId> = match self.store.rooms(rooms).await {
                 Ok(existing) => existing.into_iter().map(|room| room.id).collect(),
@@ -253,12 +253,12 @@ impl Follower {
     async fn refresh_names(&self) {
         let people = self.people.lock().known();
         self.rooms_swept.fetch_add(u32::try_from(people.len()).unwrap_or(0), Ordering::Relaxed);
-        for people in people.chunks(NAMES_AT_ONCE) {
+        for people in people.chunks(NAMES_BATCH) {
             // The reading task reports store failures.
             if self.is_closing() || self.read_names(people).await.is_err() {
                 return;
             }
-            tokio::time::sleep(SWEEP_REST).await;
+            tokio::time::sleep(SWEEP_PAUSE).await;
         }
     }
 

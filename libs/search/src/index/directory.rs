@@ -89,7 +89,7 @@ impl Write for PacedFile {
             self.file.sync_data()?;
             self.unsynced = 0;
         }
-        self.pace.rest_if_due();
+        self.pace.pause_if_due();
         let written = self.file.write(&bytes[..bytes.len().min(UNSYNCED_MAX)])?;
         self.unsynced += written;
         Ok(written)

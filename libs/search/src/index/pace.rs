@@ -13,11 +13,11 @@ use std::{
 /// How long a thread writes between pauses.
 const WORK: Duration = Duration::from_millis(2);
 /// The length of each pause.
-const REST: Duration = Duration::from_millis(6);
+const PAUSE: Duration = Duration::from_millis(6);
 
 thread_local! {
     /// When this thread last paused. Tracked per thread, since it writes several files in turn.
-    static RESTED_AT: Cell<Instant> = Cell::new(Instant::now());
+    static PAUSED_AT: Cell<Instant> = Cell::new(Instant::now());
 }
 
 /// The throttle that writers share.
@@ -36,14 +36,14 @@ impl Pace {
     #[expect(clippy::disallowed_methods, reason = "only threads of the index rest, never those of the runtime")]
     pub(super) fn rest(&self) {
         if !self.is_hurried.load(Ordering::Relaxed) {
-            thread::sleep(REST);
+            thread::sleep(PAUSE);
         }
-        RESTED_AT.set(Instant::now());
+        PAUSED_AT.set(Instant::now());
     }
 
     /// Pauses if this thread has used up its time slice.
-    pub(super) fn rest_if_due(&self) {
-        if RESTED_AT.get().elapsed() >= WORK {
+    pub(super) fn pause_if_due(&self) {
+        if PAUSED_AT.get().elapsed() >= WORK {
             self.rest();
         }
     }

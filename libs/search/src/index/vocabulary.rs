@@ -30,11 +30,11 @@ const CORRECTED_MAX: usize = 4;
 /// From this length on, two letters may be wrong.
 const LONG_CHARS: usize = 8;
 /// Maximum corrections per word.
-const INSTEAD_MAX: usize = 3;
+const CORRECTIONS_MAX: usize = 3;
 /// Maximum candidate words whose messages are checked.
-const LOOKED_AT_MAX: usize = 30;
+const CANDIDATES_MAX: usize = 30;
 /// Maximum words compared per segment for one prefix.
-const BEGINNINGS_MAX: usize = 5_000;
+const PREFIX_SCAN_MAX: usize = 5_000;
 /// Maximum messages scanned to find a readable one.
 const MESSAGES_MAX: usize = 20_000;
 
@@ -141,7 +141,7 @@ impl Lookup<'_> {
                 let is_likely = text.chars().next() == first;
                 (if is_likely { 3 * count } else { count }, text)
             });
-            let similar = self.readable_words(found.collect(), INSTEAD_MAX)?;
+            let similar = self.readable_words(found.collect(), CORRECTIONS_MAX)?;
             if !similar.is_empty() {
                 return Ok(similar);
             }
@@ -163,7 +163,7 @@ impl Lookup<'_> {
             let index = segment.inverted_index(self.segments.fields.words)?;
             let range = index.terms().range().ge(word).lt(format!("{word}{}", char::MAX));
             let mut words = range.into_stream()?;
-            for _ in 0..BEGINNINGS_MAX {
+            for _ in 0..PREFIX_SCAN_MAX {
                 let Some((text, info)) = words.next() else { break };
                 if let Ok(text) = std::str::from_utf8(text) {
                     *found.entry(text.to_owned()).or_default() += u64::from(info.doc_freq);
@@ -185,7 +185,7 @@ impl Lookup<'_> {
             self.readable_tail().any(|document| document.tokens.iter().any(|token| *token.word == *word))
         };
         let mut readable = Vec::new();
-        for (_, word) in found.into_iter().take(LOOKED_AT_MAX) {
+        for (_, word) in found.into_iter().take(CANDIDATES_MAX) {
             if self.is_readable(self.segments.fields.words, &word)? || in_tail(&word) {
                 readable.push(word);
                 if readable.len() == limit {

@@ -26,7 +26,7 @@ const WRITER_BYTES: usize = 50_000_000;
 /// Segments with more messages are merged no further, which bounds the time and the disk space of one purge.
 const MERGED_MAX: usize = 1_000_000;
 /// Messages added between two pauses: about 2 ms of work for Tantivy.
-const ADDED_AT_ONCE: usize = 100;
+const ADD_BATCH: usize = 100;
 /// The purge age per message in a segment: several hundred times the cost of rewriting one.
 const AGE_PER_MESSAGE: Duration = Duration::from_millis(20);
 /// The maximum purge age. It leaves over half a day to notice a deletion and purge it.
@@ -82,7 +82,7 @@ impl Writer {
             if let Some(document) = &change.document {
                 self.writer.add_document(self.fields.document(document, self.bits.shard_of(key.0)))?;
             }
-            if number.is_multiple_of(ADDED_AT_ONCE) {
+            if number.is_multiple_of(ADD_BATCH) {
                 self.pace.rest();
             }
         }

@@ -69,7 +69,7 @@ async fn index_with_secrets(folder: &Path, others: usize) -> (Talk, RoomId) {
     (talk, room)
 }
 
-async fn take_secrets_back(talk: &mut Talk, room: RoomId) {
+async fn delete_secrets(talk: &mut Talk, room: RoomId) {
     talk.happen(room, ANA, EventBody::MessageDeleted { target: Seq(1), reason: None, moved_to: None }).await;
     let edit = EventBody::MessageEdited { target: Seq(2), text: "or else".into(), mentions: Mentions::default() };
     talk.happen(room, ANA, edit).await;
@@ -83,7 +83,7 @@ async fn clean_shutdown_purges_recent_deletions() {
     let (mut talk, room) = index_with_secrets(folder.path(), 40).await;
     let searcher = talk.searcher(folder.path(), NEVER).await;
     assert_eq!(total(&searcher, "wave", room).await, 40);
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     searcher.close().await;
     assert_eq!(secrets_on_disk(folder.path()), Some(BTreeSet::new()));
     let searcher = talk.searcher(folder.path(), NEVER).await;
@@ -96,7 +96,7 @@ async fn idle_node_purges_old_segment_after_start() {
     let folder = TempDir::new().expect("a folder");
     // A new segment of this size is left alone for longer than the test waits.
     let (mut talk, room) = index_with_secrets(folder.path(), 4_000).await;
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     for file in term_files(folder.path()) {
         let hours_ago = SystemTime::now() - Duration::from_secs(9 * 3_600);
         File::open(file).and_then(|file| file.set_modified(hours_ago)).expect("a file of the index");
@@ -114,7 +114,7 @@ async fn running_node_purges_small_index() {
     let (mut talk, room) = index_with_secrets(folder.path(), 10).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(total(&searcher, "wave", room).await, 10);
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     until("erased", async || secrets_on_disk(folder.path()) == Some(BTreeSet::new())).await;
     assert_eq!(total(&searcher, "wave OR else OR high", room).await, 12);
     searcher.close().await;

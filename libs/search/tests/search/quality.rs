@@ -37,7 +37,7 @@ const DATA: &str = "HUBBUB_SEARCH_DATA";
 /// Enables the comparison with PostgreSQL.
 const POSTGRES: &str = "HUBBUB_SEARCH_POSTGRES";
 /// The minimum ratio of our MRR@10 to plain BM25's on archives. The small set is too easy for that.
-const BETTER: f64 = 1.2;
+const MRR_RATIO_MIN: f64 = 1.2;
 
 /// A query with its relevance judgements.
 struct Question {
@@ -92,7 +92,7 @@ async fn measure(archive: &Archive, questions: &[Question], report: &mut Report)
 }
 
 /// The results for a user who may read all rooms.
-async fn ask(searcher: &Searcher, told: &archive::Told, question: &Question) -> Found {
+async fn ask(searcher: &Searcher, told: &archive::LocalIds, question: &Question) -> Found {
     // These judgements are for the exact word, so quote it.
     let text = if is_filtered(&question.set) { format!("\"{}\"", question.text) } else { question.text.clone() };
     let parsed = parse(&text, &Zone::utc(Timestamp(0))).expect("a search");
@@ -107,7 +107,7 @@ async fn ranking_beats_plain_bm25() {
     let (mut report, mut least) = (Report::default(), 1.0);
     match env::var(DATA) {
         Ok(folder) => {
-            least = BETTER;
+            least = MRR_RATIO_MIN;
             for corpus in archive::corpora(Path::new(&folder)) {
                 let questions = archive::questions(Path::new(&folder), &corpus);
                 let archive = Archive::read(&Path::new(&folder).join("chat").join(format!("{corpus}.jsonl.gz")));

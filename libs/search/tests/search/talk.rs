@@ -32,7 +32,7 @@ pub(crate) const NEVER: Duration = Duration::from_secs(3_600);
 /// Short enough for everything to be committed.
 pub(crate) const SOON: Duration = Duration::from_millis(5);
 /// The start time of the tests.
-const DAWN: i64 = 1_720_000_000_000;
+const START_TIME: i64 = 1_720_000_000_000;
 
 /// The activity in a set of rooms.
 pub(crate) struct Talk {
@@ -63,7 +63,7 @@ impl Talk {
         let store = Arc::new(MemStore::new());
         let shards: Vec<(ShardId, Epoch)> = (0..BITS.count()).map(|shard| (ShardId(shard), Epoch(1))).collect();
         store.activate(&shards, NodeId(1)).await.expect("a store in memory");
-        Self { store, heads: BTreeMap::new(), seqs: BTreeMap::new(), now: DAWN }
+        Self { store, heads: BTreeMap::new(), seqs: BTreeMap::new(), now: START_TIME }
     }
 
     /// Creates a room or a thread's room.
@@ -76,7 +76,7 @@ impl Talk {
                 None,
                 if parent.is_some() { RoomKind::Thread } else { RoomKind::Text },
                 name,
-                Timestamp(DAWN),
+                Timestamp(START_TIME),
             )
         };
         self.store.apply(&[Effect::PutRoom(Box::new(room))]).await.expect("a store in memory");
@@ -85,7 +85,7 @@ impl Talk {
 
     /// Creates or renames an account.
     pub(crate) async fn person(&self, id: UserId, name: &str, display: &str) {
-        let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(DAWN)) };
+        let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(START_TIME)) };
         self.store.apply(&[Effect::PutUser(Box::new(user))]).await.expect("a store in memory");
     }
 

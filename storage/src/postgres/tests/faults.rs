@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Polls `work` at most `times` times, pausing briefly in between, then cancels it.
-async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
+async fn cancel_after<T>(times: usize, work: impl Future<Output = T>) {
     let mut work = pin!(work);
     for poll in 0..times {
         if poll > 0 {
@@ -42,7 +42,7 @@ async fn resolution_of_cancelled_append_is_final() {
     for turn in 0..60 {
         let batch = messages(committed, 1 + turn % 2 * 30);
         let size = batch.shards[0].events.len() as u64;
-        give_up_after(turn as usize / 2 % 12, store.append(&batch)).await;
+        cancel_after(turn as usize / 2 % 12, store.append(&batch)).await;
         let said = store.resolve(&batch).await.expect("a read")[0];
         tokio::time::sleep(Duration::from_millis(2)).await;
         let now = head(&store).await;

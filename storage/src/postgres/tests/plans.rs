@@ -23,7 +23,7 @@ use crate::{
 
 /// The statements that may scan a whole table: a count for operators, and the list of events to empty when a store
 /// opens.
-const MAY: [&str; 2] = [
+const EXEMPT: [&str; 2] = [
     "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
@@ -172,7 +172,7 @@ async fn hot_statements_use_indexes_and_one_partition() {
         let plan = plan(&mut connection, statement).await;
         let (mut bad, mut partitions) = (Vec::new(), Vec::new());
         look(&plan, &mut bad, &mut partitions);
-        let allowed = MAY.contains(&statement.as_str());
+        let allowed = EXEMPT.contains(&statement.as_str());
         assert_eq!(bad.is_empty(), !allowed, "{statement}\n{bad:#?}\n{plan:#}");
         let most = if EVERY_PARTITION.iter().any(|part| statement.contains(part)) { 64 } else { 1 };
         assert!(partitions.len() <= most, "{statement}\nlooks at {} partitions", partitions.len());

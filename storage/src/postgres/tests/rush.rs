@@ -63,8 +63,8 @@ async fn cancelled_page_request_leaves_no_waiter() {
     store.append(&messages(0, 3)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");
     for _ in 0..3 {
-        let patience = std::time::Duration::from_millis(5);
-        tokio::time::timeout(patience, newest(&store)).await.expect_err("nobody answers");
+        let wait_limit = std::time::Duration::from_millis(5);
+        tokio::time::timeout(wait_limit, newest(&store)).await.expect_err("nobody answers");
     }
     drop(only);
     assert_eq!(newest(&store).await, 3);

@@ -18,29 +18,29 @@ use crate::{
 
 /// A fault in the proxy's open connections; later connections are unaffected.
 #[derive(Debug, Clone, Copy)]
-enum Fate {
+enum Fault {
     /// Clients see the connection close; the server sees nothing.
     Cut,
     /// Neither end sees anything, and nothing gets through.
-    Forgotten,
+    BlackHole,
 }
 
 /// A proxy for the server of `database`, and a store that connects through it, with `SHARD` activated.
-async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, PostgresStore) {
+async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, PostgresStore) {
     let (server, ours) = (database.url.options().first().get_port(), hubbub_tests::free_port());
     let listener = TcpListener::bind(("127.0.0.1", ours)).await.expect("a free port");
-    let (fate, _) = broadcast::channel(1);
-    let fates = fate.clone();
+    let (fault, _) = broadcast::channel(1);
+    let fates = fault.clone();
     tokio::spawn(async move {
         while let Ok((mut client, _)) = listener.accept().await {
-            let mut fate = fates.subscribe();
+            let mut fault = fates.subscribe();
             tokio::spawn(async move {
                 let mut server = TcpStream::connect(("127.0.0.1", server)).await.expect("the server answers");
-                let fate = tokio::select! {
+                let fault = tokio::select! {
                     _ = tokio::io::copy_bidirectional(&mut client, &mut server) => return,
-                    fate = fate.recv() => fate,
+                    fault = fault.recv() => fault,
                 };
-                let client = matches!(fate, Ok(Fate::Forgotten)).then_some(client);
+                let client = matches!(fault, Ok(Fault::BlackHole)).then_some(client);
                 std::future::pending::<()>().await;
                 drop((client, server));
             });
@@ -49,7 +49,7 @@ async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, Postgr
     let url = database.text.replace(&format!(":{server}/"), &format!(":{ours}/")).parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
-    (fate, store)
+    (fault, store)
 }
 
 async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
@@ -68,7 +68,7 @@ async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
 #[tokio::test]
 async fn disconnected_append_cannot_commit_after_resolve() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store) = store_behind_proxy(&database).await;
     let mut other = database.connect().await;
     other.execute("BEGIN; SELECT * FROM shard_fence FOR UPDATE").await.expect("a lock");
     let batch = messages(0, 1);
@@ -80,7 +80,7 @@ async fn disconnected_append_cannot_commit_after_resolve() {
     let waits =
         "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
     until(&mut watch, waits, 1).await;
-    fate.send(Fate::Cut).expect("the cable is there");
+    fault.send(Fault::Cut).expect("the cable is there");
     appending.await.expect("no panic").expect_err("its connection was cut");
     let resolving = {
         let (store, batch) = (store.clone(), batch.clone());
@@ -118,9 +118,9 @@ async fn opens_all(store: &PostgresStore) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn first_dead_connection_evicts_all_idle_ones() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fate.send(Fate::Forgotten).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the cable is there");
     let begun = Instant::now();
     store.secret_or("after", b"two").await.expect("a write");
     let wrote = begun.elapsed();
@@ -141,9 +141,9 @@ async fn first_dead_connection_evicts_all_idle_ones() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn request_recovers_from_connection_that_just_died() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fate.send(Fate::Forgotten).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the cable is there");
     let (begun, batch) = (Instant::now(), messages(1, 1));
     // On a slow machine it may have been idle long enough to be pinged.
     if store.append(&batch).await.is_err() {
@@ -159,7 +159,7 @@ async fn request_recovers_from_connection_that_just_died() {
 #[tokio::test]
 async fn slow_statement_is_not_treated_as_dead_connection() {
     let database = Database::fresh().await;
-    let (_fate, store) = store_by_cable(&database).await;
+    let (_fault, store) = store_behind_proxy(&database).await;
     let slow = crate::sql::statement::Statement::of("SELECT 7::bigint FROM pg_sleep(2.5)");
     let rows = crate::sql::Database::read(&store, "a slow one", slow).await.expect("a read");
     assert_eq!(rows.first().map(|row| row.get::<i64, _>(0)), Some(7));

@@ -13,11 +13,11 @@ use crate::postgres::{PostgresUrl, session::Session};
 /// Longest wait for other sessions: enough for the dump of a large database. The next start continues the upgrade.
 pub(super) const WAIT_MAX: Duration = Duration::from_hours(1);
 /// How often locks are polled. A transaction seen by two consecutive polls counts as long.
-const POLL_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Shorter waits are not logged.
 const NOTICE_AFTER: Duration = Duration::from_secs(1);
 /// How often a long wait is logged again.
-const NOTICE_EVERY: Duration = Duration::from_secs(30);
+const NOTICE_INTERVAL: Duration = Duration::from_secs(30);
 /// Maximum sessions per log line.
 const NAMED_MAX: usize = 5;
 
@@ -64,13 +64,13 @@ impl Wait {
             )));
         }
         self.notice(whom);
-        sleep(POLL_EVERY).await;
+        sleep(POLL_INTERVAL).await;
         Ok(())
     }
 
     fn notice(&mut self, whom: &str) {
         if Instant::now() >= self.next_notice {
-            self.next_notice = Instant::now() + NOTICE_EVERY;
+            self.next_notice = Instant::now() + NOTICE_INTERVAL;
             tracing::warn!("the upgrade of the store waits for {whom}; others can read and write meanwhile");
         }
     }
@@ -108,7 +108,7 @@ pub(super) async fn report_blockers(url: &PostgresUrl, pid: i32) -> Infallible {
             if !blockers.is_empty() {
                 wait.notice(&describe(&blockers));
             }
-            sleep(POLL_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
     std::future::pending().await

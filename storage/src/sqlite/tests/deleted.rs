@@ -40,7 +40,7 @@ fn events() -> Vec<NewEvent> {
 }
 
 /// Whether the secret is anywhere in the file.
-fn is_told(folder: &TempDir) -> bool {
+fn reveals_secret(folder: &TempDir) -> bool {
     let file = std::fs::read(folder.path().join("hubbub.sqlite")).expect("our file");
     file.windows(SECRET.len()).any(|window| window == SECRET.as_bytes())
 }
@@ -56,11 +56,11 @@ async fn deleted_text_is_erased_from_file() {
             let mut writer = store.writer.lock().await;
             let writer = writer.as_mut().expect("it is open").connection().await;
             sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)").execute(writer).await.expect("plain SQLite");
-            assert!(is_told(&folder));
+            assert!(reveals_secret(&folder));
         }
     }
     store.close().await;
-    assert!(!is_told(&folder));
+    assert!(!reveals_secret(&folder));
 }
 
 #[tokio::test]
@@ -95,5 +95,5 @@ async fn upgrade_redacts_previously_deleted_text() {
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(0, None)]);
     assert_eq!(store.room(THREAD).await.expect("a read").expect("a room").name, THREAD_NAME);
     store.close().await;
-    assert!(!is_told(&folder), "the rows are empty, too");
+    assert!(!reveals_secret(&folder), "the rows are empty, too");
 }

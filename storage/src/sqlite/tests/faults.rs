@@ -18,7 +18,7 @@ use crate::{
 const SIZES: [u64; 2] = [1, 50];
 
 /// Polls `work` at most `times` times, yielding to other tasks in between, then cancels it.
-async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
+async fn cancel_after<T>(times: usize, work: impl Future<Output = T>) {
     let mut work = pin!(work);
     for poll in 0..times {
         if poll > 0 {
@@ -39,7 +39,7 @@ async fn resolution_of_cancelled_append_is_final() {
     for turn in 0..72 {
         let size = SIZES[turn % 2];
         let batch = messages(committed, size);
-        give_up_after(turn / 2 % 12, store.append(&batch)).await;
+        cancel_after(turn / 2 % 12, store.append(&batch)).await;
         let said = store.resolve(&batch).await.expect("a read")[0];
         // Another write completes only after everything that was in flight.
         store.secret_or("after", b"all").await.expect("a write");

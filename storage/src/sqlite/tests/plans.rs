@@ -16,7 +16,7 @@ const READ_WHOLE: [&str; 7] = ["json_each", "wanted", "newest", "who", "found", 
 const WHOLE_ROOM: &str = "SEARCH message USING PRIMARY KEY (room_id=?)";
 /// Exempt statements: a count for operators, the newest seq (SQLite reads only the room's last row), and the pending
 /// redactions at startup.
-const MAY: [&str; 3] = [
+const EXEMPT: [&str; 3] = [
     "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT max(seq) FROM message WHERE room_id = ?",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
@@ -47,7 +47,7 @@ async fn hot_statements_avoid_full_scans() {
     assert!(planned.len() > 50, "only {} statements were seen", planned.len());
     for statement in planned {
         let whole = whole_reads(&store, statement).await;
-        let allowed = MAY.contains(&statement.as_str());
+        let allowed = EXEMPT.contains(&statement.as_str());
         assert_eq!(whole.is_empty(), !allowed, "{statement}\n{whole:#?}");
     }
 }

@@ -25,9 +25,9 @@ use crate::{
 
 /// How long a part waits for the receiver. A snapshot is not held open for a stalled one: the journal of the embedded
 /// store grows until it is closed.
-const TAKEN_WITHIN: Duration = Duration::from_secs(60);
+const SEND_TIMEOUT: Duration = Duration::from_secs(60);
 /// Digests per frame.
-const DIGESTS_AT_ONCE: usize = 10_000;
+const DIGESTS_PER_FRAME: usize = 10_000;
 
 /// Details about the node that the backup records and the store does not know.
 #[derive(Debug, Clone)]
@@ -186,7 +186,7 @@ async fn give_content(
 async fn give_digests(number: usize, digests: &Digests, to: &mpsc::Sender<Bytes>) -> Result<(), UnfinishedBackup> {
     let rows: Vec<Vec<Cell>> = digests.as_rows();
     // An empty table also gets a frame, which records that it is empty.
-    for some in rows.chunks(DIGESTS_AT_ONCE).chain(rows.is_empty().then_some(rows.as_slice())) {
+    for some in rows.chunks(DIGESTS_PER_FRAME).chain(rows.is_empty().then_some(rows.as_slice())) {
         give(to, frame(Kind::Digests, number, some)).await?;
     }
     Ok(())
@@ -201,6 +201,6 @@ fn frame(kind: Kind, table: usize, rows: &[Vec<Cell>]) -> Vec<u8> {
 }
 
 async fn give(to: &mpsc::Sender<Bytes>, bytes: Vec<u8>) -> Result<(), UnfinishedBackup> {
-    let given = tokio::time::timeout(TAKEN_WITHIN, to.send(bytes.into())).await;
+    let given = tokio::time::timeout(SEND_TIMEOUT, to.send(bytes.into())).await;
     given.ok().and_then(Result::ok).ok_or(UnfinishedBackup::NotTaken)
 }

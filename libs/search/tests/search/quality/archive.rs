@@ -51,13 +51,13 @@ pub(crate) struct Filters {
 
 /// Maps an archive's names to local ids.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
+pub(crate) struct LocalIds {
     pub(super) rooms: HashMap<String, RoomId>,
     pub(super) ids: HashMap<(RoomId, Seq), String>,
     users: HashMap<String, UserId>,
 }
 
-impl Told {
+impl LocalIds {
     pub(super) fn filters(&self, filters: &Filters) -> Vec<Filter> {
         let kinds = [
             filters.room.as_ref().map(|room| FilterKind::In(self.rooms[room])),
@@ -78,8 +78,8 @@ impl Archive {
     }
 
     /// Replays the archive like an import: a thread's first message goes to the room, and its replies to the thread.
-    pub(super) async fn tell(&self, talk: &mut Talk) -> Told {
-        let (mut told, mut threads) = (Told::default(), HashMap::new());
+    pub(super) async fn tell(&self, talk: &mut Talk) -> LocalIds {
+        let (mut told, mut threads) = (LocalIds::default(), HashMap::new());
         let (mut seqs, mut next): (HashMap<RoomId, Seq>, u64) = (HashMap::new(), 0);
         let mut happenings: Vec<Happening> = Vec::new();
         for line in &self.lines {
