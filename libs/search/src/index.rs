@@ -108,7 +108,7 @@ impl Index {
         let current = folder.join(schema::FORMAT.to_string());
         fs::create_dir_all(&current)?;
         for other in indexes_in(folder)?.into_iter().filter(|index| *index != current) {
-            tracing::info!(folder = %other.display(), "removing a search index of another format; it is made anew");
+            tracing::info!(folder = %other.display(), "replacing a search index that has another format");
             fs::remove_dir_all(other)?;
         }
         let (schema, fields) = Fields::schema();

@@ -196,7 +196,7 @@ impl Searcher {
             Ok(Err(error)) => error.to_string(),
             Err(panic) => panic.to_string(),
         };
-        tracing::error!(%error, "a search failed; the index is checked for damage");
+        tracing::error!(%error, "a search failed; checking the index for damage");
         self.0.follower.suspect();
         Err(SearchError::Unavailable("the search index cannot be read now".into()))
     }

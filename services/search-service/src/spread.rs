@@ -165,7 +165,7 @@ impl SearchService {
         let bits = self.placement.shard_bits();
         let shards = partitions.into_iter().map(|partition| shards_of(partition, bits)).collect();
         let found = searcher.search(Request { shards, ..request }).await;
-        found.inspect_err(|error| tracing::debug!(%error, "a search was not carried out")).ok()
+        found.inspect_err(|error| tracing::debug!(%error, "a local search failed")).ok()
     }
 
     /// Handles a request from another node.
@@ -209,7 +209,7 @@ fn refused(error: &SearchError) -> Refusal {
     match error {
         SearchError::Busy => busy(),
         SearchError::Unavailable(why) => {
-            tracing::warn!(error = why, "a search came to nothing");
+            tracing::warn!(error = why, "a search failed");
             not_ready()
         }
     }

@@ -139,7 +139,7 @@ impl RedisCache {
         match timeout(RESPONSE_TIMEOUT, request.ask::<T>(&mut manager)).await {
             Ok(Ok(answer)) => {
                 if self.breaker.lock().answered(decision) {
-                    tracing::info!(redis = %self.url, "Redis answers again");
+                    tracing::info!(redis = %self.url, "Redis is reachable again");
                 }
                 Some(answer)
             }

@@ -70,7 +70,7 @@ async fn bucket_usage_accumulates_up_to_capacity(cache: &dyn HintCache) {
         cache.add_usage(&[usage("ada", 20_000, 60_000)]).await.expect("counted");
     }
     let left = cache.add_usage(&[usage("ada", 20_000, 60_000)]).await.expect("counted");
-    assert!(near(left[0], 80_000), "over the brim by one cost: {left:?}");
+    assert!(near(left[0], 80_000), "capacity is exceeded by one cost: {left:?}");
     assert_eq!(cache.add_usage(&[]).await, Some(Vec::new()));
 }
 

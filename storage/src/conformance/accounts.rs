@@ -162,7 +162,7 @@ pub async fn concurrent_secret_creation_yields_one_value(store: Arc<dyn Store>) 
     let first = &secrets[0];
     assert!(secrets.iter().all(|secret| secret == first), "{secrets:?}");
     assert_eq!(store.secret("signing").await.expect("a read").as_ref(), Some(first));
-    assert_eq!(store.secret("mail").await.expect("a read"), None, "a look keeps nothing");
+    assert_eq!(store.secret("mail").await.expect("a read"), None, "a read must store nothing");
     let kept = store.secret_or("signing", b"other").await.expect("a read");
     assert_eq!(kept, *first);
     let other = store.secret_or("mail", b"").await.expect("a write");

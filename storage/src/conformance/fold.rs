@@ -174,7 +174,7 @@ pub async fn pins_are_listed_oldest_pin_first(store: Arc<dyn Store>) {
     owner.put(ROOM, ADA, deletes(Seq(4))).await;
     assert_eq!(listed().await, [2, 1, 6, 5]);
     owner.put(ROOM, ADA, purges(Some(BOB), 1, 2)).await;
-    assert_eq!(listed().await, [2, 1, 6, 5], "a purge of another's");
+    assert_eq!(listed().await, [2, 1, 6, 5], "a purge of another user's messages");
     owner.put(ROOM, ADA, purges(Some(ADA), 1, 2)).await;
     assert_eq!(listed().await, [6, 5]);
     assert_folded(&owner, ROOM).await;

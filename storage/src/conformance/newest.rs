@@ -40,7 +40,7 @@ pub async fn newest_returns_last_two_distinct_authors(store: Arc<dyn Store>) {
     }
     assert_eq!(told().await[0], newest(10, EVE, 2));
     owner.put(ROOM, ADA, EventBody::MessagesPurged { user: Some(EVE), from: Seq(1), to: Seq(10) }).await;
-    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are no news");
+    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are not unread");
     assert_eq!(store.newest(&[]).await.expect("a read"), []);
 }
 

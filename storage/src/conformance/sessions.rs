@@ -78,7 +78,7 @@ pub async fn ending_all_sessions_spares_kept_ones(store: Arc<dyn Store>) {
         standing.iter().map(|session| session.id).collect::<Vec<_>>()
     };
     assert_eq!(standing().await, [token.id, PHONE, LAPTOP], "one is over");
-    assert_eq!(end(Some(PHONE), false, 60).await, [LAPTOP], "told are those that could be in use");
+    assert_eq!(end(Some(PHONE), false, 60).await, [LAPTOP], "only sessions that were still valid are returned");
     assert_eq!(standing().await, [token.id, PHONE]);
     assert_eq!(end(None, true, 70).await, [PHONE, token.id]);
     assert_eq!(end(None, true, 80).await, []);
@@ -95,7 +95,7 @@ pub async fn only_current_refresh_token_rotates(store: Arc<dyn Store>) {
         let answer = store.rotate_session(PHONE, &old, &new, now, until, Some("192.0.2.7")).await;
         answer.expect("a write")
     };
-    assert!(!rotate(9, 2, 50).await, "a token that never was");
+    assert!(!rotate(9, 2, 50).await, "an unknown token");
     assert!(rotate(1, 2, 100).await);
     let wanted = Session {
         refresh_hash: [2; 32],

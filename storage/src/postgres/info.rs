@@ -73,10 +73,10 @@ mod tests {
     #[tokio::test]
     async fn info_reports_durability_clock_and_schema() {
         let database = Database::bare().await;
-        let before = PostgresStore::inspect(&database.url).await.expect("a look");
+        let before = PostgresStore::inspect(&database.url).await.expect("an inspection");
         assert_eq!((before.schema, before.schema_known), (0, SCHEMA_VERSION));
-        let again = PostgresStore::inspect(&database.url).await.expect("a look");
-        assert_eq!(again.schema, 0, "a look makes no tables");
+        let again = PostgresStore::inspect(&database.url).await.expect("an inspection");
+        assert_eq!(again.schema, 0, "inspecting must not create tables");
 
         let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("a store opens");
         let info = store.info().await.expect("a read");
@@ -85,8 +85,8 @@ mod tests {
         let Durability::Postgres { synchronous_commit, synchronous_standby_names, .. } = info.durability else {
             panic!("{:?}", info.durability)
         };
-        assert_eq!(synchronous_commit, "on", "sessions raise what the server says");
-        assert_eq!(synchronous_standby_names, "", "the test's server stands alone");
+        assert_eq!(synchronous_commit, "on", "sessions override a weaker server setting");
+        assert_eq!(synchronous_standby_names, "", "the test server has no standby");
         store.probe_write().await.expect("a write");
         store.close().await;
     }

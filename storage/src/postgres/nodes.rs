@@ -46,7 +46,8 @@ mod tests {
     #[tokio::test]
     async fn connected_nodes_are_scoped_to_schema() {
         let database = Database::fresh().await;
-        let nodes = async |url: &PostgresUrl| PostgresStore::connected_nodes(url).await.expect("a look").len();
+        let nodes =
+            async |url: &PostgresUrl| PostgresStore::connected_nodes(url).await.expect("an inspection").len();
         assert_eq!(nodes(&database.url).await, 0);
         let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("a store opens");
         store.secret("key").await.expect("a read");

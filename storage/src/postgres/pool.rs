@@ -307,7 +307,7 @@ impl Inner {
                 Err(error) => {
                     // Even if the server does not let us terminate our own sessions, the statement timeout ends
                     // them, and the fence keeps appends safe until then.
-                    tracing::warn!(%error, "could not end what lost connections left at work");
+                    tracing::warn!(%error, "could not terminate the sessions of lost connections");
                     Vec::new()
                 }
             };

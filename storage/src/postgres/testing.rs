@@ -42,7 +42,7 @@ async fn admin() -> PgConnection {
 }
 
 async fn run(connection: &mut PgConnection, sql: String) {
-    connection.execute(sqlx::raw_sql(AssertSqlSafe(sql))).await.expect("the server obeys");
+    connection.execute(sqlx::raw_sql(AssertSqlSafe(sql))).await.expect("the statement succeeds");
 }
 
 /// A name that no other test has.

@@ -154,7 +154,7 @@ mod tests {
             "postgres://ada:secret@/x?password=secret",
             "postgres://ada:a?secret@host/x",
         ] {
-            let refusal = text.parse::<PostgresUrl>().expect_err("no URL of ours");
+            let refusal = text.parse::<PostgresUrl>().expect_err("an invalid URL");
             assert!(!refusal.contains("secret"), "{refusal}");
         }
     }

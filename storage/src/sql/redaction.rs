@@ -67,7 +67,7 @@ pub(crate) async fn redact_earlier_deletions<D: Database>(database: &D) -> Resul
             return Ok(());
         }
         if done == 0 {
-            tracing::info!("taking the texts of deleted messages out of the store: once, after this update");
+            tracing::info!("erasing the text of deleted messages (once, after this upgrade)");
         }
         let mut changes = Vec::new();
         for row in &deletions {

@@ -70,7 +70,7 @@ pub(crate) async fn counts<D: Database + LogStore>(
     if !grown.is_empty()
         && let Err(error) = database.write("tallies", grown).await
     {
-        tracing::warn!(error = %ErrorChain(&error), "could not keep how many messages rooms have");
+        tracing::warn!(error = %ErrorChain(&error), "could not store the message counts of rooms");
     }
     Ok(counts)
 }

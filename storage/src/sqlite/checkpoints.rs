@@ -35,7 +35,7 @@ impl Checkpoints {
         let this = Arc::clone(self);
         tokio::spawn(async move {
             if let Err(error) = this.run().await {
-                tracing::debug!(%error, "a checkpoint is left to the writer");
+                tracing::debug!(%error, "a background checkpoint failed; the writer will checkpoint instead");
             }
         });
     }

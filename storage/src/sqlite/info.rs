@@ -68,7 +68,7 @@ mod tests {
     async fn info_reports_durability_and_schema() {
         let folder = TempDir::new().expect("a temporary folder");
         let file = folder.path().join("hubbub.sqlite");
-        assert!(SqliteStore::inspect(&file).await.is_err(), "a look makes no store");
+        assert!(SqliteStore::inspect(&file).await.is_err(), "inspecting must not create a store");
         assert!(!file.exists());
         let store = SqliteStore::open(&file).await.expect("a fresh store opens");
         let wanted = StoreInfo {
@@ -81,6 +81,6 @@ mod tests {
         store.probe_write().await.expect("a write");
         store.close().await;
         store.probe_write().await.expect_err("it is closed");
-        assert_eq!(SqliteStore::inspect(&file).await.expect("a look"), wanted);
+        assert_eq!(SqliteStore::inspect(&file).await.expect("an inspection"), wanted);
     }
 }

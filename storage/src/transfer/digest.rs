@@ -92,7 +92,7 @@ mod tests {
         let (one, two) = ([text("a"), text("bc")], [text("ab"), text("c")]);
         assert_eq!(of(&[&one, &two]), of(&[&two, &one]));
         assert_ne!(of(&[&one]), of(&[&two]), "where one value ends matters");
-        assert_ne!(of(&[&[Cell::Text(None)]]), of(&[&[text("")]]), "nothing is not empty");
+        assert_ne!(of(&[&[Cell::Text(None)]]), of(&[&[text("")]]), "null differs from empty");
         assert_ne!(of(&[&[Cell::Number(Some(1))]]), of(&[&[Cell::Number(Some(2))]]));
     }
 }

@@ -56,7 +56,7 @@ async fn transfer_copies_every_row() {
     let (moved, steps) = moved(&store, &target).await.expect("it is moved");
     assert_eq!(moved.rooms, 1);
     assert!(moved.rows >= TABLES.len() as u64, "{moved:?}");
-    let last = steps.last().expect("it tells how far it is");
+    let last = steps.last().expect("progress is reported");
     assert_eq!((last.done, last.total), (moved.rows * 2, moved.rows * 2));
     let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("it is not empty any more");
     assert!(matches!(refused, TransferError::NotEmpty(_)), "{refused}");
@@ -72,7 +72,7 @@ async fn corrupting_target_rolls_back_transfer() {
                   BEGIN NEW.body := NEW.body || '\\x00'::bytea; RETURN NEW; END $$; \
                   CREATE TRIGGER garble BEFORE INSERT ON message FOR EACH ROW EXECUTE FUNCTION garble()";
     target.connect().await.execute(garble).await.expect("a trigger");
-    let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("it came out different");
+    let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("verification fails");
     assert!(refused.to_string().starts_with("the log of room "), "{refused}");
     let row = target.connect().await.fetch_one("SELECT count(*) FROM user_account").await.expect("a count");
     assert_eq!(row.get::<i64, _>(0), 0, "nothing was moved");

@@ -48,7 +48,7 @@ impl Committer {
     /// Opens the index, or replaces it with an empty one if that fails.
     pub(super) fn open(&self) -> tantivy::Result<(Segments, Watermarks)> {
         self.try_open().or_else(|error| {
-            tracing::warn!(%error, "the search index cannot be opened; it is made anew");
+            tracing::warn!(%error, "cannot open the search index; rebuilding it");
             self.reset_index()
         })
     }
@@ -122,7 +122,7 @@ impl Committer {
         match index.damaged_files() {
             Ok(files) if files.is_empty() => false,
             damaged => {
-                tracing::warn!(?damaged, "the search index is damaged; it is made anew");
+                tracing::warn!(?damaged, "the search index is damaged; rebuilding it");
                 true
             }
         }

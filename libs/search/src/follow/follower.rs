@@ -210,7 +210,7 @@ impl Follower {
         let text = format!("the search index cannot be written: {error}");
         let mut failure = self.failure.lock();
         if failure.is_none() {
-            tracing::error!(%error, "the search index cannot be written; messages that come now are found later");
+            tracing::error!(%error, "cannot write the search index; indexing of new messages is delayed");
         }
         *failure = Some(text);
     }

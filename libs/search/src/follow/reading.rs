@@ -130,7 +130,7 @@ impl Follower {
 
     /// Forgets a shard whose log no longer matches what was read, because it was restored from a backup.
     fn read_again(&self, shard: ShardId) {
-        tracing::info!(shard = %shard, "the log of a shard is another one than was indexed; reading it again");
+        tracing::info!(shard = %shard, "a shard's log no longer matches the index; reindexing it");
         let mut shards = self.shards.lock();
         shards.forget(shard);
         Arc::make_mut(&mut self.view.lock().tail).forget(shard, self.bits);

@@ -177,7 +177,7 @@ impl Follower {
         if outcome.is_err() {
             let committer = self.committer.clone();
             if self.writing.run(move || committer.is_deleted()).await == Some(true) {
-                tracing::warn!("the search index was deleted; it is made anew");
+                tracing::warn!("the search index was deleted; rebuilding it");
                 self.reset_index();
             }
         }

@@ -134,7 +134,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
     [&foreign, &older].into_iter().for_each(|folder| fs::create_dir(folder).expect("a folder"));
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 50);
-    assert!(!older.exists(), "an older form is of no more use");
+    assert!(!older.exists(), "an index in an older format is removed");
     searcher.close().await;
     talk.happen(room, ANA, said("wave goodbye", None)).await;
     let damages: [fn(&std::path::Path); 4] = [
@@ -284,7 +284,7 @@ async fn completions_and_corrections_use_only_readable_messages() {
             let marks = Highlighter::new(&request.query, &found.corrections);
             assert_eq!(marks.ranges("We refactored the harbour"), [[18, 25]]);
             let request = Request::new(query("harpoom"), [room].into_iter().collect(), 10);
-            assert!(find(&searcher, &request).await.corrections.is_empty(), "the word stands in another room");
+            assert!(find(&searcher, &request).await.corrections.is_empty(), "the word occurs only in another room");
         }
         searcher.close().await;
     }
@@ -296,7 +296,7 @@ async fn degenerate_queries_return_no_hits() {
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said("the tide", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
-    assert_eq!(seqs(&searcher, "the", room).await, [1], "nothing but a small word");
+    assert_eq!(seqs(&searcher, "the", room).await, [1], "only a stop word");
     let long = "潮".repeat(1_000);
     for text in ["!!! ???", "OR OR", "", "\u{0}\u{7}", "\"\"", "*", &long, &"a".repeat(1_000), &"x-".repeat(500)] {
         assert_eq!(seqs(&searcher, text, room).await, Vec::<u64>::new(), "{text}");

@@ -145,7 +145,7 @@ async fn read_only_server_is_reported_then_recovers() {
     let set = |on: &str| format!("ALTER DATABASE {name} SET default_transaction_read_only = {on}");
     let mut admin = PgConnection::connect(&database.text).await.expect("plain PostgreSQL");
     let run = async |sql: String, admin: &mut PgConnection| {
-        admin.execute(sqlx::raw_sql(sqlx::AssertSqlSafe(sql))).await.expect("obeys");
+        admin.execute(sqlx::raw_sql(sqlx::AssertSqlSafe(sql))).await.expect("the statement succeeds");
     };
     run(set("on"), &mut admin).await;
     // Only new sessions pick up the new setting.
@@ -159,7 +159,7 @@ async fn read_only_server_is_reported_then_recovers() {
         said = crate::ErrorChain(&error).to_string();
     }
     assert!(said.contains("read-only"), "{said}");
-    store.check_writes().await.expect_err("health says so, too");
+    store.check_writes().await.expect_err("the health check fails too");
     run("SET default_transaction_read_only = off".to_owned(), &mut admin).await;
     run(set("off"), &mut admin).await;
     run(end.to_owned(), &mut admin).await;

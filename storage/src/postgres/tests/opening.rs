@@ -134,7 +134,7 @@ async fn failed_migration_rolls_back_and_can_be_retried() {
     let kept = sqlx::query("SELECT number FROM kept WHERE more IS NULL").fetch_all(&mut other.connection).await;
     assert_eq!(kept.expect("rows").len(), 1);
     let half = sqlx::query("SELECT to_regclass('half') IS NULL").fetch_one(&mut other.connection).await;
-    assert!(sqlx::Row::get::<bool, _>(&half.expect("a row"), 0), "a half step is there");
+    assert!(sqlx::Row::get::<bool, _>(&half.expect("a row"), 0), "a migration was partly applied");
 }
 
 #[tokio::test]
@@ -144,7 +144,7 @@ async fn upgrade_redacts_previously_deleted_text() {
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
     upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..1])
         .await
-        .expect("the steps of then");
+        .expect("the earlier migrations");
     let (target, room) = (Seq(1), RoomId::from_raw(5_001));
     let created = MessageContent { text: format!("it is {SECRET}"), ..MessageContent::default() };
     let bodies = [
@@ -168,7 +168,7 @@ async fn upgrade_redacts_previously_deleted_text() {
     assert_eq!(store.events(ROOM, Seq(0), 10).await.expect("a read").len(), 3);
     let told = "SELECT count(*) FROM message WHERE position('SWORDFISH'::bytea IN body) > 0";
     let told = sqlx::query(told).fetch_one(&mut old.connection).await.expect("a count");
-    assert_eq!(sqlx::Row::get::<i64, _>(&told, 0), 0, "rows have the words still");
+    assert_eq!(sqlx::Row::get::<i64, _>(&told, 0), 0, "rows still contain the text");
     assert_eq!(store.room(room).await.expect("a read").expect("a room").name, THREAD_NAME);
 }
 
@@ -181,7 +181,7 @@ async fn previous_release_can_write_sessions_after_upgrade() {
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
     upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..2])
         .await
-        .expect("the steps of then");
+        .expect("the earlier migrations");
     sqlx::query(WRITE).bind(7_i64).execute(&mut old.connection).await.expect("a row");
     let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("an old store opens");
     sqlx::query(WRITE).bind(8_i64).execute(&mut old.connection).await.expect("the same statement, prepared before");

@@ -68,7 +68,7 @@ async fn cancelled_page_request_leaves_no_waiter() {
     }
     drop(only);
     assert_eq!(newest(&store).await, 3);
-    assert!(!store.pages.has_waiters(), "a page nobody waits for is on the list");
+    assert!(!store.pages.has_waiters(), "a cancelled request is still queued");
 }
 
 #[tokio::test]
@@ -90,7 +90,7 @@ async fn connections_are_bounded_and_counted() {
     }
     asking.join_all().await;
     let [lanes, readers, writers] = store.pools()[..] else { panic!("three kinds") };
-    assert_eq!((lanes.max, lanes.open), (2, 0), "no append yet, and none is open for nothing");
+    assert_eq!((lanes.max, lanes.open), (2, 0), "lanes connect only on first use");
     assert_eq!((readers.max, readers.open, readers.idle), (3, 3, 3), "{readers:?}");
     assert!(readers.waits >= 30, "{readers:?}");
     assert_eq!((writers.max, writers.open, writers.lost), (1, 1, 0));

@@ -40,12 +40,12 @@ async fn message_is_invisible_until_synchronous_standby_has_it() {
     let stored = head(&store).await;
     let batch = messages(stored, 1);
     for _ in 0..2 {
-        store.resolve(&batch).await.expect_err("nobody knows yet");
+        store.resolve(&batch).await.expect_err("the outcome is still unknown");
         let events = store.events(ROOM, Seq(stored), 9).await.expect("a read");
-        assert_eq!(events.len(), 0, "it can be read, and its standby does not have it");
-        assert_eq!(server.sql(WAITS), "1", "it waits no more");
+        assert_eq!(events.len(), 0, "the message is visible before the standby has it");
+        assert_eq!(server.sql(WAITS), "1", "the session stopped waiting for the standby");
     }
-    let health = store.check_writes().await.expect_err("it takes nothing");
+    let health = store.check_writes().await.expect_err("writes are blocked");
     assert!(ErrorChain(&health).to_string().contains("standby"), "{health}");
 
     follows(&server, "");

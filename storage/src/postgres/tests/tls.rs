@@ -62,6 +62,6 @@ async fn connections_honour_sslmode() {
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name LIKE 'hubbub %'",
         );
     }
-    let store = open(&url("sslmode=disable")).await.expect("who does not ask for TLS is served without");
+    let store = open(&url("sslmode=disable")).await.expect("a connection without TLS");
     store.close().await;
 }

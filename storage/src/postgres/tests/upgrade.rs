@@ -67,7 +67,7 @@ async fn index_build_allows_appends_and_resumes_after_interruption() {
     released.execute(&mut writer).await.expect("a lock");
 
     PostgresStore::upgrade(&database.url).await.expect("the rest");
-    assert_eq!(PostgresStore::inspect(&database.url).await.expect("a look").schema, SCHEMA_VERSION);
+    assert_eq!(PostgresStore::inspect(&database.url).await.expect("an inspection").schema, SCHEMA_VERSION);
     assert_eq!(indexes(&database).await, indexes(&Database::fresh().await).await);
 }
 
@@ -77,7 +77,7 @@ async fn upgrade_moves_non_credentials_to_own_tables() {
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
     upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..10])
         .await
-        .expect("the steps of then");
+        .expect("the earlier migrations");
     old.connection.execute(OLD_CREDENTIALS).await.expect("rows");
     PostgresStore::upgrade(&database.url).await.expect("the rest");
     let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("it opens");

@@ -80,7 +80,7 @@ async fn disconnected_append_cannot_commit_after_resolve() {
     let waits =
         "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
     until(&mut watch, waits, 1).await;
-    fault.send(Fault::Cut).expect("the cable is there");
+    fault.send(Fault::Cut).expect("the proxy is running");
     appending.await.expect("no panic").expect_err("its connection was cut");
     let resolving = {
         let (store, batch) = (store.clone(), batch.clone());
@@ -95,11 +95,11 @@ async fn disconnected_append_cannot_commit_after_resolve() {
     .await;
     let waiting = sqlx::query(waits).fetch_one(&mut watch).await.expect("a row");
     assert_eq!(waiting.get::<i64, _>(0), 1, "the append still waits for the lock");
-    other.execute("COMMIT").await.expect("the lock is let go");
+    other.execute("COMMIT").await.expect("the lock is released");
     let said = resolving.await.expect("no panic").expect("a read")[0];
     assert_eq!(said, AppendOutcome::Conflict { head: Default::default() });
     tokio::time::sleep(Duration::from_millis(200)).await;
-    assert_eq!(head(&store).await, 0, "it landed after all");
+    assert_eq!(head(&store).await, 0, "the append committed late");
     assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
 }
 
@@ -120,7 +120,7 @@ async fn first_dead_connection_evicts_all_idle_ones() {
     let database = Database::fresh().await;
     let (fault, store) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fault.send(Fault::BlackHole).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the proxy is running");
     let begun = Instant::now();
     store.secret_or("after", b"two").await.expect("a write");
     let wrote = begun.elapsed();
@@ -134,7 +134,7 @@ async fn first_dead_connection_evicts_all_idle_ones() {
         appended - wrote < Duration::from_millis(1_900),
         "each found out for itself: {wrote:?}, {read:?}, {appended:?}"
     );
-    assert_eq!(store.readers.status().open, 1, "dead ones are still kept");
+    assert_eq!(store.readers.status().open, 1, "dead connections are still pooled");
 }
 
 /// A connection that has just responded is not pinged, so its death only shows when a response fails to arrive.
@@ -143,7 +143,7 @@ async fn request_recovers_from_connection_that_just_died() {
     let database = Database::fresh().await;
     let (fault, store) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fault.send(Fault::BlackHole).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the proxy is running");
     let (begun, batch) = (Instant::now(), messages(1, 1));
     // On a slow machine it may have been idle long enough to be pinged.
     if store.append(&batch).await.is_err() {

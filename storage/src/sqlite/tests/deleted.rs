@@ -68,7 +68,7 @@ async fn upgrade_redacts_previously_deleted_text() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");
-    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..3]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..3]).await.expect("the earlier migrations");
     for event in events() {
         let insert = "INSERT INTO message (room_id, seq, shard_id, shard_seq, sender, kind, ts, target, body) \
                       VALUES (?, ?, 7, ?, ?, ?, ?, ?, ?)";

@@ -117,7 +117,7 @@ async fn upgraded_sessions_stay_valid_and_are_not_api_tokens() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = raw(&file).await;
-    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..4]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..4]).await.expect("the earlier migrations");
     sqlx::raw_sql(OLD_SESSION).execute(&mut old).await.expect("a row");
     old.close().await.expect("it closes");
     let store = SqliteStore::open(&file).await.expect("an old file opens");
@@ -144,7 +144,7 @@ async fn store_files_are_not_world_readable() {
     // Earlier releases left the file like this.
     open_to_all(&file);
     let _store = SqliteStore::open(&file).await.expect("it opens again");
-    assert_eq!(modes()[0], 0o750, "what its group may do is left as it is");
+    assert_eq!(modes()[0], 0o750, "group permissions are unchanged");
 }
 
 #[tokio::test]
@@ -152,7 +152,7 @@ async fn upgrade_moves_non_credentials_to_own_tables() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");
-    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..12]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..12]).await.expect("the earlier migrations");
     sqlx::raw_sql(OLD_CREDENTIALS).execute(&mut old).await.expect("rows");
     old.close().await.expect("it closes");
     check_old_credentials(&SqliteStore::open(&file).await.expect("an old file opens")).await;

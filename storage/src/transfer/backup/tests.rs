@@ -97,7 +97,7 @@ async fn backup_excludes_writes_after_snapshot() {
     let (store, folder) = embedded().await;
     store.secret_or("before", b"1").await.expect("a write");
     let snapshot = store.snapshot().await.expect("a read").expect("it is kept on disk");
-    store.secret_or("after", b"1").await.expect("nobody is held up");
+    store.secret_or("after", b"1").await.expect("writers are not blocked");
     let file = folder.path().join("again.sqlite");
     restored(&written(snapshot).await, RestoreTarget::File(&file)).await.expect("a new file");
     let again = SqliteStore::open(&file).await.expect("it opens");

@@ -41,7 +41,7 @@ impl Postgres {
     }
 
     async fn run(&mut self, sql: &'static str) {
-        self.connection.execute(sqlx::raw_sql(sql)).await.expect("the server obeys");
+        self.connection.execute(sqlx::raw_sql(sql)).await.expect("the statement succeeds");
     }
 
     /// The top results, best first. Filters are not supported.
@@ -56,7 +56,7 @@ impl Postgres {
     }
 
     pub(super) async fn close(self) {
-        self.connection.close().await.expect("the server says goodbye");
+        self.connection.close().await.expect("the connection closes cleanly");
         sql(shared(), &format!("DROP DATABASE {}", self.name));
     }
 }
