@@ -64,6 +64,7 @@ pub struct RedisCache {
     manager: RwLock<ConnectionManager>,
     sealer: Sealer,
     prefix: String,
+    response_timeout: Duration,
     begun: Instant,
     breaker: Mutex<Breaker>,
     calls: Arc<Semaphore>,
@@ -95,10 +96,19 @@ impl RedisCache {
     /// # Errors
     /// A sentence, when the driver refuses the URL.
     pub fn new(url: RedisUrl, cluster: &str, secret: &[u8]) -> Result<Self, String> {
+        Self::with_timeout(url, cluster, secret, RESPONSE_TIMEOUT)
+    }
+
+    pub(super) fn with_timeout(
+        url: RedisUrl,
+        cluster: &str,
+        secret: &[u8],
+        response_timeout: Duration,
+    ) -> Result<Self, String> {
         // The driver's error may quote the URL.
         let refused = |_: RedisError| format!("no client can be made for {url}: check its URL");
         let client = Client::open(url.info().clone()).map_err(refused)?;
-        let manager = RwLock::new(connects(&client).map_err(refused)?);
+        let manager = RwLock::new(connection_manager(&client, response_timeout).map_err(refused)?);
         let sealer = Sealer::new(secret);
         let prefix = format!("hubbub:{cluster}:{}:", sealer.hidden(b"installation"));
         Ok(Self {
@@ -107,6 +117,7 @@ impl RedisCache {
             manager,
             sealer,
             prefix,
+            response_timeout,
             begun: Instant::now(),
             breaker: Mutex::default(),
             calls: Arc::new(Semaphore::new(CALLS_MAX)),
@@ -136,7 +147,7 @@ impl RedisCache {
             return None;
         }
         let mut manager = self.manager.read().clone();
-        match timeout(RESPONSE_TIMEOUT, request.ask::<T>(&mut manager)).await {
+        match timeout(self.response_timeout, request.ask::<T>(&mut manager)).await {
             Ok(Ok(answer)) => {
                 if self.breaker.lock().answered(decision) {
                     tracing::info!(redis = %self.url, "Redis is reachable again");
@@ -146,11 +157,11 @@ impl RedisCache {
             Ok(Err(error)) => self.failed(decision, &error.to_string()),
             Err(_) => {
                 if decision == Decision::Probe
-                    && let Ok(fresh) = connects(&self.client)
+                    && let Ok(fresh) = connection_manager(&self.client, self.response_timeout)
                 {
                     *self.manager.write() = fresh;
                 }
-                self.failed(decision, &format!("no answer within {} ms", RESPONSE_TIMEOUT.as_millis()))
+                self.failed(decision, &format!("no answer within {} ms", self.response_timeout.as_millis()))
             }
         }
     }
@@ -164,9 +175,9 @@ impl RedisCache {
     }
 }
 
-fn connects(client: &Client) -> Result<ConnectionManager, RedisError> {
+fn connection_manager(client: &Client, response_timeout: Duration) -> Result<ConnectionManager, RedisError> {
     let config = ConnectionManagerConfig::new()
-        .set_response_timeout(Some(RESPONSE_TIMEOUT))
+        .set_response_timeout(Some(response_timeout))
         .set_connection_timeout(Some(CONNECT_TIMEOUT))
         .set_number_of_retries(CONNECT_TRIES)
         .set_max_delay(CONNECT_TIMEOUT)
@@ -247,7 +258,8 @@ impl HintCache for RedisCache {
     async fn probe(&self) -> Result<Duration, String> {
         let begun = Instant::now();
         // Over a new connection: the shared one may be from before a restart of the server.
-        let mut manager = connects(&self.client).map_err(|error| error.to_string())?;
+        let mut manager =
+            connection_manager(&self.client, self.response_timeout).map_err(|error| error.to_string())?;
         let mut command = Cmd::new();
         command.arg("PING");
         match timeout(PROBE_TIMEOUT, Request::One(&command).ask::<String>(&mut manager)).await {

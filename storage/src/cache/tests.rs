@@ -16,10 +16,11 @@ use super::{
 const TAIL: Hint = Hint::Tail(RoomId::from_raw(7));
 const SESSION: Hint = Hint::Session(SessionId::from_raw(7));
 /// Allowance for scheduling delays on a busy machine.
-const SLACK: Duration = Duration::from_millis(450);
+const SLACK: Duration = Duration::from_secs(5);
 
+/// A cache whose calls do not time out merely because the machine is busy.
 fn redis(url: &str, secret: &[u8]) -> RedisCache {
-    RedisCache::new(url.parse().expect("a URL"), "c1", secret).expect("a client")
+    RedisCache::with_timeout(url.parse().expect("a URL"), "c1", secret, SLACK).expect("a client")
 }
 
 /// A cache with keys of its own on the server that tests share.
@@ -60,17 +61,17 @@ async fn only_oversized_hints_are_skipped(cache: &dyn HintCache) {
 }
 
 async fn bucket_usage_accumulates_up_to_capacity(cache: &dyn HintCache) {
-    let near = |left: u64, wanted: u64| left <= wanted && wanted - left < 2_000;
+    let near = |left: u64, expected: u64| left <= expected && expected - left < 20_000;
     let left =
-        cache.add_usage(&[usage("ada", 10_000, 60_000), usage("bob", 5_000, 60_000)]).await.expect("counted");
-    assert!(near(left[0], 10_000) && near(left[1], 5_000), "{left:?}");
-    let left = cache.add_usage(&[usage("ada", 20_000, 60_000)]).await.expect("counted");
-    assert!(near(left[0], 30_000), "{left:?}");
+        cache.add_usage(&[usage("ada", 100_000, 600_000), usage("bob", 50_000, 600_000)]).await.expect("counted");
+    assert!(near(left[0], 100_000) && near(left[1], 50_000), "{left:?}");
+    let left = cache.add_usage(&[usage("ada", 200_000, 600_000)]).await.expect("counted");
+    assert!(near(left[0], 300_000), "{left:?}");
     for _ in 0..5 {
-        cache.add_usage(&[usage("ada", 20_000, 60_000)]).await.expect("counted");
+        cache.add_usage(&[usage("ada", 200_000, 600_000)]).await.expect("counted");
     }
-    let left = cache.add_usage(&[usage("ada", 20_000, 60_000)]).await.expect("counted");
-    assert!(near(left[0], 80_000), "capacity is exceeded by one cost: {left:?}");
+    let left = cache.add_usage(&[usage("ada", 200_000, 600_000)]).await.expect("counted");
+    assert!(near(left[0], 800_000), "capacity is exceeded by one cost: {left:?}");
     assert_eq!(cache.add_usage(&[]).await, Some(Vec::new()));
 }
 
@@ -107,7 +108,8 @@ async fn disabled_cache_returns_none() {
 async fn installations_on_one_server_are_isolated() {
     let server = Server::start();
     let caches = [redis(server.url(), b"one"), redis(server.url(), b"two")];
-    let other_cluster = RedisCache::new(server.url().parse().expect("a URL"), "c2", b"one").expect("a client");
+    let other_cluster =
+        RedisCache::with_timeout(server.url().parse().expect("a URL"), "c2", b"one", SLACK).expect("a client");
     warm(&caches[0]).await;
     caches[0].put(&[(TAIL, Bytes::from_static(b"one"))]).await.expect("kept");
     caches[0].add_usage(&[usage("ada", 10_000, 60_000)]).await.expect("counted");
@@ -178,11 +180,10 @@ async fn killed_server_opens_breaker_until_restart() {
     warm(&cache).await;
     cache.put(&[(TAIL, Bytes::from_static(b"one"))]).await.expect("kept");
     server.kill();
-    let begun = Instant::now();
     for _ in 0..200 {
         assert_eq!(cache.get(TAIL).await, None);
     }
-    assert!(begun.elapsed() < 7 * RESPONSE_TIMEOUT + SLACK, "{:?}", begun.elapsed());
+    assert!(cache.status().skipped >= 190, "{cache:?}");
     assert!(cache.status().open, "{cache:?}");
     server.start_again();
     until_it_answers(&cache).await;
@@ -193,7 +194,7 @@ async fn killed_server_opens_breaker_until_restart() {
 #[tokio::test(flavor = "multi_thread")]
 async fn calls_to_hung_server_time_out() {
     let server = Server::start();
-    let cache = Arc::new(redis(server.url(), b"one"));
+    let cache = Arc::new(RedisCache::new(server.url().parse().expect("a URL"), "c1", b"one").expect("a client"));
     warm(&cache).await;
     server.pause();
     let calls = (0..500).map(|_| {

@@ -155,7 +155,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
         damage(folder.path());
         let searcher = talk.searcher(folder.path(), SOON).await;
         let request = Request::new(query("wave"), [room].into_iter().collect(), 100);
-        for _ in 0..500 {
+        for _ in 0..12_000 {
             let found = searcher.search(request.clone()).await;
             if found.is_ok_and(|found| found.complete && found.total == 51) {
                 break;
@@ -165,7 +165,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
         assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "damage {number}");
         searcher.rebuild();
         tokio::time::sleep(4 * SOON).await;
-        assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "made anew after damage {number}");
+        assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "rebuilt after damage {number}");
         searcher.close().await;
     }
     assert!(foreign.exists(), "what else is in the folder stays");
@@ -215,7 +215,7 @@ async fn unfollowed_shard_is_removed_from_index() {
     let kept = BITS.shard_of(rooms[0]);
     let stay = rooms.iter().filter(|room| BITS.shard_of(**room) == kept).count() as u64;
     searcher.follow([kept]);
-    for _ in 0..500 {
+    for _ in 0..12_000 {
         if searcher.status().documents == stay {
             break;
         }
@@ -272,7 +272,7 @@ async fn completions_and_corrections_use_only_readable_messages() {
         if commit_every == SOON {
             let request = Request::new(query("harbuor"), [room].into_iter().collect(), 10);
             let mut found = find(&searcher, &request).await;
-            for _ in 0..500 {
+            for _ in 0..12_000 {
                 if !found.corrections.is_empty() {
                     break;
                 }

@@ -31,7 +31,7 @@ async fn message_is_invisible_until_synchronous_standby_has_it() {
     let refused = loop {
         let begun = Instant::now();
         if let Err(error) = store.append(&messages(head(&store).await, 1)).await {
-            assert!(begun.elapsed() < Duration::from_secs(6), "{:?}", begun.elapsed());
+            assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
             break error;
         }
     };

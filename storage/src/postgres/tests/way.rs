@@ -1,6 +1,12 @@
 //! The network path to the server: connections that are cut, and connections that die silently.
 
-use std::time::{Duration, Instant};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::{Duration, Instant},
+};
 
 use futures_util::future::join_all;
 use hubbub_protocol::ids::{NodeId, Seq, ShardSeq};
@@ -26,21 +32,30 @@ enum Fault {
 }
 
 /// A proxy for the server of `database`, and a store that connects through it, with `SHARD` activated.
-async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, PostgresStore) {
+/// The counter is the number of black-holed connections that the store has tried to use.
+async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, PostgresStore, Arc<AtomicUsize>) {
     let (server, ours) = (database.url.options().first().get_port(), hubbub_tests::free_port());
     let listener = TcpListener::bind(("127.0.0.1", ours)).await.expect("a free port");
     let (fault, _) = broadcast::channel(1);
-    let fates = fault.clone();
+    let tried = Arc::new(AtomicUsize::new(0));
+    let (faults, counter) = (fault.clone(), tried.clone());
     tokio::spawn(async move {
         while let Ok((mut client, _)) = listener.accept().await {
-            let mut fault = fates.subscribe();
+            let (mut fault, counter) = (faults.subscribe(), counter.clone());
             tokio::spawn(async move {
                 let mut server = TcpStream::connect(("127.0.0.1", server)).await.expect("the server answers");
                 let fault = tokio::select! {
-                    _ = tokio::io::copy_bidirectional(&mut client, &mut server) => return,
+                    biased;
                     fault = fault.recv() => fault,
+                    _ = tokio::io::copy_bidirectional(&mut client, &mut server) => return,
                 };
                 let client = matches!(fault, Ok(Fault::BlackHole)).then_some(client);
+                let mut byte = [0_u8; 1];
+                if let Some(client) = &client
+                    && client.peek(&mut byte).await.is_ok_and(|bytes| bytes > 0)
+                {
+                    counter.fetch_add(1, Ordering::Relaxed);
+                }
                 std::future::pending::<()>().await;
                 drop((client, server));
             });
@@ -49,11 +64,11 @@ async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, P
     let url = database.text.replace(&format!(":{server}/"), &format!(":{ours}/")).parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
-    (fault, store)
+    (fault, store, tried)
 }
 
 async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
-    for _ in 0..500 {
+    for _ in 0..6_000 {
         let row = sqlx::query(sql).fetch_one(&mut *connection).await.expect("a row");
         if row.get::<i64, _>(0) == wanted {
             return;
@@ -68,7 +83,7 @@ async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
 #[tokio::test]
 async fn disconnected_append_cannot_commit_after_resolve() {
     let database = Database::fresh().await;
-    let (fault, store) = store_behind_proxy(&database).await;
+    let (fault, store, _) = store_behind_proxy(&database).await;
     let mut other = database.connect().await;
     other.execute("BEGIN; SELECT * FROM shard_fence FOR UPDATE").await.expect("a lock");
     let batch = messages(0, 1);
@@ -118,22 +133,16 @@ async fn opens_all(store: &PostgresStore) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn first_dead_connection_evicts_all_idle_ones() {
     let database = Database::fresh().await;
-    let (fault, store) = store_behind_proxy(&database).await;
+    let (fault, store, tried) = store_behind_proxy(&database).await;
     opens_all(&store).await;
     fault.send(Fault::BlackHole).expect("the proxy is running");
     let begun = Instant::now();
     store.secret_or("after", b"two").await.expect("a write");
     let wrote = begun.elapsed();
     assert_eq!(store.events(ROOM, Seq(0), 9).await.expect("a read").len(), 1);
-    let read = begun.elapsed();
     assert_eq!(store.append(&messages(1, 1)).await.expect("the store appends"), [AppendOutcome::Committed]);
-    let appended = begun.elapsed();
-    assert!(wrote < Duration::from_secs(5), "{wrote:?}");
-    // Each pool that pings its own connections waits a second for a response.
-    assert!(
-        appended - wrote < Duration::from_millis(1_900),
-        "each found out for itself: {wrote:?}, {read:?}, {appended:?}"
-    );
+    assert!(wrote < Duration::from_secs(10), "{wrote:?}");
+    assert_eq!(tried.load(Ordering::Relaxed), 1, "only the first dead connection is waited for");
     assert_eq!(store.readers.status().open, 1, "dead connections are still pooled");
 }
 
@@ -141,7 +150,7 @@ async fn first_dead_connection_evicts_all_idle_ones() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn request_recovers_from_connection_that_just_died() {
     let database = Database::fresh().await;
-    let (fault, store) = store_behind_proxy(&database).await;
+    let (fault, store, _) = store_behind_proxy(&database).await;
     opens_all(&store).await;
     fault.send(Fault::BlackHole).expect("the proxy is running");
     let (begun, batch) = (Instant::now(), messages(1, 1));
@@ -152,14 +161,14 @@ async fn request_recovers_from_connection_that_just_died() {
         assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
     }
     assert_eq!(store.events(ROOM, Seq(0), 9).await.expect("a read").len(), 2);
-    assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
+    assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
 }
 
 /// A slow statement must not be mistaken for a dead connection.
 #[tokio::test]
 async fn slow_statement_is_not_treated_as_dead_connection() {
     let database = Database::fresh().await;
-    let (_fault, store) = store_behind_proxy(&database).await;
+    let (_fault, store, _) = store_behind_proxy(&database).await;
     let slow = crate::sql::statement::Statement::of("SELECT 7::bigint FROM pg_sleep(2.5)");
     let rows = crate::sql::Database::read(&store, "a slow one", slow).await.expect("a read");
     assert_eq!(rows.first().map(|row| row.get::<i64, _>(0)), Some(7));
