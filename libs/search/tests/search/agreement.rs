@@ -254,11 +254,20 @@ fn passes(query: &Query, message: &MessageState, scope: RoomId) -> bool {
 
 #[test]
 fn index_agrees_with_per_message_matching() {
+    check_agreement(10);
+}
+
+#[test]
+fn heavy_index_agrees_with_per_message_matching() {
+    check_agreement(40);
+}
+
+fn check_agreement(cases: u32) {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().expect("a runtime");
     let config =
-        ProptestConfig { failure_persistence: None, max_shrink_iters: 200, ..ProptestConfig::with_cases(40) };
+        ProptestConfig { failure_persistence: None, max_shrink_iters: 200, ..ProptestConfig::with_cases(cases) };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let told = runner.run(&prop::collection::vec(step(), 10..60), |steps| {
+    let result = runner.run(&prop::collection::vec(step(), 10..60), |steps| {
         runtime.block_on(async {
             let mut world = World::new().await;
             for step in steps {
@@ -268,5 +277,5 @@ fn index_agrees_with_per_message_matching() {
         });
         Ok(())
     });
-    told.expect("they agree");
+    result.expect("they agree");
 }
