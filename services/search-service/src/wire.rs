@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     /// The released encoding. A changed message needs a new kind.
-    const ENCODED_REQUEST: &str = "AQIAAAAAAAAAAQAAAAIAAAADAAAAAAAAAAACAAAAAAAAAAAAAAAFAAAAAAAAAHRpZGVzAgAAAAoAAAAAAAAAaGlnaCB3YXRl\
+    const QUERY: &str = "AQIAAAAAAAAAAQAAAAIAAAADAAAAAAAAAAACAAAAAAAAAAAAAAAFAAAAAAAAAHRpZGVzAgAAAAoAAAAAAAAAaGlnaCB3YXRl\
         cgABAAAAAAAAAAEAAAAEAAAAAAAAAG1vb24BAQAAAAAAAAAAAAAAAwAAAAAAAABzdW4CAAAAAAAAAAAHAAAAAAAAAAAEAAAA\
         GAAAAAAAAAAxOTY5LTEyLTI5VDAwOjAwOjAwLjAwMFoAAAAAAQAAAAAAAAANAAAAAAAAADAwMDAwMDAwMDAwMDUAAAAAAAAA\
         ABQAAAAAAAAAAQAAAAAYAAAAAAAAADE5NzAtMDEtMDFUMDA6MDA6MDAuMDAxWg0AAAAAAAAAMDAwMDAwMDAwMDAwNQMAAAAA\
@@ -176,6 +176,6 @@ mod tests {
         assert_eq!(envelope.open::<FoundInPartitions>().expect("our own form").found, Some(found));
 
         let bytes = |envelope: &Envelope| BASE64.encode(&envelope.body);
-        assert_eq!([bytes(&Envelope::pack(1, &asked).expect("small")), bytes(&envelope)], [ENCODED_REQUEST, FOUND]);
+        assert_eq!([bytes(&Envelope::pack(1, &asked).expect("small")), bytes(&envelope)], [QUERY, FOUND]);
     }
 }

@@ -1,6 +1,6 @@
 //! Distinguishes a slow server from a dead connection.
 //!
-//! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_INTERVAL`] the server is
+//! A client cannot detect a dead connection and would wait for ever. So every [`CHECK_INTERVAL`] the server is
 //! asked over another connection whether it is working on the request. Waiting requests share one check, since a
 //! new connection for each would slow a busy server or node further.
 

@@ -56,7 +56,7 @@ impl Effects {
             match Event::decode(&stored.push) {
                 Ok(event) => effects.add(&event),
                 Err(error) => {
-                    tracing::debug!(room.id = %stored.room, seq = %stored.seq, %error, "not indexing an undecodable event");
+                    tracing::debug!(room.id = %stored.room, seq = %stored.seq, %error, "skipping an undecodable event");
                 }
             }
         }
