@@ -26,15 +26,15 @@ use tokio::{sync::oneshot, time::Instant};
 
 use crate::error::StoreError;
 
-/// Most keys of one batch.
+/// Maximum keys of one batch.
 const KEYS_MAX: usize = 1_000;
 /// A batch is read once no new key has arrived for this long.
 const QUIET_FOR: Duration = Duration::from_millis(3);
 /// The same in a [patient](BatchLoader::patient) loader.
 const PATIENT_QUIET_FOR: Duration = Duration::from_millis(8);
-/// From this many keys on it is a rush; a rush comes in waves, so its quiet period is longer.
-const RUSH_KEYS: usize = 300;
-const RUSH_QUIET_FOR: Duration = Duration::from_millis(15);
+/// This many keys count as a burst. Bursts come in waves, so their quiet period is longer.
+const BURST_KEYS: usize = 300;
+const BURST_QUIET_FOR: Duration = Duration::from_millis(15);
 /// After a batch of this many requests more are expected, so the next one is not read alone.
 const STORM_REQUESTS: usize = 3;
 /// Longest wait for more keys: at least ten reads a second, whatever arrives.
@@ -93,8 +93,8 @@ where
         Self::with(Box::new(read), QUIET_FOR)
     }
 
-    /// A loader that waits a little longer for more keys. For the reads of a client that connects: a cluster divides
-    /// a storm of those among its nodes, each of which would otherwise read a few keys at a time.
+    /// A loader that waits a little longer for more keys. Meant for connecting clients: a reconnect storm is spread
+    /// over all nodes, each of which would otherwise read only a few keys at a time.
     pub fn patient(
         read: impl Fn(Vec<K>) -> BoxFuture<'static, Result<Vec<(K, V)>, StoreError>> + Send + Sync + 'static,
     ) -> Self {
@@ -216,7 +216,7 @@ where
         let start = Instant::now();
         let mut waiting = self.queue.lock().waiters.len();
         while (waiting > 0 || expects_more) && waiting < KEYS_MAX && start.elapsed() < WAIT_MAX {
-            tokio::time::sleep(if waiting < RUSH_KEYS { self.quiet_for } else { RUSH_QUIET_FOR }).await;
+            tokio::time::sleep(if waiting < BURST_KEYS { self.quiet_for } else { BURST_QUIET_FOR }).await;
             let now = self.queue.lock().waiters.len();
             if now == waiting {
                 return;
@@ -251,10 +251,10 @@ mod tests {
 
     use super::*;
 
-    /// How long a read takes that is not instant.
-    const READ_TAKES: Duration = Duration::from_millis(2);
+    /// The duration of a slow read.
+    const READ_DURATION: Duration = Duration::from_millis(2);
 
-    /// Doubles even numbers, when let; counts the keys of each read.
+    /// A gated loader that doubles even keys and records the size of each batch.
     fn doubles(permits: Arc<Semaphore>, sizes: Arc<Mutex<Vec<usize>>>, takes: Duration) -> BatchLoader<u32, u32> {
         BatchLoader::new(move |keys: Vec<u32>| {
             let (permits, sizes) = (permits.clone(), sizes.clone());
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_asked_for_during_a_read_goes_together_in_the_next() {
+    async fn requests_during_a_read_form_the_next_batch() {
         let (permits, sizes) = (Arc::new(Semaphore::new(0)), Arc::default());
         let loader = Arc::new(doubles(permits.clone(), Arc::clone(&sizes), Duration::ZERO));
         let first = tokio::spawn({
@@ -292,20 +292,20 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn those_who_come_one_after_the_other_wait_for_no_timer() {
+    async fn sequential_requests_are_not_delayed() {
         let (permits, sizes) = (Arc::new(Semaphore::new(100)), Arc::default());
-        let loader = doubles(permits, sizes, READ_TAKES);
+        let loader = doubles(permits, sizes, READ_DURATION);
         let began = tokio::time::Instant::now();
         for key in 0..100 {
             loader.get(key).await.expect("a value");
         }
-        assert_eq!((began.elapsed(), loader.reads()), (100 * READ_TAKES, 100));
+        assert_eq!((began.elapsed(), loader.reads()), (100 * READ_DURATION, 100));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_rush_is_read_ten_times_a_second_however_long_it_lasts() {
+    async fn sustained_burst_is_read_ten_times_a_second() {
         let (permits, sizes) = (Arc::new(Semaphore::new(1_000)), Arc::default());
-        let loader = Arc::new(doubles(permits, sizes, READ_TAKES));
+        let loader = Arc::new(doubles(permits, sizes, READ_DURATION));
         let mut asked = Vec::new();
         for key in 0..4_000 {
             let loader = loader.clone();
@@ -319,9 +319,9 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_patient_loader_batches_keys_that_arrive_milliseconds_apart() {
+    async fn patient_loader_batches_keys_that_arrive_milliseconds_apart() {
         let loader = Arc::new(BatchLoader::patient(|keys: Vec<u32>| {
-            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+            tokio::time::sleep(READ_DURATION).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         }));
         let mut asked = tokio::task::JoinSet::new();
         for key in 0..400 {
@@ -335,18 +335,18 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_eager_loader_begins_the_next_batch_as_soon_as_one_ends() {
+    async fn eager_loader_starts_next_batch_immediately() {
         let loader = BatchLoader::eager(|keys: Vec<u32>| {
-            tokio::time::sleep(READ_TAKES).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
+            tokio::time::sleep(READ_DURATION).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         });
         let began = tokio::time::Instant::now();
-        let later = tokio::time::sleep(READ_TAKES / 2).then(|()| loader.get_all(1..9));
+        let later = tokio::time::sleep(READ_DURATION / 2).then(|()| loader.get_all(1..9));
         tokio::try_join!(loader.get(0), later).expect("values");
-        assert_eq!((began.elapsed(), loader.reads()), (2 * READ_TAKES, 2));
+        assert_eq!((began.elapsed(), loader.reads()), (2 * READ_DURATION, 2));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn all_who_asked_are_told_of_a_failure_and_the_next_read_is_another() {
+    async fn failed_read_fails_only_its_own_batch() {
         let fails = Arc::new(std::sync::atomic::AtomicBool::new(true));
         let loader: BatchLoader<u32, u32> = BatchLoader::new({
             let fails = fails.clone();
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_read_that_panics_leaves_nobody_waiting() {
+    async fn panicking_read_fails_all_waiters() {
         let first = Arc::new(std::sync::atomic::AtomicBool::new(true));
         let loader: BatchLoader<u32, u32> = BatchLoader::new(move |keys| {
             let panics = first.swap(false, Ordering::Relaxed);

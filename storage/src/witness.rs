@@ -19,8 +19,8 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::SetOnce;
 
-/// Commits of other nodes that are kept between two checks. A store loses its newest commits first.
-const HEARD_MAX: usize = 256;
+/// Maximum remote commits kept between checks. A store loses its newest commits first.
+const REMOTE_COMMITS_MAX: usize = 256;
 
 /// Identifies one unbroken history of a database. All zero for the embedded store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -31,7 +31,7 @@ pub struct Lineage {
     pub objects: (u32, u32),
 }
 
-/// How far a store's logs go.
+/// The current position of a store's logs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Position {
     /// The history that they are part of.
@@ -88,7 +88,6 @@ impl Seen {
 #[error("the store has gone back in time, and the node restarts")]
 pub struct RolledBack;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub struct Witness {
     seen: Mutex<Seen>,
@@ -105,13 +104,13 @@ impl Witness {
     /// Records a commit that another node has reported.
     pub fn heard(&self, shard: ShardId, room: RoomId, head: Seq) {
         let heard = &mut self.seen.lock().heard;
-        if heard.len() >= HEARD_MAX {
+        if heard.len() >= REMOTE_COMMITS_MAX {
             heard.pop_front();
         }
         heard.push_back((shard, room, head));
     }
 
-    /// All that it knows.
+    /// The commits seen so far.
     #[must_use]
     pub fn seen(&self) -> Seen {
         self.seen.lock().clone()
@@ -173,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn own_commits_and_those_of_other_nodes_are_counted_once() {
+    fn local_and_remote_commits_are_counted_once() {
         let witness = Witness::default();
         witness.check(&witness.seen(), &position(0, 20, 4)).expect("nothing was seen yet");
         witness.committed(OWN, ShardSeq(10));
@@ -188,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rollback_is_not_forgotten_when_others_have_filled_the_log_again() {
+    fn rollback_is_remembered_after_log_regrows() {
         let witness = Witness::default();
         witness.committed(OWN, ShardSeq(10));
         assert_eq!(witness.check(&witness.seen(), &position(7, 0, 0)), Err(RolledBack));
@@ -197,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_during_a_check_is_no_loss_and_is_kept_for_the_next() {
+    fn commit_during_check_is_deferred_to_next_check() {
         let witness = Witness::default();
         witness.heard(OTHER, ROOM, Seq(5));
         let before = witness.seen();

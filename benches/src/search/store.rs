@@ -1,26 +1,29 @@
 //! A store that generates its messages on read, so that ten million of them take no space.
 //!
-//! It supports the calls that search makes when following logs that contain only messages, and rejects all others.
-//!
 //! # Invariants
 //! - Message `n` is always the same: it is in room `n % rooms`, at position `n / rooms`.
 //! - Messages are added, never removed.
-
-mod unasked;
 
 use std::sync::{
     Arc,
     atomic::{AtomicU64, Ordering},
 };
 
+use async_trait::async_trait;
 use hubbub_protocol::{
     event::{Event, EventBody, MessageContent},
     ids::{RoomId, Seq, ShardSeq, UserId},
+    message::MessageState,
     room::RoomKind,
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::{StoredEvent, metadata::Room};
+use hubbub_search::MessageSource;
+use hubbub_storage::{
+    MessagePage, StoreError, StoredEvent, Window,
+    feed::{FeedPage, Watermark},
+    metadata::{Room, User},
+};
 
 use crate::texts::Texts;
 
@@ -33,7 +36,7 @@ const READ_ONE_IN: usize = 5;
 /// Number of authors. Coprime with the room count, so everyone writes in every room.
 const PEOPLE: u64 = 4_999;
 /// The time of the first message, and the interval between messages: ten million span five years.
-const DAWN: Timestamp = Timestamp(1_600_000_000_000);
+const START_TIME: Timestamp = Timestamp(1_600_000_000_000);
 const STEP_MS: u64 = 15_000;
 
 #[derive(Debug)]
@@ -87,7 +90,8 @@ impl EndlessStore {
         let (round, at) = ((place - 1) / rooms.len() as u64, (place - 1) % rooms.len() as u64);
         let number = round * ROOMS + rooms[at as usize];
         let (room, seq, text) = self.nth(number);
-        let (by, ts) = (UserId::from_raw(1 + number % PEOPLE), DAWN.plus_ms((number * STEP_MS).cast_signed()));
+        let (by, ts) =
+            (UserId::from_raw(1 + number % PEOPLE), START_TIME.plus_ms((number * STEP_MS).cast_signed()));
         let body = EventBody::MessageCreated(Box::new(MessageContent { text, ..MessageContent::default() }));
         let event = Event { room, seq, ts, by, key: None, body };
         let (kind, push) = (event.body.kind(), event.encode());
@@ -100,8 +104,36 @@ impl EndlessStore {
     }
 }
 
-fn facts_of(id: RoomId) -> Room {
-    Room::new(id, None, RoomKind::Text, id.to_string(), DAWN)
+#[async_trait]
+impl MessageSource for EndlessStore {
+    async fn heads(&self, shards: &[ShardId]) -> Result<Vec<(ShardId, ShardSeq)>, StoreError> {
+        Ok(shards.iter().map(|shard| (*shard, self.head(*shard))).collect())
+    }
+
+    async fn feed(&self, shard: ShardId, after: Option<Watermark>, limit: usize) -> Result<FeedPage, StoreError> {
+        Ok(FeedPage::Events(self.feed_of(shard, after.map_or(ShardSeq(0), |after| after.shard_seq), limit)))
+    }
+
+    async fn message(&self, _: RoomId, _: Seq) -> Result<Option<MessageState>, StoreError> {
+        Err(never_reread())
+    }
+
+    async fn messages(&self, _: RoomId, _: Window, _: usize) -> Result<MessagePage, StoreError> {
+        Err(never_reread())
+    }
+
+    async fn rooms(&self, ids: &[RoomId]) -> Result<Vec<Room>, StoreError> {
+        Ok(ids.iter().map(|id| Room::new(*id, None, RoomKind::Text, id.to_string(), START_TIME)).collect())
+    }
+
+    async fn users(&self, _: &[UserId]) -> Result<Vec<User>, StoreError> {
+        Ok(Vec::new())
+    }
+}
+
+/// Search rereads only messages that have changed.
+fn never_reread() -> StoreError {
+    StoreError::Read { what: "messages", source: "generated messages never change".into() }
 }
 
 #[cfg(test)]
@@ -111,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_message_is_in_one_feed_and_none_changes_when_more_come() {
+    fn generated_messages_are_unique_and_stable() {
         let store =
             EndlessStore::new(Arc::new(Texts::of(vec!["high tides at noon".into()]).expect("words")), 2_345);
         let feeds = |after| -> Vec<StoredEvent> {

@@ -44,7 +44,7 @@ impl Background {
         Self(started.is_ok().then_some(sender))
     }
 
-    /// Runs `work` there; `None` when it panics or the queue is full. It is skipped if nobody waits for it any more.
+    /// Runs `work` on the thread, unless the caller is cancelled first; `None` if it panics or the queue is full.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let Some(jobs) = &self.0 else { return tokio::task::spawn_blocking(work).await.ok() };
         let (answer, answered) = oneshot::channel();
@@ -79,7 +79,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[tokio::test]
-    async fn jobs_and_the_threads_they_start_have_the_lowest_priority_and_the_caller_keeps_its_own() {
+    async fn only_jobs_and_their_threads_get_lowest_priority() {
         let priority = || rustix::process::getpriority_process(None).expect("a priority");
         let before = priority();
         let both = move || (priority(), thread::spawn(priority).join().expect("a thread"));
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_thread_outlives_a_job_that_panics() {
+    async fn thread_survives_panicking_job() {
         let background = Background::start("test");
         assert_eq!(background.run(|| -> u8 { panic!("a bug") }).await, None);
         assert_eq!(background.run(|| 7).await, Some(7));

@@ -12,7 +12,6 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     shard::{ShardBits, ShardId},
 };
-use hubbub_storage::Store;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::{sync::Semaphore, task::JoinHandle};
@@ -25,14 +24,15 @@ use crate::{
     matching::{Plan, Sought},
     query::{Query, Sort},
     request::{Counts, Found, Request, Scope},
+    source::MessageSource,
 };
 
 /// How long a search waits for the newest messages to be read.
-const CATCH_UP_WITHIN: Duration = Duration::from_millis(150);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(150);
 /// How long a search may run; it then returns what it has found.
-const SEARCH_WITHIN: Duration = Duration::from_millis(250);
-/// How long it waits for its turn.
-const TURN_WITHIN: Duration = Duration::from_millis(200);
+const SEARCH_TIMEOUT: Duration = Duration::from_millis(250);
+/// How long a search waits for a permit.
+const PERMIT_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Search settings.
 #[derive(Debug, Clone)]
@@ -69,7 +69,6 @@ pub enum SearchError {
 /// Search status, for operators.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Status {
-    /// The current state.
     pub state: State,
     /// Messages that can be found.
     pub documents: u64,
@@ -117,7 +116,7 @@ impl fmt::Debug for Searcher {
 impl Searcher {
     /// Opens or creates the index and follows the logs of `store`. Failure to open the index is not an error: it is
     /// retried indefinitely; see [`Searcher::status`].
-    pub async fn open(settings: Settings, store: Arc<dyn Store>, bits: ShardBits) -> Self {
+    pub async fn open(settings: Settings, store: Arc<dyn MessageSource>, bits: ShardBits) -> Self {
         let follower = Follower::open(settings.folder, settings.commit_every, store, bits).await;
         let task = Mutex::new(Some(tokio::spawn(follower.clone().run())));
         Self(Arc::new(Inner { follower, bits, turns: Arc::new(Semaphore::new(settings.searches_max)), task }))
@@ -148,7 +147,7 @@ impl Searcher {
         if request.query.is_empty() || request.scope.rooms().is_empty() {
             return Ok(nothing(&request));
         }
-        let is_read = self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
+        let is_read = self.0.follower.rounds.next(CATCH_UP_TIMEOUT).await;
         let found = self.look(move |inner| inner.find(&inner.with_people(request))).await?;
         Ok(Found { complete: found.complete && is_read, ..found })
     }
@@ -167,12 +166,12 @@ impl Searcher {
         let beginning = beginning.to_owned();
         let request = Request::new(Query::default(), scope, limit);
         // Do not wait for a slower round: the user is typing.
-        self.0.follower.rounds.next(CATCH_UP_WITHIN).await;
+        self.0.follower.rounds.next(CATCH_UP_TIMEOUT).await;
         self.look(move |inner| {
             let (plan, conditions) = (Plan::default(), Conditions::of(&request, inner.bits));
             let (view, _) = inner.follower.view(&[]);
             let Some(segments) = &view.segments else { return Ok(Vec::new()) };
-            let until = Instant::now() + SEARCH_WITHIN;
+            let until = Instant::now() + SEARCH_TIMEOUT;
             let lookup = Lookup { segments, tail: &view.tail, plan: &plan, conditions: &conditions, until };
             lookup.beginning_with(&beginning, limit)
         })
@@ -184,7 +183,7 @@ impl Searcher {
         &self,
         look: impl FnOnce(&Inner) -> tantivy::Result<T> + Send + 'static,
     ) -> Result<T, SearchError> {
-        let turn = tokio::time::timeout(TURN_WITHIN, self.0.turns.clone().acquire_owned()).await;
+        let turn = tokio::time::timeout(PERMIT_TIMEOUT, self.0.turns.clone().acquire_owned()).await;
         let Ok(Ok(turn)) = turn else { return Err(SearchError::Busy) };
         let inner = self.0.clone();
         let looked = tokio::task::spawn_blocking(move || {
@@ -197,12 +196,11 @@ impl Searcher {
             Ok(Err(error)) => error.to_string(),
             Err(panic) => panic.to_string(),
         };
-        tracing::error!(%error, "a search failed; the index is checked for damage");
+        tracing::error!(%error, "a search failed; checking the index for damage");
         self.0.follower.suspect();
         Err(SearchError::Unavailable("the search index cannot be read now".into()))
     }
 
-    /// The current status.
     #[must_use]
     pub fn status(&self) -> Status {
         let follower = &self.0.follower;
@@ -221,7 +219,7 @@ impl Searcher {
     /// Discards the index and rereads the logs from the beginning. Returns at once; [`Searcher::status`] reports
     /// progress.
     pub fn rebuild(&self) {
-        self.0.follower.begin_anew();
+        self.0.follower.reset_index();
     }
 
     /// Stops following the logs, once the last events are on disk and small segments are purged of deleted words.
@@ -250,7 +248,7 @@ impl Inner {
             // The query contains only punctuation.
             return Ok(nothing(request));
         }
-        let until = Instant::now() + SEARCH_WITHIN;
+        let until = Instant::now() + SEARCH_TIMEOUT;
         let lookup = Lookup { segments, tail: &view.tail, plan: &plan, conditions: &conditions, until };
         let corrections = lookup.corrections()?;
         if !corrections.is_empty() {
@@ -286,7 +284,7 @@ pub fn remove_index(folder: &Path) -> io::Result<()> {
     Index::remove(folder)
 }
 
-/// The answer when there is nothing to look for.
+/// The result of an empty query.
 fn nothing(request: &Request) -> Found {
     Found { complete: true, counts: request.counts.then(Counts::default), ..Found::default() }
 }

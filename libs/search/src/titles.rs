@@ -11,14 +11,14 @@ use std::{
 
 use crate::analysis::{Language, is_function_word, tokens, typed, typed_word::Typed};
 
-/// The weight of a word that only begins as the last typed one does.
+/// The weight of a prefix match on the last typed word.
 const PREFIX_WEIGHT: f32 = 0.7;
 /// A shorter prefix matches too much.
 const PREFIX_CHARS_MIN: usize = 3;
 /// Each word of a title lowers its score by about this share, so that the closer of two matches comes first.
 const LENGTH_PENALTY: f32 = 0.04;
 
-/// An inverted index of titles, which are known by their positions.
+/// An inverted index of titles, identified by position.
 #[derive(Debug, Default)]
 pub struct TitleIndex {
     by_stem: HashMap<Arc<str>, Vec<usize>>,
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn any_word_matches_and_rare_words_and_short_titles_come_first() {
+    fn rare_words_and_short_titles_rank_higher() {
         assert_eq!(similar("my server is slow today"), [3, 0, 1]);
         assert_eq!(similar("certificates of the server"), [2, 3, 1, 0]);
         assert_eq!(similar("-crashing from:me \""), [1]);
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_word_being_typed_is_a_prefix_and_function_words_match_nothing() {
+    fn last_word_is_prefix_and_stop_words_are_ignored() {
         assert_eq!(similar("expired cert"), [2]);
         for text in ["cert expired", "cert ", "ce", "how do I", "", "?"] {
             assert!(similar(text).is_empty(), "{text}");

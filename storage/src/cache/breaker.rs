@@ -10,14 +10,14 @@ use std::time::Duration;
 
 /// Failures in a row that open the breaker: at 50 ms each, a quarter of a second of slowness.
 pub const FAILURES_MAX: u32 = 5;
-/// The first wait.
+/// The initial backoff.
 pub const WAIT_MIN: Duration = Duration::from_millis(250);
-/// The longest one.
+/// The maximum backoff.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);
 /// A probe without a result after this time was cancelled; an answer takes 50 ms at most.
-const ASKED_FOR_MAX: Duration = Duration::from_secs(1);
+const PROBE_EXPIRY: Duration = Duration::from_secs(1);
 
-/// See the module. Times are since any fixed moment.
+/// Times are measured from an arbitrary fixed instant.
 #[derive(Debug, Default)]
 pub struct Breaker {
     failures: u32,
@@ -29,24 +29,22 @@ struct Open {
     wait: Duration,
     until: Duration,
     /// When the current probe started.
-    asking: Option<Duration>,
+    probing_since: Option<Duration>,
 }
 
 /// Whether a call may be made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Decision {
-    /// Yes.
-    Ask,
-    /// Yes, as the probe that finds out whether the cache is back.
+    Allow,
+    /// Make the call as a probe of whether the cache has recovered.
     Probe,
-    /// No.
     Skip,
 }
 
 /// The effect of a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum After {
-    /// None.
+    /// The breaker did not open.
     Same,
     /// It opened the breaker.
     Opened,
@@ -55,19 +53,19 @@ pub enum After {
 impl Breaker {
     /// Whether a call may be made now.
     pub fn decide(&mut self, now: Duration) -> Decision {
-        let Some(open) = &mut self.open else { return Decision::Ask };
-        let under_way = open.asking.is_some_and(|since| now.saturating_sub(since) < ASKED_FOR_MAX);
+        let Some(open) = &mut self.open else { return Decision::Allow };
+        let under_way = open.probing_since.is_some_and(|since| now.saturating_sub(since) < PROBE_EXPIRY);
         if now < open.until || under_way {
             return Decision::Skip;
         }
-        open.asking = Some(now);
+        open.probing_since = Some(now);
         Decision::Probe
     }
 
     /// Records an answer; returns whether it closed the breaker.
     pub fn answered(&mut self, decision: Decision) -> bool {
         self.failures = 0;
-        // A late answer from before says nothing of now.
+        // A late response to an earlier call does not prove recovery.
         decision == Decision::Probe && self.open.take().is_some()
     }
 
@@ -78,11 +76,11 @@ impl Breaker {
             Some(open) if decision == Decision::Probe => {
                 open.wait = open.wait.saturating_mul(2).min(WAIT_MAX);
                 open.until = now.saturating_add(open.wait);
-                open.asking = None;
+                open.probing_since = None;
                 After::Same
             }
             None if self.failures >= FAILURES_MAX => {
-                self.open = Some(Open { wait: WAIT_MIN, until: now.saturating_add(WAIT_MIN), asking: None });
+                self.open = Some(Open { wait: WAIT_MIN, until: now.saturating_add(WAIT_MIN), probing_since: None });
                 After::Opened
             }
             Some(_) | None => After::Same,
@@ -107,21 +105,21 @@ mod tests {
     fn opened() -> Breaker {
         let mut breaker = Breaker::default();
         for failure in 1..=FAILURES_MAX {
-            assert_eq!(breaker.decide(ms(0)), Decision::Ask);
-            let after = breaker.failed(Decision::Ask, ms(0));
+            assert_eq!(breaker.decide(ms(0)), Decision::Allow);
+            let after = breaker.failed(Decision::Allow, ms(0));
             assert_eq!(after == After::Opened, failure == FAILURES_MAX);
         }
         breaker
     }
 
     #[test]
-    fn five_failures_in_a_row_leave_the_cache_alone_and_an_answer_between_them_does_not() {
+    fn only_five_consecutive_failures_open_the_breaker() {
         let mut breaker = Breaker::default();
         for _ in 0..3 {
             for _ in 1..FAILURES_MAX {
-                assert_eq!(breaker.failed(Decision::Ask, ms(0)), After::Same);
+                assert_eq!(breaker.failed(Decision::Allow, ms(0)), After::Same);
             }
-            assert!(!breaker.answered(Decision::Ask));
+            assert!(!breaker.answered(Decision::Allow));
         }
         assert!(!breaker.is_open());
         let mut breaker = opened();
@@ -130,17 +128,17 @@ mod tests {
     }
 
     #[test]
-    fn after_the_wait_one_question_finds_out_whether_the_cache_is_back() {
+    fn one_probe_is_allowed_after_backoff() {
         let mut breaker = opened();
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
         assert_eq!(breaker.decide(ms(251)), Decision::Skip, "one at a time");
         assert!(breaker.answered(Decision::Probe));
         assert!(!breaker.is_open());
-        assert_eq!(breaker.decide(ms(252)), Decision::Ask);
+        assert_eq!(breaker.decide(ms(252)), Decision::Allow);
     }
 
     #[test]
-    fn each_question_in_vain_doubles_the_wait_up_to_a_bound() {
+    fn failed_probe_doubles_backoff() {
         let (mut breaker, mut now, mut waits) = (opened(), ms(0), Vec::new());
         for _ in 0..9 {
             let begun = now;
@@ -154,16 +152,16 @@ mod tests {
     }
 
     #[test]
-    fn a_late_answer_from_before_does_not_end_the_wait_and_a_late_failure_does_not_prolong_it() {
+    fn late_results_do_not_change_backoff() {
         let mut breaker = opened();
-        assert!(!breaker.answered(Decision::Ask));
+        assert!(!breaker.answered(Decision::Allow));
         assert!(breaker.is_open());
-        assert_eq!(breaker.failed(Decision::Ask, ms(200)), After::Same);
+        assert_eq!(breaker.failed(Decision::Allow, ms(200)), After::Same);
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
     }
 
     #[test]
-    fn a_question_that_was_given_up_makes_place_for_the_next() {
+    fn cancelled_probe_allows_another() {
         let mut breaker = opened();
         assert_eq!(breaker.decide(ms(250)), Decision::Probe);
         assert_eq!(breaker.decide(ms(1_249)), Decision::Skip);

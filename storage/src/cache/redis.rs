@@ -2,9 +2,8 @@
 //!
 //! # Failure
 //!
-//! A call that fails, is late, or is skipped returns `None` and is counted. The log has a line when the breaker opens and
-//! when it closes, not for each call. A connection that gives no answer is replaced before the next try: its other
-//! end may be gone without a word.
+//! A call that fails, times out or is skipped returns `None` and is counted. Only the opening and closing of the
+//! breaker are logged. An unresponsive connection is replaced before the next attempt, since it may be half-open.
 
 use std::{
     fmt,
@@ -28,23 +27,23 @@ use tokio::{
 };
 
 use super::{
-    ANSWER_WITHIN, BucketUsage, CacheStatus, HINT_BYTES_MAX, Hint, HintCache, PUT_BYTES_MAX, USAGE_MAX,
+    BucketUsage, CacheStatus, HINT_BYTES_MAX, Hint, HintCache, PUT_BYTES_MAX, RESPONSE_TIMEOUT, USAGE_MAX,
     breaker::{After, Breaker, Decision},
     seal::{HEAD_BYTES, Sealer},
     url::RedisUrl,
 };
 
-/// Most concurrent calls; the next is skipped. At 1 ms a call they are 64,000 calls a second.
+/// Maximum concurrent calls; the next is skipped. At 1 ms a call they are 64,000 calls a second.
 const CALLS_MAX: usize = 64;
-/// How long a new connection may take. Nobody waits for it for longer than for an answer.
-const CONNECTS_WITHIN: Duration = Duration::from_secs(1);
-/// How long a probe by an operator, or at the start, waits.
-const PROBE_WITHIN: Duration = Duration::from_secs(1);
-/// Tries to connect again by itself; after them the next call tries.
+/// The timeout for connecting. Callers still wait no longer than for a response.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// The timeout of a probe at startup or by an operator.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Automatic reconnection attempts; after these, the next call reconnects.
 const CONNECT_TRIES: usize = 1;
 
-/// Fills buckets, each by its cost and never over its brim by more than one cost, and tells how long each takes to be
-/// empty. The server's clock is the one that counts. A bucket that is empty is no key.
+/// Adds each cost to its bucket, exceeding the capacity by at most one cost, and returns the drain times. Uses the
+/// server's clock. The key of an empty bucket expires.
 const ADD_USAGE: &str = "
 local t = redis.call('TIME')
 local now = t[1] * 1000 + math.floor(t[2] / 1000)
@@ -65,6 +64,7 @@ pub struct RedisCache {
     manager: RwLock<ConnectionManager>,
     sealer: Sealer,
     prefix: String,
+    response_timeout: Duration,
     begun: Instant,
     breaker: Mutex<Breaker>,
     calls: Arc<Semaphore>,
@@ -91,15 +91,24 @@ impl fmt::Debug for RedisCache {
 }
 
 impl RedisCache {
-    /// A cache for the installation that `secret` belongs to, of `cluster`. Connects when it is asked for something.
+    /// A cache scoped to `cluster` and the installation's `secret`. Connects on first use.
     ///
     /// # Errors
     /// A sentence, when the driver refuses the URL.
     pub fn new(url: RedisUrl, cluster: &str, secret: &[u8]) -> Result<Self, String> {
+        Self::with_timeout(url, cluster, secret, RESPONSE_TIMEOUT)
+    }
+
+    pub(super) fn with_timeout(
+        url: RedisUrl,
+        cluster: &str,
+        secret: &[u8],
+        response_timeout: Duration,
+    ) -> Result<Self, String> {
         // The driver's error may quote the URL.
         let refused = |_: RedisError| format!("no client can be made for {url}: check its URL");
         let client = Client::open(url.info().clone()).map_err(refused)?;
-        let manager = RwLock::new(connects(&client).map_err(refused)?);
+        let manager = RwLock::new(connection_manager(&client, response_timeout).map_err(refused)?);
         let sealer = Sealer::new(secret);
         let prefix = format!("hubbub:{cluster}:{}:", sealer.hidden(b"installation"));
         Ok(Self {
@@ -108,6 +117,7 @@ impl RedisCache {
             manager,
             sealer,
             prefix,
+            response_timeout,
             begun: Instant::now(),
             breaker: Mutex::default(),
             calls: Arc::new(Semaphore::new(CALLS_MAX)),
@@ -115,7 +125,7 @@ impl RedisCache {
         })
     }
 
-    /// Where it is, without a password.
+    /// The server's URL, which is displayed without its password.
     #[must_use]
     pub const fn url(&self) -> &RedisUrl {
         &self.url
@@ -125,8 +135,8 @@ impl RedisCache {
         format!("{}{}", self.prefix, hint.name())
     }
 
-    /// Asks, within all bounds.
-    async fn ask<T: FromRedisValue>(&self, question: Question<'_>) -> Option<T> {
+    /// Sends a request, subject to the concurrency limit, breaker and timeout.
+    async fn ask<T: FromRedisValue>(&self, request: Request<'_>) -> Option<T> {
         let Ok(_call) = self.calls.try_acquire() else {
             count(&self.counts.skipped);
             return None;
@@ -137,21 +147,21 @@ impl RedisCache {
             return None;
         }
         let mut manager = self.manager.read().clone();
-        match timeout(ANSWER_WITHIN, question.ask::<T>(&mut manager)).await {
+        match timeout(self.response_timeout, request.ask::<T>(&mut manager)).await {
             Ok(Ok(answer)) => {
                 if self.breaker.lock().answered(decision) {
-                    tracing::info!(redis = %self.url, "Redis answers again");
+                    tracing::info!(redis = %self.url, "Redis is reachable again");
                 }
                 Some(answer)
             }
             Ok(Err(error)) => self.failed(decision, &error.to_string()),
             Err(_) => {
                 if decision == Decision::Probe
-                    && let Ok(fresh) = connects(&self.client)
+                    && let Ok(fresh) = connection_manager(&self.client, self.response_timeout)
                 {
                     *self.manager.write() = fresh;
                 }
-                self.failed(decision, &format!("no answer within {} ms", ANSWER_WITHIN.as_millis()))
+                self.failed(decision, &format!("no answer within {} ms", self.response_timeout.as_millis()))
             }
         }
     }
@@ -165,23 +175,23 @@ impl RedisCache {
     }
 }
 
-fn connects(client: &Client) -> Result<ConnectionManager, RedisError> {
+fn connection_manager(client: &Client, response_timeout: Duration) -> Result<ConnectionManager, RedisError> {
     let config = ConnectionManagerConfig::new()
-        .set_response_timeout(Some(ANSWER_WITHIN))
-        .set_connection_timeout(Some(CONNECTS_WITHIN))
+        .set_response_timeout(Some(response_timeout))
+        .set_connection_timeout(Some(CONNECT_TIMEOUT))
         .set_number_of_retries(CONNECT_TRIES)
-        .set_max_delay(CONNECTS_WITHIN)
+        .set_max_delay(CONNECT_TIMEOUT)
         .set_pipeline_buffer_size(CALLS_MAX);
     ConnectionManager::new_lazy_with_config(client.clone(), config)
 }
 
-/// One command, or several whose answers come together.
-enum Question<'a> {
+/// A single command or a pipeline.
+enum Request<'a> {
     One(&'a Cmd),
     Many(&'a Pipeline),
 }
 
-impl Question<'_> {
+impl Request<'_> {
     async fn ask<T: FromRedisValue>(&self, connection: &mut impl ConnectionLike) -> Result<T, RedisError> {
         match self {
             Self::One(command) => command.query_async(connection).await,
@@ -195,10 +205,10 @@ impl HintCache for RedisCache {
     async fn get(&self, hint: Hint) -> Option<Bytes> {
         let key = self.key(hint);
         let bytes_max = HEAD_BYTES + HINT_BYTES_MAX;
-        // A value of any length may stand there; what is read of it has a bound.
+        // The stored value may have any length, so read a bounded range.
         let mut command = Cmd::new();
         command.arg("GETRANGE").arg(&key).arg(0).arg(bytes_max);
-        let value = Bytes::from(self.ask::<Vec<u8>>(Question::One(&command)).await?);
+        let value = Bytes::from(self.ask::<Vec<u8>>(Request::One(&command)).await?);
         if value.is_empty() {
             count(&self.counts.misses);
             return None;
@@ -225,7 +235,7 @@ impl HintCache for RedisCache {
         if commands.is_empty() {
             return Some(());
         }
-        self.ask(Question::Many(&commands)).await
+        self.ask(Request::Many(&commands)).await
     }
 
     async fn add_usage(&self, usage: &[BucketUsage]) -> Option<Vec<u64>> {
@@ -241,24 +251,25 @@ impl HintCache for RedisCache {
         for one in usage {
             command.arg(one.cost_ms).arg(one.full_ms);
         }
-        let left: Vec<u64> = self.ask(Question::One(&command)).await?;
+        let left: Vec<u64> = self.ask(Request::One(&command)).await?;
         (left.len() == usage.len()).then_some(left)
     }
 
     async fn probe(&self) -> Result<Duration, String> {
         let begun = Instant::now();
         // Over a new connection: the shared one may be from before a restart of the server.
-        let mut manager = connects(&self.client).map_err(|error| error.to_string())?;
+        let mut manager =
+            connection_manager(&self.client, self.response_timeout).map_err(|error| error.to_string())?;
         let mut command = Cmd::new();
         command.arg("PING");
-        match timeout(PROBE_WITHIN, Question::One(&command).ask::<String>(&mut manager)).await {
+        match timeout(PROBE_TIMEOUT, Request::One(&command).ask::<String>(&mut manager)).await {
             Ok(Ok(_)) => {
                 let took = begun.elapsed();
                 *self.manager.write() = manager;
                 Ok(took)
             }
             Ok(Err(error)) => Err(error.to_string()),
-            Err(_) => Err(format!("no answer within {} s", PROBE_WITHIN.as_secs())),
+            Err(_) => Err(format!("no answer within {} s", PROBE_TIMEOUT.as_secs())),
         }
     }
 

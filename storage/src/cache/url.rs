@@ -1,10 +1,10 @@
-//! Where a Redis is, and who we are there: parsed once, and shown without the password.
+//! A Redis address with credentials: parsed once, and displayed without the password.
 
 use std::{fmt, str::FromStr};
 
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
 
-/// How a URL is written.
+/// The syntax hint in error messages.
 const FORM: &str = "write it as redis://USER:PASSWORD@HOST:PORT/NUMBER";
 
 /// The URL of a Redis: `redis://USER:PASSWORD@HOST:PORT/NUMBER`.
@@ -21,7 +21,7 @@ impl FromStr for RedisUrl {
     type Err = String;
 
     /// # Errors
-    /// A sentence that names the remedy and repeats no part of a password.
+    /// The error gives the remedy and contains no part of the password.
     fn from_str(text: &str) -> Result<Self, String> {
         if text.starts_with("rediss://") {
             return Err(
@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_shown_without_its_password() {
+    fn url_is_shown_without_its_password() {
         let url: RedisUrl = "redis://ada:s%2Fecret@cache.example:7000/3".parse().expect("a URL");
         assert_eq!(url.to_string(), "redis://ada@cache.example:7000/3");
         assert_eq!(format!("{url:?}"), "RedisUrl(redis://ada@cache.example:7000/3)");
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_url_of_ours_is_refused_without_repeating_it() {
+    fn invalid_url_is_rejected_without_echo() {
         for (text, why) in [
             ("rediss://:secret@host", "TLS"),
             ("http://:secret@host", "no URL of a Redis"),

@@ -1,4 +1,4 @@
-//! What a deletion leaves of a message: its events, and none of its words.
+//! Deletion keeps a message's events but removes their text.
 
 use std::sync::Arc;
 
@@ -7,12 +7,12 @@ use hubbub_protocol::{
     ids::{Seq, ShardSeq},
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, MANY, Owner, ROOM, SHARD, deletes, edits, key, purges, says};
+use super::world::{ADA, BOB, EVE, MANY, Owner, ROOM, SHARD, START_TIME, deletes, edits, key, purges, says};
 use crate::{Store, Window};
 
 const SECRET: &str = "SWORDFISH";
 
-/// A room in which Ada has said the secret, changed it, and Bob has begun a thread called by it.
+/// A room in which Ada has sent and edited the secret, and Bob has started a thread named after it.
 async fn room_with_a_secret(store: &Arc<dyn Store>) -> Owner {
     let mut owner = Owner::of(store, SHARD).await;
     owner.stage_keyed(ROOM, ADA, Some(key(1)), says(&format!("<@{BOB}> it is {SECRET}")));
@@ -24,8 +24,8 @@ async fn room_with_a_secret(store: &Arc<dyn Store>) -> Owner {
     owner
 }
 
-/// Compares every way to read events and says whether one tells the secret.
-async fn is_told(owner: &Owner) -> bool {
+/// Cross-checks every way of reading events, and returns whether any reveals the secret.
+async fn reveals_secret(owner: &Owner) -> bool {
     let store = &owner.store;
     let events = store.events(ROOM, Seq(0), MANY).await.expect("a read");
     assert_eq!(events, owner.stored(ROOM));
@@ -38,28 +38,28 @@ async fn is_told(owner: &Owner) -> bool {
     all.chain([format!("{page:?}")]).any(|told| told.contains(SECRET))
 }
 
-pub async fn a_deleted_message_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn deletion_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
-    assert!(is_told(&owner).await);
+    assert!(reveals_secret(&owner).await);
     owner.put(ROOM, ADA, deletes(Seq(1))).await;
-    assert!(!is_told(&owner).await);
-    let known = store.find_key(ROOM, ADA, key(1), DAWN).await.expect("a read");
+    assert!(!reveals_secret(&owner).await);
+    let known = store.find_key(ROOM, ADA, key(1), START_TIME).await.expect("a read");
     assert_eq!(known.map(|known| known.seq), Some(Seq(1)), "a repeat still finds it");
 }
 
-pub async fn a_purged_message_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn purge_redacts_all_events_of_message(store: Arc<dyn Store>) {
     let mut owner = room_with_a_secret(&store).await;
     owner.put(ROOM, EVE, purges(Some(BOB), 1, 9)).await;
-    assert!(is_told(&owner).await, "only what Bob said is gone");
+    assert!(reveals_secret(&owner).await, "only what Bob said is gone");
     owner.put(ROOM, EVE, purges(Some(ADA), 1, 9)).await;
-    assert!(!is_told(&owner).await);
+    assert!(!reveals_secret(&owner).await);
 }
 
-pub async fn a_message_sent_and_deleted_in_one_batch_is_told_by_no_event(store: Arc<dyn Store>) {
+pub async fn deletion_in_same_batch_redacts_message(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.stage(ROOM, ADA, says(SECRET));
     owner.stage(ROOM, ADA, deletes(target));
     owner.stage(ROOM, ADA, says("never mind"));
     owner.commit().await;
-    assert!(!is_told(&owner).await);
+    assert!(!reveals_secret(&owner).await);
 }

@@ -1,4 +1,4 @@
-//! A message as a store gives it equals all events of its room folded by hand.
+//! A stored message equals the reference fold of its room's events.
 
 use std::sync::Arc;
 
@@ -11,22 +11,22 @@ use hubbub_protocol::{
 use super::{
     history::assert_pages,
     world::{
-        ADA, BOB, DAWN, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, purges, reacts, says,
-        unpins, unreacts,
+        ADA, BOB, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, edits, pins, purges, reacts,
+        says, unpins, unreacts,
     },
 };
 use crate::Store;
 
-/// Every message of `room`, alone and in pages, is what one gets by hand.
+/// Asserts that every message of `room`, alone and in pages, matches the reference fold.
 async fn assert_folded(owner: &Owner, room: RoomId) {
     for seq in (0..=owner.room_head(room).0).map(Seq) {
         let message = owner.store.message(room, seq).await.expect("a read");
-        assert_eq!(message, owner.by_hand(room, seq), "{seq}");
+        assert_eq!(message, owner.expected_message(room, seq), "{seq}");
     }
     assert_pages(owner, room, &[1, 3, 100]).await;
 }
 
-pub async fn edits_show_the_newest_text_until_the_message_is_deleted(store: Arc<dyn Store>) {
+pub async fn message_shows_latest_edit_until_deleted(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let first = owner.put(ROOM, ADA, says("one")).await;
     let second = owner.put(ROOM, ADA, says("two")).await;
@@ -37,13 +37,13 @@ pub async fn edits_show_the_newest_text_until_the_message_is_deleted(store: Arc<
     assert_folded(&owner, ROOM).await;
     let message = store.message(ROOM, first).await.expect("a read");
     let message = message.expect("a message");
-    assert_eq!(message.edited_at, Some(DAWN.plus_ms(10)));
+    assert_eq!(message.edited_at, Some(START_TIME.plus_ms(10)));
     owner.put(ROOM, ADA, deletes(second)).await;
     owner.put(ROOM, ADA, edits(second, "too late")).await;
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn the_history_of_edits_begins_with_the_first_text(store: Arc<dyn Store>) {
+pub async fn edit_history_starts_with_original_text(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, BOB, says("before"));
     let target = owner.stage(ROOM, ADA, says("one"));
@@ -100,7 +100,7 @@ pub async fn reactions_keep_the_order_of_their_first_use(store: Arc<dyn Store>) 
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn a_purge_deletes_what_was_sent_before_it_in_its_range(store: Arc<dyn Store>) {
+pub async fn purge_deletes_only_earlier_messages_in_range(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 0..6 {
         let by = if number % 2 == 0 { ADA } else { BOB };
@@ -127,7 +127,7 @@ pub async fn a_purge_deletes_what_was_sent_before_it_in_its_range(store: Arc<dyn
     assert_eq!(deleted, [1, 2, 3, 5]);
 }
 
-pub async fn a_message_tells_of_its_thread(store: Arc<dyn Store>) {
+pub async fn message_references_its_thread(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.put(ROOM, ADA, says("let us talk")).await;
     let (room, title) = (OTHER_ROOM, "Talk".to_owned());
@@ -140,7 +140,7 @@ pub async fn a_message_tells_of_its_thread(store: Arc<dyn Store>) {
     assert_eq!(thread, Some((OTHER_ROOM, "Talk".to_owned())));
 }
 
-pub async fn events_of_one_room_leave_other_rooms_alone(store: Arc<dyn Store>) {
+pub async fn events_do_not_affect_other_rooms(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for room in [ROOM, OTHER_ROOM] {
         owner.stage(room, ADA, says("the same seq"));
@@ -174,17 +174,17 @@ pub async fn pins_are_listed_oldest_pin_first(store: Arc<dyn Store>) {
     owner.put(ROOM, ADA, deletes(Seq(4))).await;
     assert_eq!(listed().await, [2, 1, 6, 5]);
     owner.put(ROOM, ADA, purges(Some(BOB), 1, 2)).await;
-    assert_eq!(listed().await, [2, 1, 6, 5], "a purge of another's");
+    assert_eq!(listed().await, [2, 1, 6, 5], "a purge of another user's messages");
     owner.put(ROOM, ADA, purges(Some(ADA), 1, 2)).await;
     assert_eq!(listed().await, [6, 5]);
     assert_folded(&owner, ROOM).await;
 }
 
-pub async fn counts_keep_up_with_a_room_that_grows(store: Arc<dyn Store>) {
+pub async fn counts_track_growing_room(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let (mut messages, mut newest) = (0, None);
     for round in 0..12_u64 {
-        // Some rounds bring more than a store may care to count anew, some nothing that counts.
+        // Some rounds add enough events for a new stored tally, and some add no message.
         for number in 0..(round * 37) % 150 {
             owner.now = owner.now.plus_ms(1);
             if number % 3 == 2 {

@@ -1,4 +1,4 @@
-//! Pages of history: in every window, at every edge, a page is what one would pick by hand.
+//! History pages match a reference implementation for every window and boundary.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use hubbub_protocol::{
 use super::world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, append, deletes, edits, pins, reacts, says};
 use crate::{AppendOutcome, MessagePage, Store, StoreError, Window};
 
-/// Every seq that could make a difference in a room with `head`.
+/// The boundary seqs of a room with `head`.
 fn edges(head: Seq) -> impl Iterator<Item = Seq> {
     let beyond = [i64::MAX as u64 - 1, i64::MAX as u64, 1 << 63, u64::MAX];
     (0..=head.0 + 2).chain(beyond).map(Seq)
@@ -23,8 +23,8 @@ fn windows(head: Seq) -> impl Iterator<Item = Window> {
     edges(head).flat_map(around).chain(std::iter::once(Window::Newest))
 }
 
-/// The page, picked out of all messages of the room.
-fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePage {
+/// The expected page, selected from all messages of the room.
+fn expected_page(all: &[MessageState], window: Window, limit: usize) -> MessagePage {
     let (split, before_max, after_max) = match window {
         Window::Newest => (all.len(), limit, 0),
         Window::Before(seq) => (all.partition_point(|m| m.seq < seq), limit, 0),
@@ -36,20 +36,20 @@ fn page_by_hand(all: &[MessageState], window: Window, limit: usize) -> MessagePa
     MessagePage { messages: all[from..until].to_vec(), more_before: from > 0, more_after: until < all.len() }
 }
 
-/// Compares every page of `room` with the one picked by hand.
+/// Compares every page of `room` with the expected one.
 pub(super) async fn assert_pages(owner: &Owner, room: RoomId, limits: &[usize]) {
     let head = owner.room_head(room);
-    let all: Vec<MessageState> = (1..=head.0).filter_map(|seq| owner.by_hand(room, Seq(seq))).collect();
+    let all: Vec<MessageState> = (1..=head.0).filter_map(|seq| owner.expected_message(room, Seq(seq))).collect();
     for window in windows(head) {
         for &limit in limits {
             let page = owner.store.messages(room, window, limit).await;
-            let wanted = page_by_hand(&all, window, limit);
+            let wanted = expected_page(&all, window, limit);
             assert_eq!(page.expect("a read"), wanted, "{window:?}, {limit}");
         }
     }
 }
 
-pub async fn an_empty_room_has_empty_pages(store: Arc<dyn Store>) {
+pub async fn empty_room_has_empty_pages(store: Arc<dyn Store>) {
     for window in windows(Seq(0)) {
         let page = store.messages(ROOM, window, 5).await.expect("a read");
         assert_eq!(page, MessagePage::default(), "{window:?}");
@@ -60,7 +60,7 @@ pub async fn an_empty_room_has_empty_pages(store: Arc<dyn Store>) {
     assert_eq!(counts, [(0, None)]);
 }
 
-pub async fn a_room_of_messages_alone_is_paged(store: Arc<dyn Store>) {
+pub async fn room_with_only_messages_is_paged(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 0..9 {
         owner.stage(ROOM, ADA, says(&number.to_string()));
@@ -70,8 +70,8 @@ pub async fn a_room_of_messages_alone_is_paged(store: Arc<dyn Store>) {
     assert_pages(&owner, ROOM, &[1, 2, 3, 4, 5, 8, 9, 10, 100]).await;
 }
 
-/// Events that are no messages leave holes in the seqs of messages, at either end and between.
-pub async fn holes_between_messages_do_not_show_in_pages(store: Arc<dyn Store>) {
+/// Other events leave gaps in the seqs of messages, at both ends and in between.
+pub async fn pages_skip_non_message_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, EventBody::MemberJoined { user: ADA });
     owner.stage(ROOM, BOB, EventBody::MemberJoined { user: BOB });
@@ -89,7 +89,7 @@ pub async fn holes_between_messages_do_not_show_in_pages(store: Arc<dyn Store>) 
     assert_pages(&owner, ROOM, &[1, 2, 3, 4, 5, 100]).await;
 }
 
-pub async fn a_room_of_one_message_and_a_room_of_none_are_paged(store: Arc<dyn Store>) {
+pub async fn rooms_with_zero_or_one_message_are_paged(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("alone"));
     let user = ADA;
@@ -99,7 +99,7 @@ pub async fn a_room_of_one_message_and_a_room_of_none_are_paged(store: Arc<dyn S
     assert_pages(&owner, OTHER_ROOM, &[1, 2, 3]).await;
 }
 
-pub async fn a_deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
+pub async fn deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for text in ["one", "two", "three"] {
         owner.stage(ROOM, ADA, says(text));
@@ -115,7 +115,7 @@ pub async fn a_deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
     assert_pages(&owner, ROOM, &[1, 2, 3]).await;
 }
 
-pub async fn only_a_message_is_found_as_one(store: Arc<dyn Store>) {
+pub async fn message_lookup_ignores_other_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("one"));
     owner.stage(ROOM, BOB, reacts(Seq(1), "👍"));
@@ -123,13 +123,13 @@ pub async fn only_a_message_is_found_as_one(store: Arc<dyn Store>) {
     owner.commit().await;
     for seq in edges(Seq(9)) {
         let message = store.message(ROOM, seq).await.expect("a read");
-        assert_eq!(message, owner.by_hand(ROOM, seq), "{seq}");
+        assert_eq!(message, owner.expected_message(ROOM, seq), "{seq}");
         let elsewhere = store.message(OTHER_ROOM, seq).await.expect("a read");
         assert_eq!(elsewhere, None);
     }
 }
 
-pub async fn bytes_that_nobody_can_read_are_named_by_their_place(store: Arc<dyn Store>) {
+pub async fn undecodable_event_error_names_room_and_seq(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.put(ROOM, ADA, says("fine")).await;
     let seq = owner.stage(ROOM, ADA, says("spoiled"));

@@ -1,4 +1,4 @@
-//! A key is found again for as long as its room is: in the hot window and far behind it.
+//! Idempotency keys can be found for the lifetime of their room, inside and outside the hot window.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, deletes, key, reacts, says};
+use super::world::{ADA, BOB, EVE, MANY, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, key, reacts, says};
 use crate::{RecentKey, Store};
 
 /// Messages of a room under test.
@@ -39,11 +39,11 @@ async fn filled(owner: &mut Owner) -> Vec<RecentKey> {
 fn times() -> impl Iterator<Item = Timestamp> {
     let rounds = i64::try_from(MESSAGES / EQUAL).expect("small") + 2;
     (0..rounds)
-        .flat_map(|round| [-1, 0, 1].map(|off| DAWN.plus_ms(round * 1_000 + off)))
+        .flat_map(|round| [-1, 0, 1].map(|off| START_TIME.plus_ms(round * 1_000 + off)))
         .chain([Timestamp(i64::MIN), Timestamp(i64::MAX)])
 }
 
-pub async fn recent_keys_are_those_of_the_window_newest_first(store: Arc<dyn Store>) {
+pub async fn recent_keys_cover_window_newest_first(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     for since in times() {
@@ -55,11 +55,11 @@ pub async fn recent_keys_are_those_of_the_window_newest_first(store: Arc<dyn Sto
             assert_eq!(got.expect("a read"), wanted, "since {since}");
         }
     }
-    let elsewhere = store.recent_keys(OTHER_ROOM, DAWN, MANY).await;
+    let elsewhere = store.recent_keys(OTHER_ROOM, START_TIME, MANY).await;
     assert_eq!(elsewhere.expect("a read"), []);
 }
 
-pub async fn the_latest_timed_key_of_each_author_is_told(store: Arc<dyn Store>) {
+pub async fn latest_v7_key_is_returned_per_author(store: Arc<dyn Store>) {
     let timed = |ms: u64| MessageKey(uuid::Builder::from_unix_timestamp_millis(ms, &[0xFF; 10]).into_uuid());
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage_keyed(ROOM, ADA, Some(timed(0xFFFF)), says("too early"));
@@ -78,7 +78,7 @@ pub async fn the_latest_timed_key_of_each_author_is_told(store: Arc<dyn Store>) 
     assert_eq!(store.latest_keys(ROOM, since, before, 1).await.expect("a read").len(), 1);
 }
 
-pub async fn a_key_of_any_age_is_found_from_its_time_on(store: Arc<dyn Store>) {
+pub async fn key_of_any_age_is_found_within_time_bound(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     for known in &keys {
@@ -90,7 +90,7 @@ pub async fn a_key_of_any_age_is_found_from_its_time_on(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn a_key_that_was_never_used_is_not_found(store: Arc<dyn Store>) {
+pub async fn unused_key_is_not_found(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let keys = filled(&mut owner).await;
     let absent = async |room, by: UserId, key, since| {
@@ -105,12 +105,12 @@ pub async fn a_key_that_was_never_used_is_not_found(store: Arc<dyn Store>) {
     }
 }
 
-/// A wrong clock, or an archive, dates a message in the future; later ones have the time of now again.
-pub async fn a_message_from_the_future_hides_no_key(store: Arc<dyn Store>) {
+/// A wrong clock or an archive can date a message in the future; later messages have correct times again.
+pub async fn future_timestamp_does_not_hide_keys(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let mut keys = Vec::new();
     for number in 0..MESSAGES {
-        let now = DAWN.plus_ms(1_000 * i64::try_from(number).expect("small"));
+        let now = START_TIME.plus_ms(1_000 * i64::try_from(number).expect("small"));
         owner.now = if number % 7 == 3 { now.plus_ms(86_400_000) } else { now };
         keys.push((key(number), owner.stage_keyed(ROOM, ADA, Some(key(number)), says("keyed")), now));
     }
@@ -123,7 +123,7 @@ pub async fn a_message_from_the_future_hides_no_key(store: Arc<dyn Store>) {
     }
 }
 
-pub async fn two_people_may_use_one_key(store: Arc<dyn Store>) {
+pub async fn keys_are_scoped_to_author(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let shared = key(1);
     for (room, by) in [(ROOM, ADA), (ROOM, BOB), (OTHER_ROOM, ADA)] {
@@ -132,7 +132,7 @@ pub async fn two_people_may_use_one_key(store: Arc<dyn Store>) {
     }
     owner.commit().await;
     for (room, by, seq) in [(ROOM, ADA, 2), (ROOM, BOB, 4), (OTHER_ROOM, ADA, 2)] {
-        let got = store.find_key(room, by, shared, DAWN).await;
+        let got = store.find_key(room, by, shared, START_TIME).await;
         let seq_found = got.expect("a read").map(|known| known.seq);
         assert_eq!(seq_found, Some(Seq(seq)));
     }

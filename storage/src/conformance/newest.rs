@@ -1,4 +1,4 @@
-//! Which messages of a room are the newest, by which people are told what is unread.
+//! The newest messages of a room, which determine its unread state.
 
 use std::sync::Arc;
 
@@ -8,14 +8,14 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 
-use super::world::{ADA, BOB, DAWN, EVE, OTHER_ROOM, Owner, ROOM, SHARD, deletes, edits, pins, reacts, says};
+use super::world::{ADA, BOB, EVE, OTHER_ROOM, Owner, ROOM, SHARD, START_TIME, deletes, edits, pins, reacts, says};
 use crate::{Store, log::NewestMessage};
 
 const fn newest(seq: u64, by: UserId, by_others: u64) -> NewestMessage {
     NewestMessage { seq: Seq(seq), by, by_others: Seq(by_others) }
 }
 
-pub async fn the_newest_messages_are_the_last_two_of_different_people(store: Arc<dyn Store>) {
+pub async fn newest_returns_last_two_distinct_authors(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let nothing = NewestMessage::default();
     let asked = [ROOM, RoomId::from_raw(77), OTHER_ROOM];
@@ -40,11 +40,11 @@ pub async fn the_newest_messages_are_the_last_two_of_different_people(store: Arc
     }
     assert_eq!(told().await[0], newest(10, EVE, 2));
     owner.put(ROOM, ADA, EventBody::MessagesPurged { user: Some(EVE), from: Seq(1), to: Seq(10) }).await;
-    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are no news");
+    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are not unread");
     assert_eq!(store.newest(&[]).await.expect("a read"), []);
 }
 
-pub async fn a_message_before_a_thousand_of_another_is_not_looked_for(store: Arc<dyn Store>) {
+pub async fn search_for_other_author_stops_after_1000_events(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     owner.stage(ROOM, ADA, says("the first"));
     for _ in 1..NewestMessage::REACH {
@@ -71,7 +71,7 @@ pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
         }
         owner.commit().await;
     };
-    // Twice, since a store may remember what it found out the first time.
+    // Read twice, since a store may cache the first result.
     let expect = async |wanted: NewestMessage| {
         for _ in 0..2 {
             assert_eq!(
@@ -94,19 +94,19 @@ pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
     expect(NewestMessage::default()).await;
 }
 
-pub async fn a_room_is_dated_by_when_its_messages_were_written(store: Arc<dyn Store>) {
+pub async fn room_date_uses_original_message_times(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let today = owner.put(ROOM, ADA, says("today")).await;
     owner.put(ROOM, EVE, imported()).await;
-    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(DAWN))]);
+    assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(2, Some(START_TIME))]);
     owner.put(ROOM, ADA, deletes(today)).await;
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(1, Timestamp::parse(LONG_AGO).ok())]);
 }
 
-pub async fn a_moved_message_is_no_news_and_its_old_place_points_to_it(store: Arc<dyn Store>) {
+pub async fn moved_message_is_not_unread_and_leaves_pointer(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let target = owner.put(ROOM, ADA, says("one")).await;
-    let moved = Some(Moved { room: ROOM, seq: target, ts: DAWN, by: BOB, edited_at: None });
+    let moved = Some(Moved { room: ROOM, seq: target, ts: START_TIME, by: BOB, edited_at: None });
     let copy = MessageContent { text: "one".into(), moved, ..MessageContent::default() };
     let seq = owner.put(OTHER_ROOM, ADA, EventBody::MessageCreated(Box::new(copy))).await;
     let moved_to = Some(MovedMessage { room: OTHER_ROOM, seq });

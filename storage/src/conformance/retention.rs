@@ -1,4 +1,4 @@
-//! The oldest events leave the store, and what fills it is counted.
+//! Storage usage, and removal of the oldest events.
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use hubbub_protocol::{
     ids::{Seq, ShardSeq},
 };
 
-use super::world::{ADA, BOB, DAWN, MANY, Owner, ROOM, SHARD, edits, key, pins, says};
+use super::world::{ADA, BOB, MANY, Owner, ROOM, SHARD, START_TIME, edits, key, pins, says};
 use crate::{Store, Window};
 
-pub async fn old_events_leave_without_a_trace_and_the_log_goes_on(store: Arc<dyn Store>) {
+pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     for number in 1..=100 {
         owner.stage_keyed(ROOM, ADA, Some(key(number)), says(if number <= 90 { "expired" } else { "kept" }));
@@ -36,7 +36,7 @@ pub async fn old_events_leave_without_a_trace_and_the_log_goes_on(store: Arc<dyn
     assert!(page.messages.len() == 10 && !page.more_before && page.messages.iter().all(|kept| kept.text == "kept"));
     assert_eq!(store.counts(&[ROOM]).await.expect("a read")[0].0, 10);
     assert_eq!(store.pins(ROOM).await.expect("a read"), []);
-    let found = store.find_key(ROOM, ADA, key(95), DAWN).await.expect("a read");
+    let found = store.find_key(ROOM, ADA, key(95), START_TIME).await.expect("a read");
     assert_eq!(found.map(|found| found.seq), Some(Seq(95)), "a repeat of what is kept is still found");
     assert_eq!(store.heads(&[ROOM]).await.expect("a read"), [head]);
     assert_eq!(owner.put(ROOM, ADA, says("on")).await, head.next());

@@ -1,19 +1,16 @@
 //! Reads of the log. A page, with every later event about its messages, is one statement.
 //!
-//! Each statement names the room, so that one partition of the table is looked at; the feed of a shard
-//! alone looks at all, by an index each.
+//! Each statement filters by room, so it reads one partition. Only a shard's feed reads all of them, by index.
 
 use hubbub_protocol::{
-    ids::{MessageKey, RoomId, Seq, ShardSeq, UserId},
+    ids::{RoomId, Seq},
     message::MessageState,
-    shard::ShardId,
-    time::Timestamp,
 };
 
-use super::{PostgresStore, append::shard_to_sql, position::HEADS};
+use super::{PostgresStore, position::HEADS};
 use crate::{
     error::StoreError,
-    log::{MessagePage, RecentKey, StoredEvent, Window},
+    log::{MessagePage, StoredEvent, Window},
     sql::{
         Database,
         columns::Columns,
@@ -39,8 +36,8 @@ macro_rules! select_redacted {
     };
 }
 
-/// The seq of the room's first event at `$2` or later, as `start`, by bisection: seqs are dense. Where times go
-/// back after one that was too late, it may be one before it.
+/// Selects from the room's first event at `$2` or later, found by bisecting the dense seqs. After an event dated in the
+/// future, it may start earlier.
 macro_rules! from_first_at {
     ($rest:literal) => {
         from_first_at!("sender, uuid_send(client_msg_id), seq, ts", $rest)
@@ -77,24 +74,24 @@ macro_rules! with_later {
     };
 }
 
-const EVENTS: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq > $2 ORDER BY seq LIMIT $3");
-const FEED: &str =
+pub(super) const EVENTS: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq > $2 ORDER BY seq LIMIT $3");
+pub(super) const FEED: &str =
     select_redacted!("message.room_id", "WHERE shard_id = $1 AND shard_seq > $2 ORDER BY shard_seq LIMIT $3");
-const CREATED: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq = $2 AND kind = 1");
-const EDITS: &str = select_redacted!(
+pub(super) const CREATED: &str = select_redacted!("$1", "WHERE room_id = $1 AND seq = $2 AND kind = 1");
+pub(super) const EDITS: &str = select_redacted!(
     "$1",
     "WHERE room_id = $1 AND target = $2 AND seq > target AND kind = 2 ORDER BY seq LIMIT $3"
 );
-/// Pins and unpins. Purges are left in, so that the partial index says the same.
-const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
+/// Pins and unpins. Purges are included so that the condition matches the partial index.
+pub(super) const MARKS: &str = select_redacted!("$1", "WHERE room_id = $1 AND kind IN (4, 7, 8) ORDER BY seq");
 const HEAD: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = $1 ORDER BY seq DESC LIMIT 1), 0)";
-const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
+pub(super) const RECENT_KEYS: &str = from_first_at!("client_msg_id IS NOT NULL ORDER BY seq DESC LIMIT $3");
 /// `max` takes no UUID, so it compares their text. The upper half of a UUID's seventh byte is its version.
-const LATEST_KEYS: &str = from_first_at!(
+pub(super) const LATEST_KEYS: &str = from_first_at!(
     "sender, uuid_send(max(client_msg_id::text COLLATE \"C\")::uuid)",
     "seq < $3 AND get_byte(uuid_send(client_msg_id), 6) >> 4 = 7 GROUP BY sender LIMIT $4"
 );
-const FIND_KEY: &str = from_first_at!("sender = $3 AND client_msg_id = $4::uuid LIMIT 1");
+pub(super) const FIND_KEY: &str = from_first_at!("sender = $3 AND client_msg_id = $4::uuid LIMIT 1");
 const AT: &str = with_later!(
     "page AS MATERIALIZED (SELECT room_id, seq, shard_seq, kind::bigint AS kind, sender, ts, body FROM message \
      WHERE room_id = $1 AND kind = 1 AND seq = ANY($2::bigint[]))",
@@ -113,8 +110,8 @@ const PAGE: &str = with_later!(
      AND seq > coalesce((SELECT max(seq) FROM page), $7)) THEN 1 ELSE 0 END, 0, 0, 0, ''::bytea, 2::bigint"
 );
 
-/// Where a page is looked for: at most `.1` before `.0`, and from `.2` on as many as make up `.3`; and
-/// what stands for its first and last seq when it is empty.
+/// The parameters of `PAGE`: up to `[1]` messages before seq `[0]`, then messages from seq `[2]` up to a total of
+/// `[3]`. The last two replace the first and last seq of an empty page.
 fn bounds(window: Window, limit: i64) -> [i64; 6] {
     const END: i64 = i64::MAX;
     match window {
@@ -134,7 +131,7 @@ fn bounds(window: Window, limit: i64) -> [i64; 6] {
     }
 }
 
-/// What a read of messages gave, by what its last column says.
+/// The rows of a message query, grouped by their last column.
 #[derive(Default)]
 struct Parts {
     created: Vec<StoredEvent>,
@@ -162,56 +159,15 @@ impl Parts {
 }
 
 impl PostgresStore {
-    async fn events_by(&self, what: &'static str, statement: Statement) -> Result<Vec<StoredEvent>, StoreError> {
+    pub(super) async fn events_by(
+        &self,
+        what: &'static str,
+        statement: Statement,
+    ) -> Result<Vec<StoredEvent>, StoreError> {
         self.read(what, statement).await?.iter().map(redacted_event).collect()
     }
 
-    pub(super) async fn read_events(
-        &self,
-        room: RoomId,
-        after: Seq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let page = Statement::of(EVENTS).bind(room.to_sql()).bind(after.to_sql()).bind(limit_of(limit));
-        self.events_by("events", page).await
-    }
-
-    pub(super) async fn read_feed(
-        &self,
-        shard: ShardId,
-        after: ShardSeq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let page = Statement::of(FEED).bind(i64::from(shard_to_sql(shard))).bind(after.to_sql());
-        self.events_by("the feed of a shard", page.bind(limit_of(limit)).planned_once()).await
-    }
-
-    pub(super) async fn read_edits(
-        &self,
-        room: RoomId,
-        seq: Seq,
-        limit: usize,
-    ) -> Result<Vec<StoredEvent>, StoreError> {
-        let created = Statement::of(CREATED).bind(room.to_sql()).bind(seq.to_sql());
-        let mut edits = self.events_by("edits", created).await?;
-        if !edits.is_empty() {
-            let later = Statement::of(EDITS).bind(room.to_sql()).bind(seq.to_sql()).bind(limit_of(limit));
-            edits.extend(self.events_by("edits", later).await?);
-        }
-        edits.truncate(limit);
-        Ok(edits)
-    }
-
-    pub(super) async fn read_pins(&self, room: RoomId) -> Result<Vec<Seq>, StoreError> {
-        let marks = self.events_by("pins", Statement::of(MARKS).bind(room.to_sql())).await?;
-        let pins = events::pinned_messages(&marks)?;
-        // A deleted message is no longer pinned.
-        let still_pinned = self.read_messages_at(room, &pins).await?;
-        let is_pinned = |pin: &Seq| still_pinned.iter().any(|message| message.seq == *pin && message.pinned);
-        Ok(pins.into_iter().filter(is_pinned).collect())
-    }
-
-    /// The messages at `seqs`, in seq order; where there is none, none.
+    /// The messages that exist at `seqs`, in seq order.
     pub(super) async fn read_messages_at(
         &self,
         room: RoomId,
@@ -225,46 +181,12 @@ impl PostgresStore {
         Parts::of(&rows)?.messages()
     }
 
-    pub(super) async fn read_recent_keys(
-        &self,
-        room: RoomId,
-        since: Timestamp,
-        limit: usize,
-    ) -> Result<Vec<RecentKey>, StoreError> {
-        let keys = Statement::of(RECENT_KEYS).bind(room.to_sql()).bind(since.0).bind(limit_of(limit));
-        Ok(self.read("keys", keys).await?.iter().filter_map(recent).collect())
-    }
-
-    pub(super) async fn read_latest_keys(
-        &self,
-        room: RoomId,
-        since: Timestamp,
-        before: Seq,
-        limit: usize,
-    ) -> Result<Vec<(UserId, MessageKey)>, StoreError> {
-        let keys = Statement::of(LATEST_KEYS).bind(room.to_sql()).bind(since.0).bind(before.to_sql());
-        let rows = self.read("keys", keys.bind(limit_of(limit))).await?;
-        Ok(rows.iter().filter_map(|row| events::key_of(row.number(0), row.bytes(1))).collect())
-    }
-
-    pub(super) async fn search_key(
-        &self,
-        room: RoomId,
-        by: UserId,
-        key: MessageKey,
-        since: Timestamp,
-    ) -> Result<Option<RecentKey>, StoreError> {
-        let search = Statement::of(FIND_KEY).bind(room.to_sql()).bind(since.0).bind(by.to_sql());
-        let found = self.read("a key", search.bind(key.0.to_string().as_str())).await?;
-        Ok(found.first().and_then(recent))
-    }
-
     pub(super) async fn read_heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, StoreError> {
         let one = |room: &RoomId| Statement::of(HEAD).bind(room.to_sql());
         let many = || Statement::of(HEADS).bind(rooms.iter().map(|room| room.to_sql()).collect::<Vec<i64>>());
         let statement = match rooms {
             [] => return Ok(Vec::new()),
-            // It opens one partition; the other, all of them.
+            // This statement opens one partition, while the batched one opens all.
             [room] => one(room),
             _ => many().planned_once(),
         };
@@ -285,8 +207,4 @@ pub(super) fn page_of(rows: &[impl Columns]) -> Result<MessagePage, StoreError> 
     let parts = Parts::of(rows)?;
     let (more_before, more_after) = parts.more;
     Ok(MessagePage { messages: parts.messages()?, more_before, more_after })
-}
-
-fn recent(row: &impl Columns) -> Option<RecentKey> {
-    events::recent(row.number(0), row.bytes(1), row.number(2), row.number(3))
 }

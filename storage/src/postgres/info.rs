@@ -14,7 +14,7 @@ use crate::{
     info::{Durability, StoreInfo},
 };
 
-/// The time is read last, after what may have to be looked up on a disk.
+/// The clock is read last, after anything that may need the disk.
 const SETTINGS: &str = "SELECT current_setting('fsync') = 'on', current_setting('full_page_writes') = 'on', \
      current_setting('synchronous_commit'), current_setting('synchronous_standby_names'), \
      to_regclass('schema_version') IS NOT NULL, (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
@@ -47,7 +47,7 @@ async fn read_info(connection: &mut PgConnection) -> Result<StoreInfo, sqlx::Err
 }
 
 impl PostgresStore {
-    /// Reads them over one connection, and changes nothing: tables are neither created nor migrated.
+    /// Reads the store's info over one connection, without creating or migrating tables.
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
@@ -56,7 +56,7 @@ impl PostgresStore {
         let options = url.options().without_logging();
         let mut session = Session::connect(&options, "doctor").await.map_err(failed)?;
         let info = read_info(&mut session.connection).await;
-        // Only closed; an error changes nothing.
+        // An error while closing is harmless.
         let _ = session.connection.close().await;
         info.map_err(failed)
     }
@@ -71,12 +71,12 @@ mod tests {
     };
 
     #[tokio::test]
-    async fn a_database_says_how_durable_it_is_which_time_it_has_and_which_schema() {
+    async fn info_reports_durability_clock_and_schema() {
         let database = Database::bare().await;
-        let before = PostgresStore::inspect(&database.url).await.expect("a look");
+        let before = PostgresStore::inspect(&database.url).await.expect("an inspection");
         assert_eq!((before.schema, before.schema_known), (0, SCHEMA_VERSION));
-        let again = PostgresStore::inspect(&database.url).await.expect("a look");
-        assert_eq!(again.schema, 0, "a look makes no tables");
+        let again = PostgresStore::inspect(&database.url).await.expect("an inspection");
+        assert_eq!(again.schema, 0, "inspecting must not create tables");
 
         let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("a store opens");
         let info = store.info().await.expect("a read");
@@ -85,8 +85,8 @@ mod tests {
         let Durability::Postgres { synchronous_commit, synchronous_standby_names, .. } = info.durability else {
             panic!("{:?}", info.durability)
         };
-        assert_eq!(synchronous_commit, "on", "sessions raise what the server says");
-        assert_eq!(synchronous_standby_names, "", "the test's server stands alone");
+        assert_eq!(synchronous_commit, "on", "sessions override a weaker server setting");
+        assert_eq!(synchronous_standby_names, "", "the test server has no standby");
         store.probe_write().await.expect("a write");
         store.close().await;
     }

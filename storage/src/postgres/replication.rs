@@ -13,10 +13,10 @@ use super::{
 use crate::error::StoreError;
 
 /// How long a statement may take, other than a promotion.
-const STATEMENT_WITHIN: Duration = Duration::from_secs(5);
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a promotion may take, as in `pg_promote`.
-const PROMOTION_WITHIN: Duration = Duration::from_secs(60);
-/// How often, and with what pause, sessions that began before a fence are looked for.
+const PROMOTION_TIMEOUT: Duration = Duration::from_secs(60);
+/// Maximum scans for sessions that predate a fence, and the pause between scans.
 const SWEEPS_MAX: u32 = 50;
 const SWEEP_PAUSE: Duration = Duration::from_millis(100);
 
@@ -95,7 +95,7 @@ impl Server {
     /// Its state, with the values of `secrets`.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn state(&mut self, secrets: &[&str]) -> Result<ServerState, StoreError> {
         let connection = &mut self.connection;
         let read = async {
@@ -115,22 +115,22 @@ impl Server {
             }
             Ok(state)
         };
-        within(STATEMENT_WITHIN, &self.url, read).await
+        within(STATEMENT_TIMEOUT, &self.url, read).await
     }
 
     /// How many bytes of the write-ahead log it has written, or as a standby replayed.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn wal_position(&mut self) -> Result<u64, StoreError> {
-        let row = within(STATEMENT_WITHIN, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
+        let row = within(STATEMENT_TIMEOUT, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
         Ok(row.get::<Option<i64>, _>(0).unwrap_or(0).cast_unsigned())
     }
 
     /// Whether this user may call [`Server::promote`].
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
         self.ask(MAY_PROMOTE).await
     }
@@ -138,28 +138,30 @@ impl Server {
     /// Whether its commits would wait for a synchronous standby, although none follows it.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn lacks_standby(&mut self) -> Result<bool, StoreError> {
         self.ask(LACKS_STANDBY).await
     }
 
     async fn ask(&mut self, question: &'static str) -> Result<bool, StoreError> {
-        Ok(within(STATEMENT_WITHIN, &self.url, sqlx::query(question).fetch_one(&mut self.connection)).await?.get(0))
+        Ok(within(STATEMENT_TIMEOUT, &self.url, sqlx::query(question).fetch_one(&mut self.connection))
+            .await?
+            .get(0))
     }
 
     /// Makes a standby the primary, and waits for that.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn promote(&mut self) -> Result<(), StoreError> {
-        within(PROMOTION_WITHIN, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
+        within(PROMOTION_TIMEOUT, &self.url, self.connection.execute("SELECT pg_promote()")).await.map(drop)
     }
 
     /// Makes the database read-only, sets a secret in the same transaction, and ends this user's earlier sessions. The
     /// setting is part of the database, so it survives restarts and failovers.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn fence(&mut self, secret: &str, value: &[u8]) -> Result<(), StoreError> {
         self.alter("SET default_transaction_read_only = on", Some((secret, value))).await?;
         let connection = &mut self.connection;
@@ -176,13 +178,13 @@ impl Server {
             }
             Err(no_answer())
         };
-        within(STATEMENT_WITHIN + SWEEP_PAUSE * SWEEPS_MAX, &self.url, sweep).await
+        within(STATEMENT_TIMEOUT + SWEEP_PAUSE * SWEEPS_MAX, &self.url, sweep).await
     }
 
     /// Lets new sessions write again.
     ///
     /// # Errors
-    /// See the type.
+    /// [`StoreError::Open`].
     pub async fn lift_fence(&mut self) -> Result<(), StoreError> {
         self.alter("RESET default_transaction_read_only", None).await
     }
@@ -198,7 +200,7 @@ impl Server {
             }
             connection.execute("COMMIT").await.map(drop)
         };
-        within(STATEMENT_WITHIN, &self.url, alter).await
+        within(STATEMENT_TIMEOUT, &self.url, alter).await
     }
 }
 
@@ -208,9 +210,9 @@ mod tests {
 
     use super::*;
 
-    /// A proxy without a server behind it does this. It counted as a refusal, which ends a node that waits.
+    /// A proxy without a backend does this. It used to count as a refusal, which made a waiting node exit.
     #[tokio::test]
-    async fn a_server_that_closes_the_connection_before_its_first_byte_is_away() {
+    async fn immediately_closed_connection_counts_as_unreachable() {
         let listener = TcpListener::bind(("127.0.0.1", hubbub_tests::free_port())).await.expect("a free port");
         let url = format!("postgres://ada@{}/chat?sslmode=prefer", listener.local_addr().expect("it is bound"));
         let url: PostgresUrl = url.parse().expect("a URL");

@@ -1,4 +1,4 @@
-//! What every store promises, on a real server; and what only this one can get wrong.
+//! The conformance suite on a real server, and tests specific to PostgreSQL.
 
 mod faults;
 mod opening;
@@ -12,20 +12,24 @@ mod way;
 use std::sync::Arc;
 
 use hubbub_protocol::ids::NodeId;
+use sqlx::PgConnection;
 
-use super::{PostgresConfig, PostgresStore, testing::Database};
+use super::{
+    PostgresConfig, PostgresStore,
+    testing::{Database, lease},
+};
 pub(super) use crate::sql::testing::{EPOCH, ROOM, SHARD, messages};
 use crate::{LogStore, Store};
 
-async fn fresh() -> (Arc<dyn Store>, Database) {
-    let database = Database::fresh().await;
-    let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("a fresh store opens");
-    (Arc::new(store), database)
+async fn fresh() -> (Arc<dyn Store>, PgConnection) {
+    let (url, guard) = lease().await;
+    let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
+    (Arc::new(store), guard)
 }
 
 crate::conformance_tests!(fresh);
 
-/// A store in which `SHARD` is ours.
+/// A store in which `SHARD` is activated.
 async fn ours(config: PostgresConfig) -> (PostgresStore, Database) {
     let database = Database::fresh().await;
     let store = PostgresStore::open(&database.url, config).await.expect("a fresh store opens");

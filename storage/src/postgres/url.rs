@@ -1,4 +1,4 @@
-//! Where a database is, and who we are there: parsed once, and shown without the password.
+//! A database address with credentials: parsed once, and displayed without the password.
 
 use std::{fmt, str::FromStr};
 
@@ -26,7 +26,7 @@ impl PostgresUrl {
         &self.hosts
     }
 
-    /// Where the servers are, as HOST:PORT, except for sockets of this machine.
+    /// The servers' addresses as HOST:PORT, excluding Unix sockets.
     #[must_use]
     pub fn addresses(&self) -> Vec<String> {
         let is_socket =
@@ -34,7 +34,7 @@ impl PostgresUrl {
         self.hosts.all().iter().filter(|options| !is_socket(options)).map(address).collect()
     }
 
-    /// Whether `text` means a PostgreSQL database.
+    /// Whether `text` looks like a PostgreSQL URL.
     #[must_use]
     pub fn is_meant(text: &str) -> bool {
         text.starts_with("postgres://") || text.starts_with("postgresql://")
@@ -45,7 +45,7 @@ impl FromStr for PostgresUrl {
     type Err = String;
 
     /// # Errors
-    /// A sentence that names the remedy and repeats no part of a password.
+    /// The error gives the remedy and contains no part of the password.
     fn from_str(text: &str) -> Result<Self, String> {
         let form = "write it as postgres://USER:PASSWORD@HOST:PORT/DATABASE";
         if !Self::is_meant(text) {
@@ -56,7 +56,7 @@ impl FromStr for PostgresUrl {
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             if name.contains(['@', '/']) {
-                // It is the rest of a password.
+                // This may be the remainder of a password.
                 return Err(format!("the store's URL cannot be read: {form}, with %3F for a ? in the password"));
             }
             if !PARAMETERS.contains(&name) && !name.starts_with("options[") {
@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_shown_without_its_password() {
+    fn url_is_shown_without_its_password() {
         let text = "postgres://ada:s%2Fecret@db.example:6000/chat?sslmode=require";
         let url: PostgresUrl = text.parse().expect("a URL");
         assert_eq!(url.to_string(), "postgres://ada@db.example:6000/chat");
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn several_hosts_share_all_else() {
+    fn multiple_hosts_share_other_options() {
         let text =
             "postgresql://ada:a,b@one,two:6000,[::1]:7000/chat?target_session_attrs=read-write&sslmode=require";
         let url: PostgresUrl = text.parse().expect("a URL");
@@ -135,7 +135,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn no_text_panics_or_shows_its_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {
+        fn url_parsing_never_panics_or_leaks_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {
             let shown = match format!("postgres://ada:secret@{rest}").parse::<PostgresUrl>() {
                 Ok(url) => url.to_string(),
                 Err(refusal) => refusal,
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_url_is_refused_without_repeating_it() {
+    fn invalid_url_is_rejected_without_echo() {
         for text in [
             "postgres://ada:secret@host:port/x",
             "postgres://ada:secret@one,,two/x",
@@ -154,7 +154,7 @@ mod tests {
             "postgres://ada:secret@/x?password=secret",
             "postgres://ada:a?secret@host/x",
         ] {
-            let refusal = text.parse::<PostgresUrl>().expect_err("no URL of ours");
+            let refusal = text.parse::<PostgresUrl>().expect_err("an invalid URL");
             assert!(!refusal.contains("secret"), "{refusal}");
         }
     }

@@ -1,6 +1,6 @@
-//! Tells a slow server from a dead connection.
+//! Distinguishes a slow server from a dead connection.
 //!
-//! A client does not notice that its connection is dead and would wait for ever. So every [`CHECK_EVERY`] the server is
+//! A client cannot detect a dead connection and would wait for ever. So every [`CHECK_INTERVAL`] the server is
 //! asked over another connection whether it is working on the request. Waiting requests share one check, since a
 //! new connection for each would slow a busy server or node further.
 
@@ -20,15 +20,15 @@ use super::{
 };
 
 /// Time between two checks; few statements take as long.
-const CHECK_EVERY: Duration = Duration::from_secs(2);
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// How long one check may take.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the server may be unreachable, or wait for its standby: a sender gets its answer within five seconds.
 const UNREACHABLE_MAX: Duration = Duration::from_secs(4);
-/// Longest wait for one piece of work: more than the server takes for two statements that it gives up on.
+/// The timeout for one unit of work: longer than two statement timeouts.
 const WORK_MAX: Duration = Duration::from_secs(12);
 
-/// How long a check serves other requests. Less than [`CHECK_EVERY`], so that it began after them.
+/// How long other requests reuse a check. Less than [`CHECK_INTERVAL`], so that the check began after they did.
 const SHARED_FOR: Duration = Duration::from_secs(1);
 
 /// The sessions that are running a statement, or finished one within the last second, whose result may be on its way.
@@ -93,11 +93,11 @@ impl Watch {
     pub(super) async fn wait_until_lost(&self, options: &Hosts, name: &str) -> LostReason {
         let begun = Instant::now();
         loop {
-            tokio::time::sleep(CHECK_EVERY).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
             // On the heap, since work rarely takes long enough to need it.
             let seen = Box::pin(tokio::time::timeout(CHECK_TIMEOUT, self.session_state(options, name))).await;
             let (lost, after) = match seen {
-                // One that has no connection left is there, too.
+                // A server that is out of connections is still reachable.
                 Ok(Ok(Some(false)) | Err(sqlx::Error::Database(_))) => (LostReason::TooSlow, WORK_MAX),
                 Ok(Ok(Some(true))) => (LostReason::Standby, UNREACHABLE_MAX),
                 Ok(Ok(None)) => (LostReason::Connection, Duration::ZERO),
@@ -117,7 +117,7 @@ impl Watch {
             let asked = Instant::now();
             let rows = sqlx::query(SEEN).fetch_all(&mut session.connection).await?;
             *last = Some((asked, rows.iter().map(|row| (row.get(0), row.get(1))).collect()));
-            // Only closed; an error changes nothing.
+            // An error while closing is harmless.
             let _ = session.connection.close().await;
         }
         Ok(last.as_ref().and_then(|(_, working)| working.get(name).copied()))
@@ -132,7 +132,7 @@ mod tests {
     use crate::postgres::PostgresUrl;
 
     #[tokio::test]
-    async fn requests_that_wait_together_share_a_connection_for_their_checks() {
+    async fn concurrent_liveness_checks_share_a_connection() {
         let database = fresh_database();
         let (url, watch) = (database.parse::<PostgresUrl>().expect("a URL"), Watch::default());
         let checks = (0..20).map(|_| watch.session_state(url.options(), "hubbub gone"));

@@ -26,7 +26,7 @@ async fn read_info(connection: &mut SqliteConnection) -> Result<StoreInfo, sqlx:
 }
 
 impl SqliteStore {
-    /// Reads them from the file of a stopped node, without migrating its schema.
+    /// Reads the store's info from a stopped node's file, without migrating it.
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
@@ -36,19 +36,19 @@ impl SqliteStore {
         let options = options(file).create_if_missing(false).disable_statement_logging();
         let mut connection = SqliteConnection::connect_with(&options).await.map_err(failed)?;
         let info = read_info(&mut connection).await;
-        // What could not be closed is found by the next start.
+        // If closing fails, the next start recovers the journal.
         let _ = connection.close().await;
         info.map_err(failed)
     }
 
-    /// The writing connection is the one that says how durable writes are.
+    /// Uses the writing connection, whose settings determine durability.
     pub(super) async fn writer_info(&self) -> Result<StoreInfo, sqlx::Error> {
         let mut writer = self.writer.lock().await;
         let writer = writer.as_mut().ok_or(sqlx::Error::PoolClosed)?;
         read_info(writer.connection().await).await
     }
 
-    /// A write that is brought to disk and changes nothing; see [`SqliteStore::check`] for what a success may not hide.
+    /// A synced no-op write. Recent failures are still reported: see [`SqliteStore::check`].
     pub(super) async fn probe(&self) -> Result<(), StoreError> {
         if self.failed.lock().is_some() {
             return self.check().await;
@@ -65,10 +65,10 @@ mod tests {
     use crate::LogStore as _;
 
     #[tokio::test]
-    async fn an_embedded_store_says_that_it_syncs_each_commit_and_which_schema_it_has() {
+    async fn info_reports_durability_and_schema() {
         let folder = TempDir::new().expect("a temporary folder");
         let file = folder.path().join("hubbub.sqlite");
-        assert!(SqliteStore::inspect(&file).await.is_err(), "a look makes no store");
+        assert!(SqliteStore::inspect(&file).await.is_err(), "inspecting must not create a store");
         assert!(!file.exists());
         let store = SqliteStore::open(&file).await.expect("a fresh store opens");
         let wanted = StoreInfo {
@@ -81,6 +81,6 @@ mod tests {
         store.probe_write().await.expect("a write");
         store.close().await;
         store.probe_write().await.expect_err("it is closed");
-        assert_eq!(SqliteStore::inspect(&file).await.expect("a look"), wanted);
+        assert_eq!(SqliteStore::inspect(&file).await.expect("an inspection"), wanted);
     }
 }

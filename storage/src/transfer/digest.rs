@@ -87,12 +87,12 @@ mod tests {
     }
 
     #[test]
-    fn a_digest_is_of_the_rows_and_not_of_their_order() {
+    fn digest_ignores_row_order() {
         let text = |text: &str| Cell::Text(Some(text.to_owned()));
         let (one, two) = ([text("a"), text("bc")], [text("ab"), text("c")]);
         assert_eq!(of(&[&one, &two]), of(&[&two, &one]));
         assert_ne!(of(&[&one]), of(&[&two]), "where one value ends matters");
-        assert_ne!(of(&[&[Cell::Text(None)]]), of(&[&[text("")]]), "nothing is not empty");
+        assert_ne!(of(&[&[Cell::Text(None)]]), of(&[&[text("")]]), "null differs from empty");
         assert_ne!(of(&[&[Cell::Number(Some(1))]]), of(&[&[Cell::Number(Some(2))]]));
     }
 }

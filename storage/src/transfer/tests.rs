@@ -49,14 +49,14 @@ async fn moved(from: &SqliteStore, to: &Database) -> Result<(TransferSummary, Ve
 }
 
 #[tokio::test]
-async fn postgres_has_every_row_of_every_table_afterwards() {
+async fn transfer_copies_every_row() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
     let (moved, steps) = moved(&store, &target).await.expect("it is moved");
     assert_eq!(moved.rooms, 1);
     assert!(moved.rows >= TABLES.len() as u64, "{moved:?}");
-    let last = steps.last().expect("it tells how far it is");
+    let last = steps.last().expect("progress is reported");
     assert_eq!((last.done, last.total), (moved.rows * 2, moved.rows * 2));
     let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("it is not empty any more");
     assert!(matches!(refused, TransferError::NotEmpty(_)), "{refused}");
@@ -64,7 +64,7 @@ async fn postgres_has_every_row_of_every_table_afterwards() {
 }
 
 #[tokio::test]
-async fn a_target_that_garbles_what_it_is_given_gets_nothing() {
+async fn corrupting_target_rolls_back_transfer() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
@@ -72,14 +72,14 @@ async fn a_target_that_garbles_what_it_is_given_gets_nothing() {
                   BEGIN NEW.body := NEW.body || '\\x00'::bytea; RETURN NEW; END $$; \
                   CREATE TRIGGER garble BEFORE INSERT ON message FOR EACH ROW EXECUTE FUNCTION garble()";
     target.connect().await.execute(garble).await.expect("a trigger");
-    let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("it came out different");
+    let refused = to_postgres(&store, &target.url, |_| {}).await.expect_err("verification fails");
     assert!(refused.to_string().starts_with("the log of room "), "{refused}");
     let row = target.connect().await.fetch_one("SELECT count(*) FROM user_account").await.expect("a count");
     assert_eq!(row.get::<i64, _>(0), 0, "nothing was moved");
 }
 
 #[tokio::test]
-async fn a_transfer_that_was_broken_off_is_begun_anew() {
+async fn interrupted_transfer_can_be_restarted() {
     let (store, folder) = embedded().await;
     fill(&folder).await;
     let target = Database::fresh().await;
@@ -104,7 +104,7 @@ async fn a_transfer_that_was_broken_off_is_begun_anew() {
 }
 
 #[tokio::test]
-async fn an_account_can_be_used_after_the_move() {
+async fn account_works_after_transfer() {
     let (store, _folder) = embedded().await;
     let ada = User {
         display: "Ada\0\u{E000}".to_owned(),
@@ -134,7 +134,7 @@ fn listed() -> Columns {
 }
 
 #[tokio::test]
-async fn the_list_of_tables_is_that_of_both_schemas() {
+async fn table_list_matches_both_schemas() {
     let (store, _folder) = embedded().await;
     let mut reader = store.detached_reader().await.expect("a reader");
     let sql = "SELECT t.name, c.name FROM sqlite_schema t JOIN pragma_table_info(t.name) c \

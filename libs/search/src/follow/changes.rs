@@ -1,4 +1,4 @@
-//! From events to the messages that they changed, each in its present state.
+//! Maps events to the current state of the messages that they changed.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -12,39 +12,40 @@ use hubbub_protocol::{
     message::MessageState,
     thread_title::RETITLED,
 };
-use hubbub_storage::{Store, StoreError, StoredEvent, Window};
+use hubbub_storage::{StoreError, StoredEvent, Window};
 
 use super::Follower;
-use crate::document::{Document, Key, Place};
+use crate::{
+    document::{Document, Key, Place},
+    source::MessageSource,
+};
 
 /// Messages read at once.
 const PAGE: usize = 100;
-/// So many messages of a room that stand near each other are read in one go.
+/// Minimum number of nearby messages in a room to read as one page.
 const NEAR_MIN: usize = 3;
 
 /// A message that changed.
 #[derive(Debug)]
 pub(super) struct Changed {
-    /// The message.
     pub(super) key: Key,
-    /// As it is searched now.
+    /// Its current searchable form.
     pub(super) document: Option<Document>,
-    /// Whether it was there before.
+    /// Whether an older version may be indexed.
     pub(super) replaces: bool,
 }
 
-/// What some events of a feed did.
+/// The combined effect of a run of events.
 #[derive(Debug, Default)]
 struct Effects {
-    /// New messages, with what happened to them since.
+    /// New messages, with later events applied.
     created: HashMap<Key, MessageState>,
-    /// Older messages that something happened to.
+    /// Older messages that changed.
     touched: BTreeSet<Key>,
     /// Ranges of messages that were deleted together.
     purged: Vec<(RoomId, Seq, Seq)>,
     /// Where retention has cut rooms. Their messages may have left the store already.
     cuts: Vec<(RoomId, Seq)>,
-    /// Rooms with another name.
     renamed: Vec<RoomId>,
 }
 
@@ -55,7 +56,7 @@ impl Effects {
             match Event::decode(&stored.push) {
                 Ok(event) => effects.add(&event),
                 Err(error) => {
-                    tracing::debug!(room.id = %stored.room, seq = %stored.seq, %error, "left an event out of the search");
+                    tracing::debug!(room.id = %stored.room, seq = %stored.seq, %error, "skipping an undecodable event");
                 }
             }
         }
@@ -97,7 +98,7 @@ impl Effects {
 }
 
 impl Follower {
-    /// The messages that `events` changed, and the rooms that have another name.
+    /// The messages that `events` changed, and the rooms that they renamed.
     pub(super) async fn changes(
         &self,
         events: Vec<StoredEvent>,
@@ -108,7 +109,7 @@ impl Follower {
         Ok((self.changed_by(effects).await?, renamed))
     }
 
-    /// These messages as they are now.
+    /// Reads the current state of these messages.
     pub(super) async fn reread(&self, touched: BTreeSet<Key>) -> Result<Vec<Changed>, StoreError> {
         self.changed_by(Effects { touched, ..Effects::default() }).await
     }
@@ -159,7 +160,7 @@ impl Follower {
     }
 }
 
-/// The message as it is searched. One that cannot be read must not keep all others from being found.
+/// The searchable form of a message. A failure to analyse one must not stop the others from being indexed.
 fn document(message: &MessageState, place: Option<&Place>, replaces: bool) -> Changed {
     let key = (message.room, message.seq);
     let document = catch_unwind(AssertUnwindSafe(|| place.and_then(|place| Document::of(message, place))));
@@ -171,7 +172,10 @@ fn document(message: &MessageState, place: Option<&Place>, replaces: bool) -> Ch
 }
 
 /// The present state of each message.
-async fn present(store: &dyn Store, keys: BTreeSet<Key>) -> Result<Vec<(Key, Option<MessageState>)>, StoreError> {
+async fn present(
+    store: &dyn MessageSource,
+    keys: BTreeSet<Key>,
+) -> Result<Vec<(Key, Option<MessageState>)>, StoreError> {
     let keys: Vec<Key> = keys.into_iter().collect();
     let (mut present, mut rest) = (Vec::with_capacity(keys.len()), &keys[..]);
     while let Some(&(room, first)) = rest.first() {
@@ -193,7 +197,12 @@ async fn present(store: &dyn Store, keys: BTreeSet<Key>) -> Result<Vec<(Key, Opt
 }
 
 /// The messages of a room from one seq to another.
-async fn range(store: &dyn Store, room: RoomId, from: Seq, to: Seq) -> Result<Vec<MessageState>, StoreError> {
+async fn range(
+    store: &dyn MessageSource,
+    room: RoomId,
+    from: Seq,
+    to: Seq,
+) -> Result<Vec<MessageState>, StoreError> {
     let (mut messages, mut after) = (Vec::new(), Seq(from.0.saturating_sub(1)));
     loop {
         let page = store.messages(room, Window::After(after), PAGE).await?.messages;

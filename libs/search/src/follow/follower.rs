@@ -17,7 +17,6 @@ use hubbub_protocol::{
     shard::{ShardBits, ShardId},
     time::Timestamp,
 };
-use hubbub_storage::Store;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -31,14 +30,15 @@ use crate::{
     background::Background,
     document::Key,
     index::{Segments, Watermarks},
+    source::MessageSource,
 };
 
 /// How often the logs are polled while people search; each search triggers an extra poll.
-pub(super) const EVERY: Duration = Duration::from_millis(250);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long search counts as in use after the last query.
-const SEARCHED_WITHIN: Duration = Duration::from_secs(60);
+const IDLE_AFTER: Duration = Duration::from_secs(60);
 /// While nobody searches, logs are read this many times less often: a round costs the same however little is new.
-const READS_AT_REST: u32 = 8;
+const IDLE_POLL_FACTOR: u32 = 8;
 /// How long to wait before retrying a failing store or disk.
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(5);
 /// The number of pending messages that forces a commit.
@@ -50,7 +50,7 @@ const RENAMED_MAX: usize = 10_000;
 
 /// Follows the logs of a node's shards.
 pub(crate) struct Follower {
-    pub(super) store: Arc<dyn Store>,
+    pub(super) store: Arc<dyn MessageSource>,
     pub(super) bits: ShardBits,
     pub(super) commit_every: Duration,
     pub(super) committer: Arc<Committer>,
@@ -88,7 +88,7 @@ impl Follower {
     pub(crate) async fn open(
         folder: PathBuf,
         commit_every: Duration,
-        store: Arc<dyn Store>,
+        store: Arc<dyn MessageSource>,
         bits: ShardBits,
     ) -> Arc<Self> {
         let follower = Arc::new(Self {
@@ -156,7 +156,7 @@ impl Follower {
     }
 
     /// Requests a rebuild of the index.
-    pub(crate) fn begin_anew(&self) {
+    pub(crate) fn reset_index(&self) {
         self.anew.store(true, Ordering::Release);
         self.rounds.wake();
     }
@@ -210,23 +210,23 @@ impl Follower {
         let text = format!("the search index cannot be written: {error}");
         let mut failure = self.failure.lock();
         if failure.is_none() {
-            tracing::error!(%error, "the search index cannot be written; messages that come now are found later");
+            tracing::error!(%error, "cannot write the search index; indexing of new messages is delayed");
         }
         *failure = Some(text);
     }
 
     /// Time from the beginning of one round to the next.
     pub(super) fn round_interval(&self) -> Duration {
-        EVERY * self.unless_searched(READS_AT_REST)
+        POLL_INTERVAL * self.unless_searched(IDLE_POLL_FACTOR)
     }
 
-    /// Whether so many messages wait to be committed that no more are read.
+    /// Whether the tail is full, which pauses reading.
     pub(super) fn is_full(&self) -> bool {
         self.view.lock().tail.len() >= TAIL_MAX
     }
 
     /// The factor by which to slow down: `times`, or 1 while people are searching.
     pub(super) fn unless_searched(&self, times: u32) -> u32 {
-        if self.rounds.were_wanted(SEARCHED_WITHIN) { 1 } else { times }
+        if self.rounds.were_requested(IDLE_AFTER) { 1 } else { times }
     }
 }

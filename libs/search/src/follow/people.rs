@@ -17,7 +17,7 @@ use crate::{
 /// Maximum people whose names are cached, at about 400 bytes each. Any others are found only by `mentions:`.
 const PEOPLE_MAX: usize = 200_000;
 /// Accounts read per batch.
-pub(super) const NAMES_AT_ONCE: usize = 250;
+pub(super) const NAMES_BATCH: usize = 250;
 
 /// People by the words of their names.
 #[derive(Debug, Default)]
@@ -34,7 +34,7 @@ fn words_of(names: &[String; 2]) -> impl Iterator<Item = Box<str>> {
 }
 
 impl People {
-    /// Notes that these are mentioned.
+    /// Records that these people are mentioned.
     pub(super) fn mentioned(&mut self, people: impl IntoIterator<Item = UserId>) {
         let new = people.into_iter().filter(|user| !self.names.contains_key(user));
         self.wanted.extend(new.take(PEOPLE_MAX.saturating_sub(self.names.len() + self.wanted.len())));

@@ -16,10 +16,10 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     StoreError,
-    feed::{self, FeedPage, Watermark},
+    feed::{FeedPage, Watermark},
 };
 
-use super::{Shards, changes::Changed, follower::Follower, people::NAMES_AT_ONCE};
+use super::{Shards, changes::Changed, follower::Follower, people::NAMES_BATCH};
 use crate::{analysis::person_of, document::Key};
 
 /// Maximum events read, or messages reread, in one step: about a millisecond of work for the runtime.
@@ -27,13 +27,13 @@ const STEP_MAX: usize = 250;
 /// Maximum shards per step. They are read concurrently while a search waits.
 const FEEDS_MAX: usize = 16;
 /// Shards read concurrently while no search waits, which leaves store connections for other work.
-const FEEDS_AT_REST: usize = 2;
+const IDLE_FEEDS_MAX: usize = 2;
 /// Maximum events per round, so that a search never waits for a long log to be read.
 const ROUND_MAX: usize = 5_000;
 /// The longest pause per event read.
-const REST_PER_EVENT_MAX: Duration = Duration::from_micros(250);
+const PAUSE_PER_EVENT_MAX: Duration = Duration::from_micros(250);
 /// Shorter pauses are skipped: they are below the timer's resolution.
-const REST_MIN: Duration = Duration::from_millis(1);
+const PAUSE_MIN: Duration = Duration::from_millis(1);
 
 /// Groups shards, given with their counts of new events, so that each group has at most [`STEP_MAX`] events or is a
 /// single shard.
@@ -53,8 +53,8 @@ fn steps(behind: &[(u64, ShardId)]) -> Vec<Vec<ShardId>> {
 }
 
 /// The pause per event that spreads `backlog` events over three quarters of `interval`.
-fn rest_per_event(interval: Duration, backlog: u64) -> Duration {
-    (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(REST_PER_EVENT_MAX)
+fn pause_per_event(interval: Duration, backlog: u64) -> Duration {
+    (interval * 3 / 4 / u32::try_from(backlog.max(1)).unwrap_or(u32::MAX)).min(PAUSE_PER_EVENT_MAX)
 }
 
 impl Follower {
@@ -62,7 +62,7 @@ impl Follower {
     pub(super) async fn read_logs(&self) -> Result<bool, StoreError> {
         let has_more = self.read_feeds().await?;
         let has_more = self.read_titles().await? || has_more;
-        self.read_wanted_names().await?;
+        self.read_queued_names().await?;
         Ok(has_more)
     }
 
@@ -92,7 +92,7 @@ impl Follower {
         let parents = self.store.rooms(rooms).await?.into_iter().filter_map(|room| room.parent);
         let keys: Vec<Key> = parents.filter(|at| at.seq > Seq(0)).map(|at| (at.room, at.seq)).collect();
         let shards: BTreeSet<ShardId> = keys.iter().map(|key| self.bits.shard_of(key.0)).collect();
-        let heads = BTreeMap::from_iter(feed::heads(&*self.store, &Vec::from_iter(shards)).await?);
+        let heads = BTreeMap::from_iter(self.store.heads(&Vec::from_iter(shards)).await?);
         Ok(keys.into_iter().filter_map(|key| Some((key, *heads.get(&self.bits.shard_of(key.0))?))).collect())
     }
 
@@ -101,13 +101,13 @@ impl Follower {
         if ids.is_empty() {
             return Ok(false);
         }
-        let heads = feed::heads(&*self.store, &ids).await?;
+        let heads = self.store.heads(&ids).await?;
         let restored = self.shards.lock().heads(&heads);
         for shard in restored {
             self.read_again(shard);
         }
         let behind = self.shards.lock().behind();
-        let rest = rest_per_event(self.round_interval(), behind.iter().map(|(events, _)| events).sum());
+        let rest = pause_per_event(self.round_interval(), behind.iter().map(|(events, _)| events).sum());
         let mut left = ROUND_MAX;
         for shards in steps(&behind) {
             loop {
@@ -117,7 +117,7 @@ impl Follower {
                 let (read, is_all) = self.read_shards(&shards).await?;
                 left = left.saturating_sub(read.max(1));
                 let rest = rest * u32::try_from(read).unwrap_or(0);
-                if rest >= REST_MIN {
+                if rest >= PAUSE_MIN {
                     let _ = tokio::time::timeout(rest, self.rounds.urgent()).await;
                 }
                 if is_all {
@@ -130,7 +130,7 @@ impl Follower {
 
     /// Forgets a shard whose log no longer matches what was read, because it was restored from a backup.
     fn read_again(&self, shard: ShardId) {
-        tracing::info!(shard = %shard, "the log of a shard is another one than was indexed; reading it again");
+        tracing::info!(shard = %shard, "a shard's log no longer matches the index; reindexing it");
         let mut shards = self.shards.lock();
         shards.forget(shard);
         Arc::make_mut(&mut self.view.lock().tail).forget(shard, self.bits);
@@ -143,8 +143,8 @@ impl Follower {
             ids.iter().filter_map(|id| Some((*id, shards.read(*id)?))).collect()
         };
         let mut feeds = Vec::with_capacity(reads.len());
-        for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { FEEDS_AT_REST }) {
-            let some = some.iter().map(|(id, read)| feed::read(&*self.store, *id, *read, STEP_MAX));
+        for some in reads.chunks(if self.rounds.is_urgent() { FEEDS_MAX } else { IDLE_FEEDS_MAX }) {
+            let some = some.iter().map(|(id, read)| self.store.feed(*id, *read, STEP_MAX));
             feeds.extend(try_join_all(some).await?);
         }
         let (mut count, mut is_all, mut new, mut ends) = (0, true, Vec::new(), Vec::new());
@@ -197,9 +197,9 @@ impl Follower {
 
 impl Follower {
     /// Reads the names queued for lookup.
-    pub(super) async fn read_wanted_names(&self) -> Result<(), StoreError> {
+    pub(super) async fn read_queued_names(&self) -> Result<(), StoreError> {
         let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
-        for people in wanted.chunks(NAMES_AT_ONCE) {
+        for people in wanted.chunks(NAMES_BATCH) {
             self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
         }
         Ok(())
@@ -218,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_has_few_events_or_one_shard() {
+    fn step_has_few_events_or_one_shard() {
         let behind: Vec<(u64, ShardId)> = [1, 100, 140, 200, 9_000].into_iter().zip((0..).map(ShardId)).collect();
         assert_eq!(steps(&behind).iter().map(Vec::len).collect::<Vec<_>>(), [3, 1, 1]);
         let quiet: Vec<(u64, ShardId)> = (0..20).map(|shard| (1, ShardId(shard))).collect();
@@ -226,11 +226,11 @@ mod tests {
     }
 
     #[test]
-    fn rests_never_add_up_to_the_time_until_the_next_round() {
+    fn pauses_total_less_than_round_interval() {
         let interval = Duration::from_secs(2);
         for backlog in [0, 1, 8_000, 100_000, 20_000_000] {
-            assert!(rest_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");
+            assert!(pause_per_event(interval, backlog.into()) * backlog < interval, "{backlog}");
         }
-        assert!(rest_per_event(interval, 8_000) * 8_000 > interval / 2, "a busy node reads evenly");
+        assert!(pause_per_event(interval, 8_000) * 8_000 > interval / 2, "a busy node reads evenly");
     }
 }

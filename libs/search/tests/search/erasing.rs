@@ -69,7 +69,7 @@ async fn index_with_secrets(folder: &Path, others: usize) -> (Talk, RoomId) {
     (talk, room)
 }
 
-async fn take_secrets_back(talk: &mut Talk, room: RoomId) {
+async fn delete_secrets(talk: &mut Talk, room: RoomId) {
     talk.happen(room, ANA, EventBody::MessageDeleted { target: Seq(1), reason: None, moved_to: None }).await;
     let edit = EventBody::MessageEdited { target: Seq(2), text: "or else".into(), mentions: Mentions::default() };
     talk.happen(room, ANA, edit).await;
@@ -78,12 +78,12 @@ async fn take_secrets_back(talk: &mut Talk, room: RoomId) {
 }
 
 #[tokio::test]
-async fn a_clean_stop_erases_what_was_taken_back_a_moment_before() {
+async fn clean_shutdown_purges_recent_deletions() {
     let folder = TempDir::new().expect("a folder");
     let (mut talk, room) = index_with_secrets(folder.path(), 40).await;
     let searcher = talk.searcher(folder.path(), NEVER).await;
     assert_eq!(total(&searcher, "wave", room).await, 40);
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     searcher.close().await;
     assert_eq!(secrets_on_disk(folder.path()), Some(BTreeSet::new()));
     let searcher = talk.searcher(folder.path(), NEVER).await;
@@ -92,11 +92,11 @@ async fn a_clean_stop_erases_what_was_taken_back_a_moment_before() {
 }
 
 #[tokio::test]
-async fn an_idle_node_erases_an_old_segment_that_it_finds_at_its_start() {
+async fn idle_node_purges_old_segment_after_start() {
     let folder = TempDir::new().expect("a folder");
     // A new segment of this size is left alone for longer than the test waits.
     let (mut talk, room) = index_with_secrets(folder.path(), 4_000).await;
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     for file in term_files(folder.path()) {
         let hours_ago = SystemTime::now() - Duration::from_secs(9 * 3_600);
         File::open(file).and_then(|file| file.set_modified(hours_ago)).expect("a file of the index");
@@ -109,19 +109,19 @@ async fn an_idle_node_erases_an_old_segment_that_it_finds_at_its_start() {
 }
 
 #[tokio::test]
-async fn a_running_node_erases_everything_from_a_small_index_within_seconds() {
+async fn running_node_purges_small_index() {
     let folder = TempDir::new().expect("a folder");
     let (mut talk, room) = index_with_secrets(folder.path(), 10).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(total(&searcher, "wave", room).await, 10);
-    take_secrets_back(&mut talk, room).await;
+    delete_secrets(&mut talk, room).await;
     until("erased", async || secrets_on_disk(folder.path()) == Some(BTreeSet::new())).await;
     assert_eq!(total(&searcher, "wave OR else OR high", room).await, 12);
     searcher.close().await;
 }
 
 #[tokio::test]
-async fn messages_are_found_once_when_a_good_commit_could_not_be_loaded() {
+async fn failed_reload_after_commit_causes_no_duplicates() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
@@ -138,7 +138,7 @@ async fn messages_are_found_once_when_a_good_commit_could_not_be_loaded() {
 }
 
 #[test]
-fn indexes_of_all_releases_are_removed_and_nothing_else() {
+fn remove_index_deletes_all_formats_and_spares_other_files() {
     let folder = TempDir::new().expect("a folder");
     for name in ["2", INDEX, "lost+found"] {
         fs::create_dir(folder.path().join(name)).expect("a folder");

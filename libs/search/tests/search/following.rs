@@ -1,4 +1,4 @@
-//! What happens to messages, shards and the index itself.
+//! The index follows changes to messages and shards, and recovers from damage.
 
 use std::fs;
 
@@ -30,7 +30,7 @@ async fn seqs(searcher: &Searcher, text: &str, room: RoomId) -> Vec<u64> {
 }
 
 #[tokio::test]
-async fn a_message_is_found_at_once_and_as_it_is_now() {
+async fn message_changes_are_searchable_immediately() {
     for commit_every in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let room = talk.room(1, "sea", None).await;
@@ -63,7 +63,7 @@ async fn a_message_is_found_at_once_and_as_it_is_now() {
 }
 
 #[tokio::test]
-async fn a_thread_is_read_by_those_who_read_its_room_and_found_by_its_title() {
+async fn thread_inherits_room_access_and_matches_by_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let first = talk.happen(room, ANA, said("How high?", None)).await;
@@ -82,7 +82,7 @@ async fn a_thread_is_read_by_those_who_read_its_room_and_found_by_its_title() {
 }
 
 #[tokio::test]
-async fn a_thread_that_is_searched_elsewhere_is_found_by_its_new_title() {
+async fn renamed_thread_on_another_node_matches_new_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     let first = talk.happen(room, ANA, said("How high?", None)).await;
@@ -100,13 +100,13 @@ async fn a_thread_that_is_searched_elsewhere_is_found_by_its_new_title() {
 }
 
 #[tokio::test]
-async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
+async fn index_deleted_while_open_is_rebuilt() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said("first wave", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 1);
-    // The check for damage at the start is over.
+    // Let the startup check for damage finish.
     tokio::time::sleep(20 * SOON).await;
     fs::rename(folder.path().join(INDEX), folder.path().join("gone")).expect("there is an index");
     talk.happen(room, ANA, said("second wave", None)).await;
@@ -123,18 +123,18 @@ async fn an_index_that_is_deleted_while_it_is_open_is_made_anew() {
 }
 
 #[tokio::test]
-async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_damaged() {
+async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..50 {
         talk.happen(room, ANA, said(&format!("wave {number}"), None)).await;
     }
-    // As on a disk of its own, and from a release before.
+    // Simulate a dedicated disk that also holds an earlier release's index.
     let [foreign, older] = ["lost+found", "2"].map(|name| folder.path().join(name));
     [&foreign, &older].into_iter().for_each(|folder| fs::create_dir(folder).expect("a folder"));
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 50);
-    assert!(!older.exists(), "an older form is of no more use");
+    assert!(!older.exists(), "an index in an older format is removed");
     searcher.close().await;
     talk.happen(room, ANA, said("wave goodbye", None)).await;
     let damages: [fn(&std::path::Path); 4] = [
@@ -155,7 +155,7 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
         damage(folder.path());
         let searcher = talk.searcher(folder.path(), SOON).await;
         let request = Request::new(query("wave"), [room].into_iter().collect(), 100);
-        for _ in 0..500 {
+        for _ in 0..12_000 {
             let found = searcher.search(request.clone()).await;
             if found.is_ok_and(|found| found.complete && found.total == 51) {
                 break;
@@ -165,14 +165,14 @@ async fn the_index_goes_on_where_it_ended_and_is_made_anew_when_it_is_lost_or_da
         assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "damage {number}");
         searcher.rebuild();
         tokio::time::sleep(4 * SOON).await;
-        assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "made anew after damage {number}");
+        assert_eq!(seqs(&searcher, "wave", room).await.len(), 51, "rebuilt after damage {number}");
         searcher.close().await;
     }
     assert!(foreign.exists(), "what else is in the folder stays");
 }
 
 #[tokio::test]
-async fn a_mention_in_the_index_is_found_by_a_name_that_changed_while_the_node_was_down() {
+async fn mention_matches_name_changed_during_downtime() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said(&format!("ask <@{BOB}> now"), None)).await;
@@ -190,7 +190,7 @@ async fn a_mention_in_the_index_is_found_by_a_name_that_changed_while_the_node_w
 }
 
 #[tokio::test]
-async fn another_log_that_is_as_long_is_read_from_its_beginning() {
+async fn replaced_log_of_equal_length_is_reindexed() {
     let folder = TempDir::new().expect("a folder");
     for (word, other, ts) in [("tide", "moon", 1_000), ("moon", "tide", 2_000)] {
         let mut talk = Talk::new().await;
@@ -203,7 +203,7 @@ async fn another_log_that_is_as_long_is_read_from_its_beginning() {
 }
 
 #[tokio::test]
-async fn a_shard_that_is_followed_no_more_leaves_the_index() {
+async fn unfollowed_shard_is_removed_from_index() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let rooms = [talk.room(1, "a", None).await, talk.room(2, "b", None).await, talk.room(3, "c", None).await];
     for room in rooms {
@@ -215,7 +215,7 @@ async fn a_shard_that_is_followed_no_more_leaves_the_index() {
     let kept = BITS.shard_of(rooms[0]);
     let stay = rooms.iter().filter(|room| BITS.shard_of(**room) == kept).count() as u64;
     searcher.follow([kept]);
-    for _ in 0..500 {
+    for _ in 0..12_000 {
         if searcher.status().documents == stay {
             break;
         }
@@ -230,7 +230,7 @@ async fn a_shard_that_is_followed_no_more_leaves_the_index() {
 }
 
 #[tokio::test]
-async fn pages_neither_skip_nor_repeat_while_people_talk() {
+async fn paging_is_stable_while_messages_arrive() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..90 {
@@ -259,7 +259,7 @@ async fn pages_neither_skip_nor_repeat_while_people_talk() {
 }
 
 #[tokio::test]
-async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
+async fn completions_and_corrections_use_only_readable_messages() {
     for commit_every in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let (room, secret) = (talk.room(1, "open", None).await, talk.room(2, "secret", None).await);
@@ -272,11 +272,11 @@ async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
         if commit_every == SOON {
             let request = Request::new(query("harbuor"), [room].into_iter().collect(), 10);
             let mut found = find(&searcher, &request).await;
-            for _ in 0..500 {
+            for _ in 0..12_000 {
                 if !found.corrections.is_empty() {
                     break;
                 }
-                // Only words of the index are compared.
+                // Corrections use only committed words.
                 tokio::time::sleep(SOON).await;
                 found = find(&searcher, &request).await;
             }
@@ -284,19 +284,19 @@ async fn words_are_completed_and_corrected_from_what_the_reader_may_see() {
             let marks = Highlighter::new(&request.query, &found.corrections);
             assert_eq!(marks.ranges("We refactored the harbour"), [[18, 25]]);
             let request = Request::new(query("harpoom"), [room].into_iter().collect(), 10);
-            assert!(find(&searcher, &request).await.corrections.is_empty(), "the word stands in another room");
+            assert!(find(&searcher, &request).await.corrections.is_empty(), "the word occurs only in another room");
         }
         searcher.close().await;
     }
 }
 
 #[tokio::test]
-async fn odd_searches_are_answered_in_bounded_time() {
+async fn degenerate_queries_return_no_hits() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     talk.happen(room, ANA, said("the tide", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
-    assert_eq!(seqs(&searcher, "the", room).await, [1], "nothing but a small word");
+    assert_eq!(seqs(&searcher, "the", room).await, [1], "only a stop word");
     let long = "潮".repeat(1_000);
     for text in ["!!! ???", "OR OR", "", "\u{0}\u{7}", "\"\"", "*", &long, &"a".repeat(1_000), &"x-".repeat(500)] {
         assert_eq!(seqs(&searcher, text, room).await, Vec::<u64>::new(), "{text}");

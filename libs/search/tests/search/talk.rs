@@ -16,7 +16,7 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use hubbub_search::{
-    Found, Request, Searcher, Settings, State,
+    Found, Request, Searcher, Settings, State, StoreSource,
     query::{Names, Query, Zone, parse},
 };
 use hubbub_storage::{
@@ -24,7 +24,6 @@ use hubbub_storage::{
     metadata::{Room, User},
 };
 
-/// How many shards there are.
 pub(crate) const BITS: ShardBits = ShardBits::new(2);
 /// The folder of the index, named after its format.
 pub(crate) const INDEX: &str = "4";
@@ -33,7 +32,7 @@ pub(crate) const NEVER: Duration = Duration::from_secs(3_600);
 /// Short enough for everything to be committed.
 pub(crate) const SOON: Duration = Duration::from_millis(5);
 /// The start time of the tests.
-const DAWN: i64 = 1_720_000_000_000;
+const START_TIME: i64 = 1_720_000_000_000;
 
 /// The activity in a set of rooms.
 pub(crate) struct Talk {
@@ -64,7 +63,7 @@ impl Talk {
         let store = Arc::new(MemStore::new());
         let shards: Vec<(ShardId, Epoch)> = (0..BITS.count()).map(|shard| (ShardId(shard), Epoch(1))).collect();
         store.activate(&shards, NodeId(1)).await.expect("a store in memory");
-        Self { store, heads: BTreeMap::new(), seqs: BTreeMap::new(), now: DAWN }
+        Self { store, heads: BTreeMap::new(), seqs: BTreeMap::new(), now: START_TIME }
     }
 
     /// Creates a room or a thread's room.
@@ -77,7 +76,7 @@ impl Talk {
                 None,
                 if parent.is_some() { RoomKind::Thread } else { RoomKind::Text },
                 name,
-                Timestamp(DAWN),
+                Timestamp(START_TIME),
             )
         };
         self.store.apply(&[Effect::PutRoom(Box::new(room))]).await.expect("a store in memory");
@@ -86,7 +85,7 @@ impl Talk {
 
     /// Creates or renames an account.
     pub(crate) async fn person(&self, id: UserId, name: &str, display: &str) {
-        let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(DAWN)) };
+        let user = User { display: display.to_owned(), ..User::new(id, name, Timestamp(START_TIME)) };
         self.store.apply(&[Effect::PutUser(Box::new(user))]).await.expect("a store in memory");
     }
 
@@ -125,7 +124,7 @@ impl Talk {
     /// A searcher over all shards.
     pub(crate) async fn searcher(&self, folder: &Path, commit_every: Duration) -> Searcher {
         let settings = Settings { commit_every, ..Settings::in_folder(folder.to_owned()) };
-        let searcher = Searcher::open(settings, self.store.clone(), BITS).await;
+        let searcher = Searcher::open(settings, Arc::new(StoreSource(self.store.clone())), BITS).await;
         searcher.follow((0..BITS.count()).map(ShardId));
         searcher
     }

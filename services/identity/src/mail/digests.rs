@@ -95,15 +95,11 @@ impl Mailer {
 
     /// Gives a member a record that begins at `since`, unless they have one.
     async fn begin_mailed(&self, user: UserId, since: Timestamp) -> Result<(), Refusal> {
-        self.auth.credentials().add(&user.to_string(), Some(user), &Mailed::since(since), None).await.map(drop)
+        Mailed::since(since).create(&**self.hub.store(), user).await
     }
 
     async fn change_mailed(&self, user: UserId, change: impl Fn(&mut Mailed) + Send + Sync) -> Result<(), Refusal> {
-        let change = |mailed: &mut Mailed| {
-            change(mailed);
-            Ok(())
-        };
-        self.auth.credentials().update(&user.to_string(), Some(user), None, change).await.map(drop)
+        Mailed::update(&**self.hub.store(), user, change).await
     }
 
     async fn write_digest(&self, digest: &Digest) -> Result<(String, Letter, Vec<Quoted>), Refusal> {
@@ -128,8 +124,8 @@ impl Mailer {
         time: Range<Timestamp>,
         origin: &str,
     ) -> Result<Vec<(Quoted, Quote)>, Refusal> {
-        let mailed = self.auth.credentials().get::<Mailed>(&user.to_string()).await?;
-        let mut mailed = mailed.map_or(Mailed::since(time.start), |found| found.value);
+        let mailed = Mailed::load(&**self.hub.store(), user).await?;
+        let mut mailed = mailed.unwrap_or(Mailed::since(time.start));
         mailed.since = mailed.since.min(time.start);
         let is_due = |quoted: Quoted| quoted.0 < time.end && mailed.is_due(quoted);
         let (store, mut quotes) = (self.hub.store(), Vec::new());

@@ -2,12 +2,16 @@
 //! it was written, and a digest may never be accepted.
 
 use hubbub_protocol::{
-    ids::{RoomId, Seq},
+    error::{ErrorCode, Refusal},
+    ids::{RoomId, Seq, UserId},
     time::Timestamp,
 };
+use hubbub_storage::{OrUnavailable as _, Store};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use crate::credentials::Kind;
+/// Attempts at an update that keeps losing a race.
+const TRIES_MAX: usize = 20;
 
 /// More than a digest chooses from. Beyond it the oldest are forgotten, and `since` moves past them.
 const QUOTED_MAX: usize = 200;
@@ -24,11 +28,41 @@ pub(super) struct Mailed {
     quoted: Vec<Quoted>,
 }
 
-impl Kind for Mailed {
-    const KIND: &'static str = "mailed_messages";
-}
-
 impl Mailed {
+    /// The JSON is a stored format: fields may only be added, with defaults.
+    fn decode(body: &str) -> Result<Self, Refusal> {
+        serde_json::from_str(body)
+            .map_err(|_| Refusal::new(ErrorCode::Internal, "a stored `mailed_messages` cannot be read"))
+    }
+
+    pub(super) async fn load(store: &dyn Store, user: UserId) -> Result<Option<Self>, Refusal> {
+        store.mailed_messages(user).await.or_unavailable()?.as_deref().map(Self::decode).transpose()
+    }
+
+    /// Stores this record, unless `user` has one.
+    pub(super) async fn create(&self, store: &dyn Store, user: UserId) -> Result<(), Refusal> {
+        let body = json!(self).to_string();
+        store.swap_mailed_messages(user, None, &body).await.or_unavailable().map(drop)
+    }
+
+    /// Atomically creates or changes the record of `user`.
+    pub(super) async fn update(
+        store: &dyn Store,
+        user: UserId,
+        change: impl Fn(&mut Self) + Send + Sync,
+    ) -> Result<(), Refusal> {
+        for _ in 0..TRIES_MAX {
+            let before = store.mailed_messages(user).await.or_unavailable()?;
+            let mut mailed = before.as_deref().map(Self::decode).transpose()?.unwrap_or_default();
+            change(&mut mailed);
+            let after = json!(mailed).to_string();
+            if store.swap_mailed_messages(user, before.as_deref(), &after).await.or_unavailable()? {
+                return Ok(());
+            }
+        }
+        Err(Refusal::new(ErrorCode::Busy, "others change this at the same time"))
+    }
+
     pub(super) const fn since(since: Timestamp) -> Self {
         Self { since, quoted: Vec::new() }
     }

@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Polls `work` at most `times` times, pausing briefly in between, then cancels it.
-async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
+async fn cancel_after<T>(times: usize, work: impl Future<Output = T>) {
     let mut work = pin!(work);
     for poll in 0..times {
         if poll > 0 {
@@ -36,13 +36,13 @@ async fn give_up_after<T>(times: usize, work: impl Future<Output = T>) {
 }
 
 #[tokio::test]
-async fn what_is_said_of_an_append_given_up_stays_true() {
+async fn resolution_of_cancelled_append_is_final() {
     let (store, _database) = ours(PostgresConfig::default()).await;
     let mut committed = 0;
     for turn in 0..60 {
         let batch = messages(committed, 1 + turn % 2 * 30);
         let size = batch.shards[0].events.len() as u64;
-        give_up_after(turn as usize / 2 % 12, store.append(&batch)).await;
+        cancel_after(turn as usize / 2 % 12, store.append(&batch)).await;
         let said = store.resolve(&batch).await.expect("a read")[0];
         tokio::time::sleep(Duration::from_millis(2)).await;
         let now = head(&store).await;
@@ -64,7 +64,7 @@ async fn time_to_fail<T, E>(request: impl Future<Output = Result<T, E>>) -> Dura
 }
 
 #[tokio::test]
-async fn requests_that_queue_while_the_server_is_down_do_not_add_up_their_waits() {
+async fn queued_requests_do_not_accumulate_waits_during_outage() {
     let server = Server::start();
     let url: PostgresUrl = server.url().parse().expect("a URL");
     let config = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
@@ -81,7 +81,7 @@ async fn requests_that_queue_while_the_server_is_down_do_not_add_up_their_waits(
 
 /// Appends across restarts until told to stop: every message is stored once, and no acknowledged one is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
+async fn store_survives_server_restart_and_crash() {
     let server = Arc::new(Server::start());
     let url: PostgresUrl = server.url().parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
@@ -138,14 +138,14 @@ async fn a_store_rides_out_restarts_and_crashes_of_its_server() {
 }
 
 #[tokio::test]
-async fn a_server_that_turns_read_only_is_said_to_be_and_serves_again_after() {
+async fn read_only_server_is_reported_then_recovers() {
     let (store, database) = ours(PostgresConfig::default()).await;
     store.append(&messages(0, 1)).await.expect("the store appends");
     let name = database.url.options().first().get_database().expect("a name").to_owned();
     let set = |on: &str| format!("ALTER DATABASE {name} SET default_transaction_read_only = {on}");
     let mut admin = PgConnection::connect(&database.text).await.expect("plain PostgreSQL");
     let run = async |sql: String, admin: &mut PgConnection| {
-        admin.execute(sqlx::raw_sql(sqlx::AssertSqlSafe(sql))).await.expect("obeys");
+        admin.execute(sqlx::raw_sql(sqlx::AssertSqlSafe(sql))).await.expect("the statement succeeds");
     };
     run(set("on"), &mut admin).await;
     // Only new sessions pick up the new setting.
@@ -159,7 +159,7 @@ async fn a_server_that_turns_read_only_is_said_to_be_and_serves_again_after() {
         said = crate::ErrorChain(&error).to_string();
     }
     assert!(said.contains("read-only"), "{said}");
-    store.check_writes().await.expect_err("health says so, too");
+    store.check_writes().await.expect_err("the health check fails too");
     run("SET default_transaction_read_only = off".to_owned(), &mut admin).await;
     run(set("off"), &mut admin).await;
     run(end.to_owned(), &mut admin).await;

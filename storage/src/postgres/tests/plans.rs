@@ -23,7 +23,7 @@ use crate::{
 
 /// The statements that may scan a whole table: a count for operators, and the list of events to empty when a store
 /// opens.
-const MAY: [&str; 2] = [
+const EXEMPT: [&str; 2] = [
     "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
 ];
@@ -144,7 +144,7 @@ fn look(node: &Value, bad: &mut Vec<String>, partitions: &mut Vec<String>) {
 }
 
 #[tokio::test]
-async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_partition() {
+async fn hot_statements_use_indexes_and_one_partition() {
     let statements = Statements::listen();
     let database = Database::fresh().await;
     // The URL's options log statements; those of a normally opened store do not.
@@ -172,7 +172,7 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
         let plan = plan(&mut connection, statement).await;
         let (mut bad, mut partitions) = (Vec::new(), Vec::new());
         look(&plan, &mut bad, &mut partitions);
-        let allowed = MAY.contains(&statement.as_str());
+        let allowed = EXEMPT.contains(&statement.as_str());
         assert_eq!(bad.is_empty(), !allowed, "{statement}\n{bad:#?}\n{plan:#}");
         let most = if EVERY_PARTITION.iter().any(|part| statement.contains(part)) { 64 } else { 1 };
         assert!(partitions.len() <= most, "{statement}\nlooks at {} partitions", partitions.len());
@@ -180,7 +180,7 @@ async fn no_statement_that_runs_often_reads_a_table_whole_or_more_than_one_parti
     ReadStateStore::markers(&store, ADA).await.expect("the store still serves");
 }
 
-/// Planning these took most of the database's CPU after each restart of a node, and the feed's always.
+/// Planning these used to dominate the database's CPU after a node restart, and constantly for the feed.
 #[tokio::test]
 async fn reads_of_all_partitions_are_planned_once() {
     let database = Database::fresh().await;
@@ -190,7 +190,7 @@ async fn reads_of_all_partitions_are_planned_once() {
     store.feed(SHARD, ShardSeq(0), 10).await.expect("a read");
     store.read_heads(&rooms).await.expect("a read");
     newest::read(&store, &rooms).await.expect("a read");
-    store.read_events(ROOM, Seq(0), 10).await.expect("a read");
+    store.events(ROOM, Seq(0), 10).await.expect("a read");
 
     let plans = "SELECT sum(generic_plans)::bigint, sum(custom_plans)::bigint FROM pg_prepared_statements \
                  WHERE statement ~ 'FROM mess[a]ge '";
@@ -204,7 +204,7 @@ async fn reads_of_all_partitions_are_planned_once() {
 
 /// An import of 30,000 lines into a new database ran into the statement timeout.
 #[tokio::test]
-async fn imported_names_are_found_by_their_whole_key_in_a_table_without_statistics() {
+async fn imported_name_lookup_uses_full_key_without_statistics() {
     let statements = Statements::listen();
     let database = Database::fresh().await;
     let options = database.url.options().clone();

@@ -18,7 +18,7 @@ async fn newest(store: &PostgresStore) -> u64 {
 }
 
 #[tokio::test]
-async fn a_page_that_many_wait_for_is_read_once() {
+async fn concurrent_page_reads_are_coalesced() {
     let (store, _database) = ours(ONE_READER).await;
     store.append(&messages(0, 20)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");
@@ -38,7 +38,7 @@ async fn a_page_that_many_wait_for_is_read_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_asks_after_a_write_sees_it_whoever_asked_before() {
+async fn coalesced_reads_see_preceding_writes() {
     let (store, _database) = ours(ONE_READER).await;
     let crowd = store.clone();
     let asking = tokio::spawn(async move {
@@ -58,17 +58,17 @@ async fn who_asks_after_a_write_sees_it_whoever_asked_before() {
 }
 
 #[tokio::test]
-async fn who_gives_up_waiting_leaves_nothing_behind() {
+async fn cancelled_page_request_leaves_no_waiter() {
     let (store, _database) = ours(ONE_READER).await;
     store.append(&messages(0, 3)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");
     for _ in 0..3 {
-        let patience = std::time::Duration::from_millis(5);
-        tokio::time::timeout(patience, newest(&store)).await.expect_err("nobody answers");
+        let wait_limit = std::time::Duration::from_millis(5);
+        tokio::time::timeout(wait_limit, newest(&store)).await.expect_err("nobody answers");
     }
     drop(only);
     assert_eq!(newest(&store).await, 3);
-    assert!(!store.pages.has_waiters(), "a page nobody waits for is on the list");
+    assert!(!store.pages.has_waiters(), "a cancelled request is still queued");
 }
 
 #[tokio::test]
@@ -90,7 +90,7 @@ async fn connections_are_bounded_and_counted() {
     }
     asking.join_all().await;
     let [lanes, readers, writers] = store.pools()[..] else { panic!("three kinds") };
-    assert_eq!((lanes.max, lanes.open), (2, 0), "no append yet, and none is open for nothing");
+    assert_eq!((lanes.max, lanes.open), (2, 0), "lanes connect only on first use");
     assert_eq!((readers.max, readers.open, readers.idle), (3, 3, 3), "{readers:?}");
     assert!(readers.waits >= 30, "{readers:?}");
     assert_eq!((writers.max, writers.open, writers.lost), (1, 1, 0));

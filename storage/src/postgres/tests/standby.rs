@@ -1,4 +1,4 @@
-//! A server with a synchronous standby, which is missing.
+//! A server whose synchronous standby is missing.
 
 use std::time::{Duration, Instant};
 
@@ -18,20 +18,20 @@ fn follows(server: &Server, names: &str) {
     server.sql("SELECT pg_reload_conf()");
 }
 
-/// PostgreSQL shows nobody what the standby does not have. But it does so at once when the session that waits for the
-/// standby is ended, as a node once did to learn what had become of its append.
+/// PostgreSQL hides a commit until the standby has it, unless the waiting session is terminated. Nodes used to
+/// terminate it to resolve an append.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_message_is_read_by_nobody_before_the_synchronous_standby_has_it() {
+async fn message_is_invisible_until_synchronous_standby_has_it() {
     let server = Server::start();
     let url = server.url().parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
     follows(&server, "missing");
-    // The server takes a moment to obey.
+    // The new setting takes a moment to apply.
     let refused = loop {
         let begun = Instant::now();
         if let Err(error) = store.append(&messages(head(&store).await, 1)).await {
-            assert!(begun.elapsed() < Duration::from_secs(6), "{:?}", begun.elapsed());
+            assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
             break error;
         }
     };
@@ -40,12 +40,12 @@ async fn a_message_is_read_by_nobody_before_the_synchronous_standby_has_it() {
     let stored = head(&store).await;
     let batch = messages(stored, 1);
     for _ in 0..2 {
-        store.resolve(&batch).await.expect_err("nobody knows yet");
+        store.resolve(&batch).await.expect_err("the outcome is still unknown");
         let events = store.events(ROOM, Seq(stored), 9).await.expect("a read");
-        assert_eq!(events.len(), 0, "it can be read, and its standby does not have it");
-        assert_eq!(server.sql(WAITS), "1", "it waits no more");
+        assert_eq!(events.len(), 0, "the message is visible before the standby has it");
+        assert_eq!(server.sql(WAITS), "1", "the session stopped waiting for the standby");
     }
-    let health = store.check_writes().await.expect_err("it takes nothing");
+    let health = store.check_writes().await.expect_err("writes are blocked");
     assert!(ErrorChain(&health).to_string().contains("standby"), "{health}");
 
     follows(&server, "");

@@ -1,4 +1,4 @@
-//! TLS to a real server: whom each `sslmode` believes, and what is said of those it does not.
+//! TLS to a real server: which certificates each `sslmode` accepts, and the errors for the others.
 
 use hubbub_tests::{authority::Authority, postgres::Server};
 
@@ -17,7 +17,7 @@ async fn open(url: &str) -> Result<PostgresStore, String> {
 }
 
 #[tokio::test]
-async fn a_server_is_spoken_to_in_tls_as_the_url_says_or_not_at_all() {
+async fn connections_honour_sslmode() {
     let (server, ours, theirs) = (Server::start(), Authority::new(), Authority::new());
     let url = |rest: &str| format!("{}?{rest}", server.url());
     let by_name = |rest: &str| url(rest).replacen("@127.0.0.1:", "@localhost:", 1);
@@ -62,6 +62,6 @@ async fn a_server_is_spoken_to_in_tls_as_the_url_says_or_not_at_all() {
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name LIKE 'hubbub %'",
         );
     }
-    let store = open(&url("sslmode=disable")).await.expect("who does not ask for TLS is served without");
+    let store = open(&url("sslmode=disable")).await.expect("a connection without TLS");
     store.close().await;
 }

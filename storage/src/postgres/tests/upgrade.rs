@@ -46,7 +46,7 @@ async fn waiting_build(connection: &mut PgConnection) -> i32 {
 }
 
 #[tokio::test]
-async fn an_index_build_lets_messages_through_and_is_completed_after_an_interruption() {
+async fn index_build_allows_appends_and_resumes_after_interruption() {
     let database = first_schema().await;
     // An open snapshot holds the build up, as a large table would.
     let mut snapshot = database.connect().await;
@@ -67,17 +67,17 @@ async fn an_index_build_lets_messages_through_and_is_completed_after_an_interrup
     released.execute(&mut writer).await.expect("a lock");
 
     PostgresStore::upgrade(&database.url).await.expect("the rest");
-    assert_eq!(PostgresStore::inspect(&database.url).await.expect("a look").schema, SCHEMA_VERSION);
+    assert_eq!(PostgresStore::inspect(&database.url).await.expect("an inspection").schema, SCHEMA_VERSION);
     assert_eq!(indexes(&database).await, indexes(&Database::fresh().await).await);
 }
 
 #[tokio::test]
-async fn an_upgrade_moves_locks_rate_limits_and_mail_addresses_out_of_the_credentials() {
+async fn upgrade_moves_non_credentials_to_own_tables() {
     let database = Database::bare().await;
     let mut old = Session::connect(database.url.options(), "test").await.expect("it connects");
     upgrade::migrate(&mut old.connection, &database.url, &version::MIGRATIONS[..10])
         .await
-        .expect("the steps of then");
+        .expect("the earlier migrations");
     old.connection.execute(OLD_CREDENTIALS).await.expect("rows");
     PostgresStore::upgrade(&database.url).await.expect("the rest");
     let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("it opens");

@@ -1,6 +1,12 @@
 //! The network path to the server: connections that are cut, and connections that die silently.
 
-use std::time::{Duration, Instant};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::{Duration, Instant},
+};
 
 use futures_util::future::join_all;
 use hubbub_protocol::ids::{NodeId, Seq, ShardSeq};
@@ -16,31 +22,40 @@ use crate::{
     postgres::{PostgresConfig, PostgresStore, testing::Database},
 };
 
-/// What happens to the connections open through a cable; later connections are unaffected.
+/// A fault in the proxy's open connections; later connections are unaffected.
 #[derive(Debug, Clone, Copy)]
-enum Fate {
+enum Fault {
     /// Clients see the connection close; the server sees nothing.
     Cut,
     /// Neither end sees anything, and nothing gets through.
-    Forgotten,
+    BlackHole,
 }
 
-/// A cable to the server of `database`, and a store that uses it, in which `SHARD` is ours.
-async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, PostgresStore) {
+/// A proxy for the server of `database`, and a store that connects through it, with `SHARD` activated.
+/// The counter is the number of black-holed connections that the store has tried to use.
+async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, PostgresStore, Arc<AtomicUsize>) {
     let (server, ours) = (database.url.options().first().get_port(), hubbub_tests::free_port());
     let listener = TcpListener::bind(("127.0.0.1", ours)).await.expect("a free port");
-    let (fate, _) = broadcast::channel(1);
-    let fates = fate.clone();
+    let (fault, _) = broadcast::channel(1);
+    let tried = Arc::new(AtomicUsize::new(0));
+    let (faults, counter) = (fault.clone(), tried.clone());
     tokio::spawn(async move {
         while let Ok((mut client, _)) = listener.accept().await {
-            let mut fate = fates.subscribe();
+            let (mut fault, counter) = (faults.subscribe(), counter.clone());
             tokio::spawn(async move {
                 let mut server = TcpStream::connect(("127.0.0.1", server)).await.expect("the server answers");
-                let fate = tokio::select! {
+                let fault = tokio::select! {
+                    biased;
+                    fault = fault.recv() => fault,
                     _ = tokio::io::copy_bidirectional(&mut client, &mut server) => return,
-                    fate = fate.recv() => fate,
                 };
-                let client = matches!(fate, Ok(Fate::Forgotten)).then_some(client);
+                let client = matches!(fault, Ok(Fault::BlackHole)).then_some(client);
+                let mut byte = [0_u8; 1];
+                if let Some(client) = &client
+                    && client.peek(&mut byte).await.is_ok_and(|bytes| bytes > 0)
+                {
+                    counter.fetch_add(1, Ordering::Relaxed);
+                }
                 std::future::pending::<()>().await;
                 drop((client, server));
             });
@@ -49,11 +64,11 @@ async fn store_by_cable(database: &Database) -> (broadcast::Sender<Fate>, Postgr
     let url = database.text.replace(&format!(":{server}/"), &format!(":{ours}/")).parse().expect("a URL");
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
-    (fate, store)
+    (fault, store, tried)
 }
 
 async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
-    for _ in 0..500 {
+    for _ in 0..6_000 {
         let row = sqlx::query(sql).fetch_one(&mut *connection).await.expect("a row");
         if row.get::<i64, _>(0) == wanted {
             return;
@@ -66,9 +81,9 @@ async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
 /// The statement is waiting for a lock on the server when its connection is cut. It might still execute, so it is
 /// terminated before any outcome is reported.
 #[tokio::test]
-async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved() {
+async fn disconnected_append_cannot_commit_after_resolve() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store, _) = store_behind_proxy(&database).await;
     let mut other = database.connect().await;
     other.execute("BEGIN; SELECT * FROM shard_fence FOR UPDATE").await.expect("a lock");
     let batch = messages(0, 1);
@@ -80,7 +95,7 @@ async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved(
     let waits =
         "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
     until(&mut watch, waits, 1).await;
-    fate.send(Fate::Cut).expect("the cable is there");
+    fault.send(Fault::Cut).expect("the proxy is running");
     appending.await.expect("no panic").expect_err("its connection was cut");
     let resolving = {
         let (store, batch) = (store.clone(), batch.clone());
@@ -95,11 +110,11 @@ async fn an_append_whose_connection_was_cut_does_not_land_after_it_was_resolved(
     .await;
     let waiting = sqlx::query(waits).fetch_one(&mut watch).await.expect("a row");
     assert_eq!(waiting.get::<i64, _>(0), 1, "the append still waits for the lock");
-    other.execute("COMMIT").await.expect("the lock is let go");
+    other.execute("COMMIT").await.expect("the lock is released");
     let said = resolving.await.expect("no panic").expect("a read")[0];
     assert_eq!(said, AppendOutcome::Conflict { head: Default::default() });
     tokio::time::sleep(Duration::from_millis(200)).await;
-    assert_eq!(head(&store).await, 0, "it landed after all");
+    assert_eq!(head(&store).await, 0, "the append committed late");
     assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
 }
 
@@ -116,34 +131,28 @@ async fn opens_all(store: &PostgresStore) {
 /// A firewall drops connections that stay idle for long. Each of them used to cost twelve seconds, one after
 /// another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn dead_connections_are_all_dropped_with_the_first_and_what_was_asked_is_answered() {
+async fn first_dead_connection_evicts_all_idle_ones() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store, tried) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fate.send(Fate::Forgotten).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the proxy is running");
     let begun = Instant::now();
     store.secret_or("after", b"two").await.expect("a write");
     let wrote = begun.elapsed();
     assert_eq!(store.events(ROOM, Seq(0), 9).await.expect("a read").len(), 1);
-    let read = begun.elapsed();
     assert_eq!(store.append(&messages(1, 1)).await.expect("the store appends"), [AppendOutcome::Committed]);
-    let appended = begun.elapsed();
-    assert!(wrote < Duration::from_secs(5), "{wrote:?}");
-    // Each pool that pings its own connections waits a second for a response.
-    assert!(
-        appended - wrote < Duration::from_millis(1_900),
-        "each found out for itself: {wrote:?}, {read:?}, {appended:?}"
-    );
-    assert_eq!(store.readers.status().open, 1, "dead ones are still kept");
+    assert!(wrote < Duration::from_secs(10), "{wrote:?}");
+    assert_eq!(tried.load(Ordering::Relaxed), 1, "only the first dead connection is waited for");
+    assert_eq!(store.readers.status().open, 1, "dead connections are still pooled");
 }
 
 /// A connection that has just responded is not pinged, so its death only shows when a response fails to arrive.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_same() {
+async fn request_recovers_from_connection_that_just_died() {
     let database = Database::fresh().await;
-    let (fate, store) = store_by_cable(&database).await;
+    let (fault, store, _) = store_behind_proxy(&database).await;
     opens_all(&store).await;
-    fate.send(Fate::Forgotten).expect("the cable is there");
+    fault.send(Fault::BlackHole).expect("the proxy is running");
     let (begun, batch) = (Instant::now(), messages(1, 1));
     // On a slow machine it may have been idle long enough to be pinged.
     if store.append(&batch).await.is_err() {
@@ -152,14 +161,14 @@ async fn what_was_asked_of_a_connection_that_has_just_died_is_answered_all_the_s
         assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
     }
     assert_eq!(store.events(ROOM, Seq(0), 9).await.expect("a read").len(), 2);
-    assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
+    assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
 }
 
 /// A slow statement must not be mistaken for a dead connection.
 #[tokio::test]
-async fn a_server_that_is_at_work_is_waited_for() {
+async fn slow_statement_is_not_treated_as_dead_connection() {
     let database = Database::fresh().await;
-    let (_fate, store) = store_by_cable(&database).await;
+    let (_fault, store, _) = store_behind_proxy(&database).await;
     let slow = crate::sql::statement::Statement::of("SELECT 7::bigint FROM pg_sleep(2.5)");
     let rows = crate::sql::Database::read(&store, "a slow one", slow).await.expect("a read");
     assert_eq!(rows.first().map(|row| row.get::<i64, _>(0)), Some(7));

@@ -40,13 +40,13 @@ fn events() -> Vec<NewEvent> {
 }
 
 /// Whether the secret is anywhere in the file.
-fn is_told(folder: &TempDir) -> bool {
+fn reveals_secret(folder: &TempDir) -> bool {
     let file = std::fs::read(folder.path().join("hubbub.sqlite")).expect("our file");
     file.windows(SECRET.len()).any(|window| window == SECRET.as_bytes())
 }
 
 #[tokio::test]
-async fn the_text_of_a_deleted_message_is_in_the_file_no_more() {
+async fn deleted_text_is_erased_from_file() {
     let (store, folder) = ours(&[]).await;
     for (at, event) in events().into_iter().enumerate() {
         let mut batch = messages(at as u64, 1);
@@ -56,19 +56,19 @@ async fn the_text_of_a_deleted_message_is_in_the_file_no_more() {
             let mut writer = store.writer.lock().await;
             let writer = writer.as_mut().expect("it is open").connection().await;
             sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)").execute(writer).await.expect("plain SQLite");
-            assert!(is_told(&folder));
+            assert!(reveals_secret(&folder));
         }
     }
     store.close().await;
-    assert!(!is_told(&folder));
+    assert!(!reveals_secret(&folder));
 }
 
 #[tokio::test]
-async fn what_was_deleted_under_the_release_before_is_told_no_more() {
+async fn upgrade_redacts_previously_deleted_text() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.sqlite");
     let mut old = SqliteConnection::connect_with(&open::options(&file)).await.expect("plain SQLite");
-    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..3]).await.expect("the steps of then");
+    open::migrate(&mut old, &file, &migrations::MIGRATIONS[..3]).await.expect("the earlier migrations");
     for event in events() {
         let insert = "INSERT INTO message (room_id, seq, shard_id, shard_seq, sender, kind, ts, target, body) \
                       VALUES (?, ?, 7, ?, ?, ?, ?, ?, ?)";
@@ -95,5 +95,5 @@ async fn what_was_deleted_under_the_release_before_is_told_no_more() {
     assert_eq!(store.counts(&[ROOM]).await.expect("a read"), [(0, None)]);
     assert_eq!(store.room(THREAD).await.expect("a read").expect("a room").name, THREAD_NAME);
     store.close().await;
-    assert!(!is_told(&folder), "the rows are empty, too");
+    assert!(!reveals_secret(&folder), "the rows are empty, too");
 }

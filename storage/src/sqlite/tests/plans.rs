@@ -1,5 +1,4 @@
-//! How SQLite means to carry out our statements: none of those that run per message, page or sign-in
-//! reads a table, or all of a room, from end to end.
+//! SQLite's query plans: no statement that runs per message, page or sign-in may scan a whole table or room.
 
 use hubbub_protocol::ids::NodeId;
 use sqlx::{AssertSqlSafe, Row};
@@ -11,13 +10,13 @@ use crate::{
     sqlite::SqliteStore,
 };
 
-/// What may be read whole: a list bound to the statement, and what a statement made itself.
+/// Sources that may be scanned: list parameters and intermediate results.
 const READ_WHOLE: [&str; 7] = ["json_each", "wanted", "newest", "who", "found", "(subquery", "CONSTANT ROW"];
-/// A step that goes through a room from its first event on.
+/// A plan step that scans a room from its first event.
 const WHOLE_ROOM: &str = "SEARCH message USING PRIMARY KEY (room_id=?)";
-/// The statements that may: a count for operators, the newest seq, for which SQLite looks at the end of the room alone,
-/// and what is to be emptied as a store opens.
-const MAY: [&str; 3] = [
+/// Exempt statements: a count for operators, the newest seq (SQLite reads only the room's last row), and the pending
+/// redactions at startup.
+const EXEMPT: [&str; 3] = [
     "SELECT count(*) FROM user_account WHERE NOT imported AND NOT is_bot",
     "SELECT max(seq) FROM message WHERE room_id = ?",
     "SELECT seq, body, room_id FROM to_empty ORDER BY room_id, seq LIMIT $1",
@@ -37,7 +36,7 @@ async fn whole_reads(store: &SqliteStore, statement: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn no_statement_that_runs_often_reads_a_table_or_a_room_whole() {
+async fn hot_statements_avoid_full_scans() {
     let statements = Statements::listen();
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 40)).await.expect("the store appends");
@@ -48,7 +47,7 @@ async fn no_statement_that_runs_often_reads_a_table_or_a_room_whole() {
     assert!(planned.len() > 50, "only {} statements were seen", planned.len());
     for statement in planned {
         let whole = whole_reads(&store, statement).await;
-        let allowed = MAY.contains(&statement.as_str());
+        let allowed = EXEMPT.contains(&statement.as_str());
         assert_eq!(whole.is_empty(), !allowed, "{statement}\n{whole:#?}");
     }
 }

@@ -1,4 +1,4 @@
-//! Counts that are kept: when, and that nothing depends on it.
+//! When tallies are stored, and that counts are correct without them.
 
 use hubbub_protocol::time::Timestamp;
 use sqlx::Row;
@@ -6,12 +6,12 @@ use sqlx::Row;
 use super::{ROOM, messages, ours};
 use crate::{log::LogStore, sqlite::SqliteStore};
 
-/// What a count says: how many, and when the newest was sent.
+/// The message count and the time of the newest message.
 async fn counted(store: &SqliteStore) -> (u64, Option<Timestamp>) {
     store.counts(&[ROOM]).await.expect("a read")[0]
 }
 
-/// The seq up to which a count is kept.
+/// The seq of the stored tally.
 async fn kept_to(store: &SqliteStore) -> Option<i64> {
     let mut connection = store.reader().await.expect("a reader");
     let row = sqlx::query("SELECT seq FROM room_tally").fetch_optional(&mut *connection).await.expect("a read");
@@ -23,7 +23,7 @@ fn first(events: u64) -> (u64, Option<Timestamp>) {
 }
 
 #[tokio::test]
-async fn a_count_goes_on_from_where_one_was_kept() {
+async fn count_resumes_from_stored_tally() {
     let (store, folder) = ours(&[]).await;
     for (head, events, kept) in [(0, 63, None), (63, 1, Some(64)), (64, 63, Some(64)), (127, 1, Some(128))] {
         store.append(&messages(head, events)).await.expect("the store appends");
@@ -37,7 +37,7 @@ async fn a_count_goes_on_from_where_one_was_kept() {
 }
 
 #[tokio::test]
-async fn a_count_is_given_though_it_cannot_be_kept() {
+async fn count_succeeds_when_tally_cannot_be_stored() {
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 200)).await.expect("the store appends");
     // The writing connection is gone; readers are not.
@@ -47,7 +47,7 @@ async fn a_count_is_given_though_it_cannot_be_kept() {
 }
 
 #[tokio::test]
-async fn of_two_counts_the_longer_one_is_kept() {
+async fn tally_with_higher_seq_wins() {
     let (store, _folder) = ours(&[]).await;
     store.append(&messages(0, 100)).await.expect("the store appends");
     let counts = tokio::join!(counted(&store), counted(&store), async {

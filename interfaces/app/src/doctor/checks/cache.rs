@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use hubbub_storage::cache::ANSWER_WITHIN;
+use hubbub_storage::cache::RESPONSE_TIMEOUT;
 
 use super::{super::facts::CacheFacts, Finding, wording::about};
 
 /// Above this latency, responses often arrive too late to be used.
-const SLOW: Duration = Duration::from_millis(ANSWER_WITHIN.as_millis() as u64 / 2);
+const SLOW: Duration = Duration::from_millis(RESPONSE_TIMEOUT.as_millis() as u64 / 2);
 
 pub(super) fn check(cache: &CacheFacts) -> Finding {
     let url = &cache.url;
@@ -18,7 +18,7 @@ pub(super) fn check(cache: &CacheFacts) -> Finding {
             format!(
                 "Redis at {url} answers in {}, and requests time out after {}",
                 about(*took),
-                about(ANSWER_WITHIN)
+                about(RESPONSE_TIMEOUT)
             ),
             "check its load, and the network between it and this node",
         ),

@@ -1,4 +1,4 @@
-//! Archives of real conversations, and queries about them that are judged.
+//! Archives of real conversations, with judged queries.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -21,7 +21,7 @@ use serde::Deserialize;
 use super::Question;
 use crate::talk::{Happening, Talk, said};
 
-/// Events that are stored together.
+/// Events per append.
 const BATCH: usize = 2_000;
 
 /// A message of an archive.
@@ -41,7 +41,6 @@ pub(crate) struct Archive {
     pub(super) lines: Vec<Line>,
 }
 
-/// What a query limits itself to.
 #[derive(Debug, Clone, Default, Deserialize)]
 pub(crate) struct Filters {
     room: Option<String>,
@@ -50,15 +49,15 @@ pub(crate) struct Filters {
     before: Option<Timestamp>,
 }
 
-/// What the names of an archive became.
+/// Maps an archive's names to local ids.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
+pub(crate) struct LocalIds {
     pub(super) rooms: HashMap<String, RoomId>,
     pub(super) ids: HashMap<(RoomId, Seq), String>,
     users: HashMap<String, UserId>,
 }
 
-impl Told {
+impl LocalIds {
     pub(super) fn filters(&self, filters: &Filters) -> Vec<Filter> {
         let kinds = [
             filters.room.as_ref().map(|room| FilterKind::In(self.rooms[room])),
@@ -78,10 +77,9 @@ impl Archive {
         Self { lines: lines.filter(is_written).collect() }
     }
 
-    /// Has everybody say it again, as an import does: the first message of a thread stands in the room, the others in the
-    /// thread's own.
-    pub(super) async fn tell(&self, talk: &mut Talk) -> Told {
-        let (mut told, mut threads) = (Told::default(), HashMap::new());
+    /// Replays the archive like an import: a thread's first message goes to the room, and its replies to the thread.
+    pub(super) async fn tell(&self, talk: &mut Talk) -> LocalIds {
+        let (mut told, mut threads) = (LocalIds::default(), HashMap::new());
         let (mut seqs, mut next): (HashMap<RoomId, Seq>, u64) = (HashMap::new(), 0);
         let mut happenings: Vec<Happening> = Vec::new();
         for line in &self.lines {
@@ -140,7 +138,7 @@ fn asked(folder: &Path) -> Vec<Asked> {
     text.lines().map(|line| serde_json::from_str(line).expect("a query")).collect()
 }
 
-/// The archives that are asked about.
+/// The archives that have queries.
 pub(super) fn corpora(folder: &Path) -> BTreeSet<String> {
     asked(folder).into_iter().map(|asked| asked.corpus).collect()
 }
