@@ -7,7 +7,7 @@
 //! * A change to a community, a room or a user is finished even if its client disconnects.
 //! * Responses are never cached, and browsers do not sniff their type.
 
-pub(crate) mod audited;
+pub mod audited;
 pub mod slowdown;
 
 use std::{

@@ -14,7 +14,7 @@ pub mod personal;
 pub mod rooms;
 mod zipped;
 
-#[cfg(any(test, feature = "testing"))]
+#[cfg(feature = "testing")]
 pub mod testing;
 
 use std::sync::{Arc, LazyLock};
@@ -127,6 +127,3 @@ pub fn over_socket(app: &App) -> Router {
 fn as_operator(router: Router) -> Router {
     discard_unread(router.layer(Extension(signed_in::OverSocket)))
 }
-
-#[cfg(test)]
-mod tests;

@@ -75,8 +75,8 @@ const CHANGES: &[(&str, &str)] = &[
 ];
 
 /// The routes of both lists.
-#[cfg(test)]
-pub(crate) fn routes() -> impl Iterator<Item = &'static str> {
+#[cfg(feature = "testing")]
+pub fn routes() -> impl Iterator<Item = &'static str> {
     PROOFS.iter().chain(CHANGES).map(|(route, _)| *route)
 }
 

@@ -1,0 +1,37 @@
+//! A clock that was wrong for a while.
+
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use hubbub_api::testing::{PASSWORD, World};
+use serde_json::{Value, json};
+
+/// Whoever had asked for anything meanwhile was refused until the clock was there again, and nobody could sign in.
+#[tokio::test]
+async fn a_clock_that_was_a_day_ahead_and_is_set_right_locks_nobody_out() {
+    let world = World::new().await;
+    let day = Duration::from_hours(24);
+    let me = async |signed: &Value| world.request("GET", "/v1/users/@me").by(signed).send().await;
+    let sign_in = async || {
+        let body = json!({"name": "ada", "password": PASSWORD});
+        world.request("POST", "/v1/auth/login").json(&body).await
+    };
+    let refresh = async |signed: &Value| {
+        let body = json!({"refresh_token": signed["refresh_token"]});
+        world.request("POST", "/v1/auth/refresh").json(&body).await
+    };
+    let before = world.register("ada").await;
+    world.clock.advance(day);
+    let ahead = sign_in().await.body;
+    assert_eq!(me(&ahead).await.status, StatusCode::OK);
+    assert_eq!(refresh(&ahead).await.status, StatusCode::OK, "its answer is lost");
+
+    world.clock.set_back(day);
+    let repeated = refresh(&ahead).await.body;
+    let again = sign_in().await.body;
+    for signed in [&before, &ahead, &repeated, &again] {
+        let answer = me(signed).await;
+        assert_eq!(answer.status, StatusCode::OK, "{:?}", answer.body);
+    }
+    world.register("bob").await;
+}
