@@ -171,14 +171,14 @@ impl HotRates {
 
 /// The combined reports of all nodes for one room.
 #[derive(Debug, Default, PartialEq)]
-struct CombinedRoom {
-    rates: HotRates,
-    unsure_per_s: f64,
-    nodes: Vec<NodeId>,
+pub struct CombinedRoom {
+    pub rates: HotRates,
+    pub unsure_per_s: f64,
+    pub nodes: Vec<NodeId>,
 }
 
 /// Sums the nodes' reports, with the most expensive rooms first.
-fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(RoomId, CombinedRoom)>) {
+pub fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(RoomId, CombinedRoom)>) {
     let (mut total, mut rooms) = (HotRates::default(), HashMap::<RoomId, CombinedRoom>::new());
     for (node, report) in reports {
         let seconds = report.period.max(PERIOD_MIN).as_secs_f64();
@@ -237,45 +237,4 @@ async fn hot(
     }
     let period_ms = u64::try_from(period.as_millis()).unwrap_or(u64::MAX);
     Ok(Json(HotRooms { by, period_ms, total, rooms, silent }))
-}
-
-#[cfg(test)]
-mod tests {
-    use hubbub_actors::hot::Counted;
-
-    use super::*;
-
-    fn counted(room: u64, deliveries: u64, cpu_ms: u64) -> Counted {
-        let cost =
-            Cost { events: 1, deliveries, bytes: deliveries * 100, cpu_ns: cpu_ms * 1_000_000, ..Cost::default() };
-        Counted { room: RoomId::from_raw(room), cost, unsure: 0 }
-    }
-
-    fn report(seconds: u64, rooms: Vec<Counted>) -> HotReport {
-        let mut total = Cost::default();
-        rooms.iter().for_each(|counted| total += counted.cost);
-        HotReport { period: Duration::from_secs(seconds), total, rooms }
-    }
-
-    #[test]
-    fn a_room_that_several_nodes_have_followers_of_is_told_once() {
-        let told = [
-            (NodeId(1), report(10, vec![counted(7, 1_000, 50), counted(8, 900, 200)])),
-            (NodeId(2), report(20, vec![counted(7, 1_000, 50)])),
-        ];
-        let (total, rooms) = combine(HotBy::Deliveries, &told);
-        assert_eq!(total.deliveries_per_s, 240.0);
-        let order: Vec<_> = rooms.iter().map(|(room, told)| (room.raw(), told.rates.deliveries_per_s)).collect();
-        assert_eq!(order, [(7, 150.0), (8, 90.0)]);
-        assert_eq!(rooms[0].1.nodes, [NodeId(1), NodeId(2)]);
-        let (_, rooms) = combine(HotBy::Cpu, &told);
-        let order: Vec<_> = rooms.iter().map(|(room, told)| (room.raw(), told.rates.cpu_ms_per_s)).collect();
-        assert_eq!(order, [(8, 20.0), (7, 7.5)]);
-    }
-
-    #[test]
-    fn a_node_that_has_just_begun_tells_no_rates_it_cannot_know() {
-        let told = [(NodeId(1), HotReport { period: Duration::ZERO, ..report(0, vec![counted(7, 10, 1)]) })];
-        assert_eq!(combine(HotBy::Bytes, &told).0.bytes_per_s, 1_000.0);
-    }
 }

@@ -180,7 +180,7 @@ impl ClusterView {
     }
 
     /// Builds the view from `status`, for the cluster named `cluster` with the active format `version`.
-    pub(crate) fn from_status(cluster: String, status: &ClusterStatus, version: u32) -> Self {
+    pub fn from_status(cluster: String, status: &ClusterStatus, version: u32) -> Self {
         let spoken = status.members.iter().map(|member| member.member.about.versions.max);
         Self {
             cluster,
@@ -344,19 +344,4 @@ async fn finalize(
         Ok(_) => Ok(()),
         Err(failure) => Err(OperationError::Propose(failure)),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use hubbub_operations::testing::cluster_status;
-
-    use super::*;
-
-    /// `hubbub status` showed three voters before a removed one was replaced, when no further node could be lost.
-    #[test]
-    fn a_removed_node_is_not_listed_as_a_voter() {
-        let mut status = cluster_status();
-        status.members.retain(|known| known.node != NodeId(3));
-        assert_eq!(ClusterView::from_status("lab".to_owned(), &status, 1).voters, [NodeId(1), NodeId(2)]);
-    }
 }

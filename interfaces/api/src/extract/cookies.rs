@@ -56,31 +56,3 @@ pub fn write_flow(headers: &mut HeaderMap, name: &str, (ticket, age_s): (&str, u
         headers.append(header::SET_COOKIE, cookie);
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_cookie_is_found_among_others() {
-        let mut headers = HeaderMap::new();
-        headers.append(header::COOKIE, HeaderValue::from_static("a=1; hubbub_access=t.o.k"));
-        headers.append(header::COOKIE, HeaderValue::from_static("hubbub_refresh=r"));
-        assert_eq!(cookie(&headers, ACCESS_COOKIE), Some("t.o.k"));
-        assert_eq!(cookie(&headers, REFRESH_COOKIE), Some("r"));
-        assert_eq!(cookie(&headers, "hubbub"), None);
-    }
-
-    #[test]
-    fn cookies_are_kept_from_scripts_and_other_sites() {
-        let mut headers = HeaderMap::new();
-        write(&mut headers, ("t", 900), ("r", 1_000), true);
-        let cookies: Vec<_> = headers.get_all(header::SET_COOKIE).iter().collect();
-        assert_eq!(cookies.len(), 2);
-        for cookie in cookies {
-            let text = cookie.to_str().expect("plain text");
-            assert!(text.ends_with("HttpOnly; SameSite=Strict; Secure"), "{text}");
-            assert!(!format!("{cookie:?}").contains("hubbub"), "not in logs");
-        }
-    }
-}

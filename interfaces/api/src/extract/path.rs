@@ -41,7 +41,7 @@ pub fn by_plain_paths(routes: Router) -> Router {
 }
 
 /// `uri` with a plain path; `None` when that is what it has.
-fn plain_uri(uri: &Uri) -> Option<Uri> {
+pub fn plain_uri(uri: &Uri) -> Option<Uri> {
     let Cow::Owned(path) = plain(uri.path()) else { return None };
     let path = uri.query().map_or_else(|| path.clone(), |query| format!("{path}?{query}"));
     let mut parts = uri.clone().into_parts();
@@ -51,7 +51,7 @@ fn plain_uri(uri: &Uri) -> Option<Uri> {
 
 /// A path in which nothing is escaped that may stand for itself: `/v1/users/%40me` is `/v1/users/@me` (RFC 3986, 6.2.2).
 /// What would end or divide a part of the path stays escaped.
-fn plain(path: &str) -> Cow<'_, str> {
+pub fn plain(path: &str) -> Cow<'_, str> {
     let mut pieces = path.split('%');
     let mut out = String::from(pieces.next().unwrap_or_default());
     let mut changed = false;
@@ -70,28 +70,4 @@ fn plain(path: &str) -> Cow<'_, str> {
         }
     }
     if changed { Cow::Owned(out) } else { Cow::Borrowed(path) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_what_may_stand_for_itself_is_taken_out_of_its_escape() {
-        let cases = [
-            ("/v1/users/%40me", "/v1/users/@me"),
-            ("/v1/%75sers/@m%65", "/v1/users/@me"),
-            ("/a/%3Awave%3a/b", "/a/:wave:/b"),
-            ("/a%2Fb%2fc%25%3F%23%20%00", "/a%2Fb%2fc%25%3F%23%20%00"),
-            ("/%F0%9F%91%8D", "/%F0%9F%91%8D"),
-            ("/%2540me/%4/%+4/%", "/%2540me/%4/%+4/%"),
-            ("/plain", "/plain"),
-        ];
-        for (escaped, expected) in cases {
-            assert_eq!(plain(escaped), expected);
-        }
-        let uri = Uri::from_static("/v1/users/%40me?q=%40me");
-        assert_eq!(plain_uri(&uri), Some(Uri::from_static("/v1/users/@me?q=%40me")));
-        assert_eq!(plain_uri(&Uri::from_static("/v1/users/@me")), None);
-    }
 }

@@ -20,7 +20,8 @@ use crate::error::ApiError;
 #[derive(Debug)]
 pub struct ApiQuery<T>(pub T);
 
-fn decode<T: DeserializeOwned>(query: &str) -> Result<T, Refusal> {
+/// Parses a query string. A refusal names the invalid parameter.
+pub fn decode<T: DeserializeOwned>(query: &str) -> Result<T, Refusal> {
     let pairs = serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes()));
     serde_path_to_error::deserialize(pairs).map_err(|error| {
         let (path, message) = (error.path().to_string(), error.inner().to_string());
@@ -165,66 +166,4 @@ pub(crate) fn user_ids(text: &str) -> Result<BTreeSet<UserId>, Refusal> {
 
 fn invalid_cursor() -> Refusal {
     Refusal::field("cursor", "no page gave this cursor")
-}
-
-#[cfg(test)]
-mod tests {
-    use hubbub_protocol::ids::{Seq, UserId};
-
-    use super::*;
-
-    #[test]
-    fn a_limit_out_of_range_is_refused_by_name() {
-        for good in ["", "limit=1", "limit=100&other=7"] {
-            let query: PageQuery = decode(good).expect(good);
-            assert!(query.limit().is_ok(), "{good}");
-        }
-        for bad in ["limit=0", "limit=101", "limit=-1"] {
-            let query: PageQuery = decode(bad).expect(bad);
-            let refused = query.limit().expect_err(bad);
-            assert_eq!(refused.field.as_deref(), Some("limit"));
-        }
-        for bad in ["limit=x", "limit=", "limit=1.5", "limit=99999999999999999999"] {
-            let refused = decode::<PageQuery>(bad).expect_err(bad);
-            assert_eq!(refused.field.as_deref(), Some("limit"), "{bad}");
-            assert_eq!(refused.message, "`limit` must be a whole number from 0", "{bad}");
-        }
-        let twice = decode::<PageQuery>("limit=1&limit=2").expect_err("one of them would be ignored");
-        assert_eq!((twice.field.as_deref(), &*twice.message), (Some("limit"), "`limit` may be given once"));
-    }
-
-    #[test]
-    fn a_cursor_is_one_that_a_page_gave() {
-        let query: PageQuery = decode("cursor=0000000000007").expect("a query");
-        assert_eq!(query.after(), Ok(Some(UserId::from_raw(7))));
-        let query: PageQuery = decode("cursor=elsewhere").expect("a query");
-        let refused = query.after::<UserId>().expect_err("no id");
-        assert_eq!(refused.field.as_deref(), Some("cursor"));
-    }
-
-    #[test]
-    fn pages_of_a_list_in_memory_join_up() {
-        let query = |cursor: Option<String>| PageQuery { limit: Some(2), cursor };
-        let by_arrival = |items: &[u64], cursor: Option<&str>| {
-            let page = paginate_by_arrival(items.to_vec(), &query(cursor.map(str::to_owned)), |item| *item);
-            page.map(|page| (page.items, page.next.unwrap_or_default()))
-        };
-        assert_eq!(by_arrival(&[7, 3, 9, 1, 4], None), Ok((vec![7, 3], "7.3".to_owned())));
-        assert_eq!(by_arrival(&[7, 9, 1, 4], Some("7.3")), Ok((vec![9, 1], "7.3.9.1".to_owned())));
-        assert_eq!(by_arrival(&[9, 1, 4], Some("7.3")), Ok((vec![9, 1], "7.3.9.1".to_owned())), "both have gone");
-        assert_eq!(by_arrival(&[7, 9, 1, 3], Some("7.3")), Ok((vec![9, 1], "7.3.9.1".to_owned())), "one came back");
-        assert!(by_arrival(&[7], Some("x")).is_err());
-        let after_a_gone_one =
-            paginate(vec![Seq(1), Seq(3)], &query(Some("2".to_owned())), |seq| seq.0).expect("a page");
-        assert_eq!(after_a_gone_one.items, [Seq(3)]);
-    }
-
-    #[test]
-    fn a_page_tells_where_the_next_begins() {
-        let full = page(vec![Seq(1), Seq(2), Seq(3)], 2, |seq| *seq);
-        assert_eq!(full.items, [Seq(1), Seq(2)]);
-        assert_eq!(full.next.as_deref(), Some("2"));
-        let last = page(vec![Seq(1), Seq(2)], 2, |seq| *seq);
-        assert_eq!(last.next, None);
-    }
 }

@@ -230,7 +230,7 @@ async fn content(
 
 /// The bytes that a `Range` header asks for, which are none if they lie beyond the end. `None` for a header that is to
 /// be ignored: one that is malformed or has several ranges (RFC 9110, 14.2).
-fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
+pub fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
     let (start, end) = match header.strip_prefix("bytes=")?.trim().split_once('-')? {
         ("", last) => (size.saturating_sub(last.parse().ok()?), size),
         (first, "") => (first.parse().ok()?, size),
@@ -240,36 +240,4 @@ fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
         }
     };
     Some(start.min(size)..end.min(size))
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::byte_range;
-
-    #[test]
-    fn ranges_are_read_as_the_standard_says() {
-        for (header, expected) in [
-            ("bytes=0-0", Some(0..1)),
-            ("bytes=2-", Some(2..10)),
-            ("bytes=-3", Some(7..10)),
-            ("bytes=-30", Some(0..10)),
-            ("bytes=5-18446744073709551615", Some(5..10)),
-            ("bytes=10-", Some(10..10)),
-            ("bytes=-0", Some(10..10)),
-            ("bytes=5-4", None),
-            ("bytes=0-1,3-4", None),
-            ("lines=0-1", None),
-        ] {
-            assert_eq!(byte_range(header, 10), expected, "{header}");
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn a_range_never_leaves_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", size in 0..100_u64) {
-            prop_assert!(byte_range(&header, size).is_none_or(|range| range.start <= range.end && range.end <= size));
-        }
-    }
 }

@@ -85,3 +85,24 @@ async fn what_was_stored_is_answered_though_it_cannot_be_read_again() {
     assert_eq!((group.status, group.text("kind")), (StatusCode::CREATED, "group"), "{:?}", group.body);
     assert_eq!(count(&world, &bob, "/v1/dms", "items").await, 1);
 }
+
+/// Regression test: the message used to be read back for the response. If that read failed, the sender was told
+/// to retry, which duplicated the message.
+#[tokio::test]
+async fn a_message_that_was_stored_is_answered_though_the_store_cannot_be_read() {
+    let world = World::new().await;
+    let ada = world.register("ada").await;
+    let community = world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "Sea"})).await;
+    let path = format!("/v1/communities/{}/rooms", community.text("id"));
+    let rooms = world.request("GET", &path).by(&ada).send().await.body;
+    let path = format!("/v1/rooms/{}/messages", rooms["items"][0]["id"].as_str().expect("a room"));
+    let say = async |text: &str| world.request("POST", &path).by(&ada).json(&json!({"text": text})).await;
+    assert_eq!(say("before").await.status, StatusCode::CREATED);
+    world.store.faults().fail_reads(true);
+    let answer = say("hi @everyone").await;
+    world.store.faults().fail_reads(false);
+    assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
+    let history = world.request("GET", &path).by(&ada).send().await.body;
+    assert_eq!(history["messages"].as_array().expect("a list").len(), 2);
+    assert_eq!(history["messages"][1], answer.body, "it is answered as it stands");
+}

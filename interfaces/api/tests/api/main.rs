@@ -58,6 +58,7 @@ mod signing_in;
 mod threads;
 mod tokens;
 mod typescript;
+mod units;
 mod webhook_bodies;
 mod webhooks;
 mod welcome;
@@ -163,6 +164,7 @@ fn no_route_is_there_that_is_not_described() {
         for way in [".route(", ".route_service(", ".nest_service(", ".nest("] {
             assert!(!text.contains(way), "{} uses {way}", path.display());
         }
+        assert!(!text.contains("cfg(test)"), "tests in {} never run: move them to tests/api", path.display());
         read += 1;
     }
     assert!(read > 70);
