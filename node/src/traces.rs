@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn traces_are_on_only_with_an_endpoint_or_the_exporter_named() {
+    fn traces_need_endpoint_or_explicit_exporter() {
         let endpoint = ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://collector:4318");
         assert_eq!(with(&[]), Ok(false));
         assert_eq!(with(&[("OTEL_SERVICE_NAME", "chat"), ("OTEL_EXPORTER_OTLP_ENDPOINT", " ")]), Ok(false));

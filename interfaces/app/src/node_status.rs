@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn memory_and_time_are_read_as_linux_writes_them() {
+    fn memory_and_cpu_time_are_parsed_from_proc() {
         assert_eq!(memory_bytes("VmHWM:\t  999 kB\nVmRSS:\t   12340 kB\nThreads:\t4\n"), Some(12_636_160));
         let stat = "4242 (a (bad) name) S 1 2 3 0 -1 4194304 100 0 0 0 1234 66 0 0 20 0 4 0 12345 1 2 3";
         assert_eq!(cpu_ms(stat), Some(13_000));

@@ -29,7 +29,7 @@ mod tests {
     const PANICKING: &str = "HUBBUB_TEST_PANICKING_THREAD";
 
     #[test]
-    fn only_a_panic_of_a_sqlite_connection_ends_the_process() {
+    fn only_sqlite_thread_panic_aborts_process() {
         if let Ok(name) = env::var(PANICKING) {
             abort_if_sqlite_panics();
             let thread = thread::Builder::new().name(name).spawn(|| panic!("out of memory")).expect("a thread");

@@ -154,7 +154,7 @@ mod tests {
     const GENERAL: RoomId = RoomId::from_raw(8);
 
     #[test]
-    fn a_name_is_readable_in_any_script_and_safe_in_an_address() {
+    fn slug_is_url_safe_in_any_script() {
         for (name, path) in [
             ("General chat", "general-chat-0000000000008"),
             ("  a/b?c#d  <e>", "a-b-c-d-e-0000000000008"),
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_means_one_thing_or_nothing() {
+    fn paths_parse_unambiguously() {
         let of = |part| Some(Page::Room(SEA, GENERAL, part));
         let (sea, room) = ("/c/sea-0000000000007", "/c/x-0000000000007/0000000000008");
         let thread = RoomId::from_raw(9);

@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_day_is_read_as_it_is_written() {
+    fn day_round_trips_through_text() {
         let day = Day::of(Timestamp(1_795_435_200_007));
         assert_eq!((day.to_string(), day.words()), ("2026-11-23".to_owned(), "23 November 2026".to_owned()));
         assert_eq!(Day::parse("2026-11-23"), Some(day));

@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_style_is_the_one_that_may_be_used() {
+    fn csp_allows_inline_style() {
         let page = document(&Head::default(), &Html::default());
         let (_, rest) = page.split_once("<style>").expect("a style");
         let (style, _) = rest.split_once("</style>").expect("its end");

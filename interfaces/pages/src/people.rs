@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_not_named_is_counted() {
+    fn unnamed_people_are_numbered() {
         let account = |raw, unnamed_on_web, imported| {
             Some(Arc::new(User {
                 display: "Ada Lovelace".into(),

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_short_message_stays_and_a_long_one_is_bounded_whatever_it_is_made_of() {
+    fn only_long_messages_are_truncated() {
         let shortened = |text: &str| {
             let mut blocks = parse(text);
             shorten(&mut blocks, 100);

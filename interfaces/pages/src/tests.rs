@@ -132,7 +132,7 @@ impl Sea {
 }
 
 #[tokio::test]
-async fn a_published_room_is_read_without_an_account() {
+async fn published_room_is_read_without_an_account() {
     let sea = Sea::new().await;
     let seq = sea.say(&sea.ada, &sea.room, "High water at **14:20**. <script>alert(1)</script>").await;
     let started = format!("/v1/rooms/{}/messages/{seq}/thread", sea.room);
@@ -178,7 +178,7 @@ async fn a_published_room_is_read_without_an_account() {
 }
 
 #[tokio::test]
-async fn a_room_is_found_by_its_names_alone() {
+async fn room_is_found_by_name_without_id() {
     let sea = Sea::new().await;
     let address = sea.get(&sea.path()).await.header("location").to_owned();
     for typed in ["/c/sea-sky/general", "/c/Sea-Sky/General/", &format!("/c/{}/general", sea.community)] {
@@ -204,7 +204,7 @@ async fn a_room_is_found_by_its_names_alone() {
 }
 
 #[tokio::test]
-async fn what_is_not_open_to_everybody_is_answered_as_if_it_were_not_there() {
+async fn unpublished_content_is_not_found() {
     let sea = Sea::new().await;
     let seq = sea.say(&sea.ada, &sea.room, "Only for the harbour").await;
     let paths = [
@@ -250,7 +250,7 @@ async fn what_is_not_open_to_everybody_is_answered_as_if_it_were_not_there() {
 }
 
 #[tokio::test]
-async fn what_is_deleted_edited_or_renamed_is_gone_at_once() {
+async fn deletes_edits_and_renames_apply_immediately() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     let first = sea.say(&bob, &sea.room, "I said a secret").await;
@@ -290,7 +290,7 @@ async fn what_is_deleted_edited_or_renamed_is_gone_at_once() {
 }
 
 #[tokio::test]
-async fn only_the_owner_publishes_and_only_what_all_members_see() {
+async fn publishing_needs_owner_and_room_open_to_all_members() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     let publish = json!({"published": true});
@@ -308,7 +308,7 @@ async fn only_the_owner_publishes_and_only_what_all_members_see() {
 }
 
 #[tokio::test]
-async fn a_page_is_small_packed_and_asked_for_once() {
+async fn page_is_small_compressed_and_cached() {
     let sea = Sea::new().await;
     let words = [
         "harbour", "tide", "rope", "boots", "ferry", "gauge", "median", "canoe", "lantern", "pontoon", "heron",
@@ -348,7 +348,7 @@ async fn a_page_is_small_packed_and_asked_for_once() {
 }
 
 #[tokio::test]
-async fn old_days_lead_to_each_other() {
+async fn day_pages_link_to_each_other() {
     let sea = Sea::new().await;
     for text in ["in January", "in February", "in March"] {
         let name = json!({"name": "ada", "password": PASSWORD});

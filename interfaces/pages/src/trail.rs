@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_misses_only_what_is_on_it() {
+    fn only_changes_to_shown_messages_invalidate_page() {
         let mut trail = Trail::at(Seq(50));
         let edited = |target| EventBody::MessageEdited {
             target: Seq(target),

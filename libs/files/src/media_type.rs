@@ -153,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_content_decides() {
+    fn type_is_detected_from_content() {
         let utf16: Vec<u8> = "\u{feff}<html><script>".encode_utf16().flat_map(u16::to_le_bytes).collect();
         for (head, expected) in [
             (&b"GIF is short for"[..], TEXT),
@@ -173,14 +173,14 @@ mod tests {
     }
 
     #[test]
-    fn a_text_in_windows_1252_keeps_its_signs_and_its_last_letter() {
+    fn windows_1252_text_decodes_completely() {
         assert_eq!(text_of(b"\x93tea\x94;5 \x80\n", false).as_deref(), Some("“tea”;5 €\n"));
         assert_eq!(text_of(b"caf\xe9", false).as_deref(), Some("café"));
         assert_eq!(text_of(b"\xc3\xa9t\xc3", true).as_deref(), Some("ét"));
     }
 
     #[test]
-    fn what_a_browser_could_run_is_a_download_without_a_type() {
+    fn active_content_is_served_as_untyped_download() {
         for media_type in ["text/html", "image/svg+xml", "text/xml", "application/x-executable", "image/bmp"] {
             assert_eq!((is_inline(media_type), served_as(media_type)), (false, UNKNOWN));
         }

@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_that_is_not_understood_lets_nothing_pass() {
+    fn unknown_response_is_never_clean() {
         assert_eq!(verdict("stream: OK\0").ok(), Some(Verdict::Clean));
         assert_eq!(verdict("stream: Not.OK FOUND\0").ok(), Some(Verdict::Infected("Not.OK".into())));
         assert_eq!(verdict("stream: Heuristics.Limits.Exceeded.MaxFiles FOUND\0").ok(), Some(Verdict::TooLarge));
@@ -125,7 +125,7 @@ mod tests {
 
     /// Such a file was quarantined, as if clamd were away.
     #[tokio::test]
-    async fn the_answer_is_read_when_clamd_hangs_up_on_a_long_file() {
+    async fn response_is_read_when_clamd_closes_early() {
         let folder = tempfile::tempdir().expect("a folder");
         let (socket, file) = (folder.path().join("clamd"), folder.path().join("long"));
         std::fs::write(&file, vec![0; 8 << 20]).expect("our own folder");

@@ -132,7 +132,7 @@ mod tests {
 
     /// Malware behind 26 MiB of zeros in a small ZIP archive passed as clean.
     #[test]
-    fn an_entry_beyond_the_limit_is_found_however_it_is_packed() {
+    fn oversized_entry_is_found_in_any_archive_format() {
         for (size, expected) in [(LIMIT, false), (LIMIT + 1, true)] {
             let content = vec![0; size];
             let (zip, mut lying) = (zipped(&[b"first", &content]), zipped(&[&content]));
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_total_and_the_depth_are_limited_too() {
+    fn total_size_and_depth_are_limited() {
         let entry = &[0; LIMIT][..];
         assert_eq!([is_too_much(&zipped(&[entry; 3])), is_too_much(&zipped(&[entry; 5]))], [false, true]);
         let nested = |depth| (0..depth).fold(b"core".to_vec(), |inner, _| gzipped(&inner));

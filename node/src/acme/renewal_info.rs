@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_is_due_in_the_middle_of_its_window_unless_it_is_new() {
+    fn renewal_is_due_mid_window_unless_certificate_is_new() {
         let window = r#"{"start": "1970-01-10T00:00:00Z", "end": "1970-01-12T00:00:00Z"}"#;
         let (window, day) = (serde_json::from_str(window).expect("a window"), 86_400);
         let due = |begin, now: i64| is_due(&window, begin, Timestamp(now * 1_000));

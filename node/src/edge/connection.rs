@@ -382,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_client_costs_a_small_task() {
+    fn idle_connection_task_is_small() {
         let bytes = task_bytes(serve);
         assert!(bytes <= 1_536, "{bytes} bytes");
     }

@@ -146,14 +146,14 @@ mod tests {
     }
 
     #[test]
-    fn a_good_upgrade_is_accepted() {
+    fn valid_upgrade_is_accepted() {
         let (format, accept) = check_upgrade(&headers(&[]), &[]).expect("good");
         assert_eq!(format, Format::Json);
         assert_eq!(accept, "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
     }
 
     #[test]
-    fn anything_less_is_refused() {
+    fn incomplete_upgrade_is_refused() {
         for change in [
             ("upgrade", "h2c"),
             ("connection", "close"),
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn s20_only_our_own_pages_and_those_named_may_connect() {
+    fn s20_only_own_and_allowed_origins_connect() {
         for origin in ["http://chat.example:8080", "https://chat.example:8080", "https://app.example"] {
             assert_eq!(status(&[("origin", origin)]), None, "{origin}");
         }

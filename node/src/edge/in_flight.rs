@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn there_are_so_many_places_and_an_answer_gives_one_back() {
+    fn slots_are_bounded_and_freed_by_responses() {
         for on in [true, false] {
             let (in_flight, row) = (in_flight(on), OpRow::of::<()>(&Ok(Op::Heartbeat)));
             let begin = |id: usize| in_flight.begin(u32::try_from(id).expect("few"), row);
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn each_answer_is_counted_for_its_own_request() {
+    fn response_is_metered_under_its_request() {
         let in_flight = in_flight(true);
         in_flight.begin(1, OpRow::of::<()>(&Ok(Op::Heartbeat)));
         in_flight.begin(2, OpRow::of(&Err(())));

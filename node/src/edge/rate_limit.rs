@@ -45,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn a_burst_is_served_and_then_what_time_earns() {
+    fn burst_is_allowed_then_tokens_refill() {
         let start = Instant::now();
         let mut allowance = RateLimiter::full(start);
         assert_eq!(taken(&mut allowance, start), 200);

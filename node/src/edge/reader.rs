@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn however_the_bytes_are_cut_the_same_messages_come_out() {
+    fn chunk_size_does_not_change_messages() {
         let mut bytes = frame(0x81, b"hello");
         bytes.extend(frame(0x01, "h\u{e9}l".as_bytes()));
         bytes.extend(frame(0x89, b"ping"));
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_beyond_the_limit_is_refused_by_its_header() {
+    fn oversized_message_is_refused_from_header() {
         let header = &frame(0x81, &vec![b' '; FRAME_BYTES_MAX + 1])[..14];
         assert_eq!(read(&[header]), Err(CloseCode::TooLarge));
         let half = vec![b' '; FRAME_BYTES_MAX / 2 + 1];
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_that_promises_much_reserves_nothing() {
+    fn large_declared_length_allocates_nothing() {
         let mut reader = Reader::default();
         let header = &frame(0x81, &vec![b' '; FRAME_BYTES_MAX])[..14];
         reader.feed(header, &mut Vec::new()).expect("within the limit");
@@ -284,7 +284,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(64) })]
 
         #[test]
-        fn any_cut_of_any_stream_gives_the_same_messages(
+        fn random_splits_yield_same_messages(
             messages in prop::collection::vec(any_message(), 0..8),
             cuts in prop::collection::vec(1..600_usize, 1..40),
         ) {
@@ -303,7 +303,7 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_are_read_or_refused_and_little_is_held(
+        fn arbitrary_bytes_use_bounded_memory(
             chunks in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..2_000), 0..40),
         ) {
             let (mut reader, mut out) = (Reader::default(), Vec::new());
@@ -319,7 +319,7 @@ mod tests {
         }
 
         #[test]
-        fn a_good_beginning_may_be_followed_by_anything(
+        fn valid_messages_survive_trailing_garbage(
             messages in prop::collection::vec(any_message(), 0..3),
             noise in prop::collection::vec(any::<u8>(), 0..200),
         ) {

@@ -125,7 +125,7 @@ async fn ask(client: Raw, request: Value) -> (Raw, Value) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_token_that_ran_out_ends_the_connection_a_minute_later_unless_a_new_one_comes() {
+async fn expired_token_closes_connection_unless_renewed_within_minute() {
     let scene = Scene::new().await;
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     let lives = Duration::from_secs(ada["expires_in"].as_u64().expect("a time"));
@@ -157,7 +157,7 @@ async fn a_token_that_ran_out_ends_the_connection_a_minute_later_unless_a_new_on
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_never_reads_is_closed_after_half_a_minute() {
+async fn stalled_reader_is_closed_after_30_seconds() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let community = scene.world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "c"})).await;

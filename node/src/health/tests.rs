@@ -14,7 +14,7 @@ fn found(status: &ClusterStatus) -> (Vec<String>, Vec<String>) {
 }
 
 #[test]
-fn a_node_that_lost_its_cluster_serves_and_says_so() {
+fn isolated_node_stays_ready_with_warnings() {
     assert_eq!(found(&cluster_status()), (vec![], vec![]));
     assert_eq!(found(&ClusterStatus { coasting: true, last_contact: None, ..cluster_status() }), (vec![], vec![]));
     let last_contact = Some(Duration::from_secs(9));
@@ -25,7 +25,7 @@ fn a_node_that_lost_its_cluster_serves_and_says_so() {
 }
 
 #[test]
-fn a_node_whose_store_fails_is_not_called_drained() {
+fn store_failure_is_not_reported_as_drain() {
     let warned = |leaving| {
         let mut status = cluster_status();
         status.members[0].member.state = MemberState::Draining;
@@ -37,7 +37,7 @@ fn a_node_whose_store_fails_is_not_called_drained() {
 }
 
 #[test]
-fn a_node_that_the_cluster_has_given_up_does_not_serve() {
+fn superseded_node_is_not_ready() {
     let (reasons, _) = found(&ClusterStatus { superseded: true, map_version: 0, ..cluster_status() });
     assert_eq!(reasons.len(), 2, "{reasons:?}");
     assert!(reasons[0].contains("join anew") && reasons[1].contains("map"), "{reasons:?}");
@@ -50,7 +50,7 @@ fn starting() -> Arc<Readiness> {
 }
 
 #[tokio::test]
-async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_does() {
+async fn starting_and_stopping_node_reports_reason() {
     let readiness = starting();
     assert_eq!(
         readiness.findings(false).await.reasons,
@@ -64,7 +64,7 @@ async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_do
 }
 
 #[tokio::test]
-async fn what_hangs_is_told_within_a_second_and_asked_once() {
+async fn hung_check_is_shared_and_times_out_within_second() {
     let readiness = starting();
     let (tell, told) = watch::channel(None);
     *readiness.check.lock() = Some(told);

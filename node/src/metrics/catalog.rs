@@ -236,13 +236,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_series_together_stay_below_the_stated_number() {
+    fn total_series_stay_below_limit() {
         let sum = all().map(Metric::series_max).sum::<usize>() + PROCESS_SERIES;
         assert!(sum <= SERIES_MAX, "{sum}");
     }
 
     #[test]
-    fn names_are_unique_and_end_as_their_kind_asks() {
+    fn names_are_unique_with_correct_suffix() {
         let mut names: Vec<&str> = all().map(|metric| metric.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]), "{names:?}");
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn dashboard_and_alerts_name_metrics_that_there_are() {
+    fn dashboard_and_alerts_use_existing_metrics() {
         for file in ["deploy/grafana/hubbub.json", "deploy/prometheus/alerts.yml"] {
             let path = format!("{}/../{file}", env!("CARGO_MANIFEST_DIR"));
             let text = std::fs::read_to_string(path).expect("a file that an operator may use");

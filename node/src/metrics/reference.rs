@@ -46,7 +46,7 @@ pub fn markdown() -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_page_of_metrics_is_what_the_program_prints() {
+    fn metrics_reference_is_current() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/metrics.md");
         let page = std::fs::read_to_string(file).expect("docs/metrics.md is there");
         assert!(page == super::markdown(), "write it anew: hubbub metrics reference > docs/metrics.md");

@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_store_that_is_away_ends_no_node_that_serves_and_the_link_follows() {
+    async fn setup_link_is_announced_after_store_recovers() {
         let world = World::new().await;
         let (said, stopping) = (Arc::<Mutex<Vec<String>>>::default(), CancellationToken::new());
         let heard = said.clone();

@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_asks_a_node_that_starts_waits_for_a_moment_and_is_told_why() {
+    async fn request_during_startup_waits_then_gets_reason() {
         let startup = Startup::of(Path::new("/data"), &NodeConfig::default());
         let router = StartupRouter::new(&startup);
         let routes = router.clone().routes(Router::new().route("/healthz", get(async || "runs")));

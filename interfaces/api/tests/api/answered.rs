@@ -25,7 +25,7 @@ async fn count(world: &World, person: &Value, path: &str, field: &str) -> usize 
 }
 
 #[tokio::test]
-async fn what_was_stored_is_answered_though_it_cannot_be_read_again() {
+async fn committed_writes_are_acknowledged_while_reads_fail() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.register("ada").await, world.register("bob").await, world.register("eve").await);
     let post = |path: &str, body: Value| {
@@ -89,7 +89,7 @@ async fn what_was_stored_is_answered_though_it_cannot_be_read_again() {
 /// Regression test: the message used to be read back for the response. If that read failed, the sender was told
 /// to retry, which duplicated the message.
 #[tokio::test]
-async fn a_message_that_was_stored_is_answered_though_the_store_cannot_be_read() {
+async fn stored_message_is_acknowledged_while_reads_fail() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let community = world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "Sea"})).await;

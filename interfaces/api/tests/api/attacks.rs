@@ -23,7 +23,7 @@ fn in_lab(lab: &Lab, path: &str, seq: &str) -> String {
 }
 
 #[tokio::test]
-async fn s2_no_answer_or_event_holds_a_hash_or_a_key() {
+async fn s2_responses_and_events_leak_no_hash_or_key() {
     let lab = Lab::new().await;
     let operator = lab.world.owner("root").await;
     let (secret, codes) = enroll(&lab.world, &lab.bob).await;
@@ -45,7 +45,7 @@ async fn s2_no_answer_or_event_holds_a_hash_or_a_key() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn s6_requests_that_race_with_the_disabling_of_an_account_keep_no_access() {
+async fn s6_requests_racing_account_disable_keep_no_access() {
     let lab = Lab::new().await;
     let operator = lab.world.owner("root").await;
     let disable = format!("POST /v1/admin/users/{}/disable", id_of(&lab.bob));
@@ -56,7 +56,7 @@ async fn s6_requests_that_race_with_the_disabling_of_an_account_keep_no_access()
 }
 
 #[tokio::test]
-async fn s9_only_operators_export_what_others_have_written() {
+async fn s9_only_operators_export_other_users_data() {
     let lab = Lab::new().await;
     lab.say_in(&lab.ada, &lab.general, "Mine").await;
     let direct = lab.done(&lab.bob, "POST /v1/dms", json!({"users": [id_of(&lab.ada)]})).await;
@@ -73,7 +73,7 @@ async fn s9_only_operators_export_what_others_have_written() {
 }
 
 #[tokio::test]
-async fn s16_strangers_store_and_fetch_no_files() {
+async fn s16_strangers_cannot_upload_or_download() {
     let lab = Lab::new().await;
     let wanted = json!({"name": "a.txt", "type": "text/plain", "size": 1});
     assert_eq!(lab.world.request("POST", "/v1/files").json(&wanted).await.code(), "unauthorized");
@@ -87,7 +87,7 @@ async fn s16_strangers_store_and_fetch_no_files() {
 }
 
 #[tokio::test]
-async fn s18_no_route_takes_an_object_where_it_expects_a_text() {
+async fn s18_routes_reject_objects_in_string_fields() {
     let (lab, api) = (Lab::new().await, serde_json::to_value(openapi()).expect("plain data"));
     let operator = lab.world.owner("root").await;
     let mut tried = 0;

@@ -17,7 +17,7 @@ async fn reports(lab: &Lab) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn a_rule_blocks_messages_edits_and_titles_once_it_is_on_but_never_a_retry() {
+async fn enabled_rule_blocks_messages_edits_and_titles_but_not_retries() {
     let lab = Lab::new().await;
     let (ada, bob, eve, general) = (&lab.ada, &lab.bob, &lab.member("eve").await, &lab.general);
     let (role, free) =
@@ -56,7 +56,7 @@ async fn a_rule_blocks_messages_edits_and_titles_once_it_is_on_but_never_a_retry
 }
 
 #[tokio::test]
-async fn an_alert_reports_the_message_and_a_timeout_silences_its_author() {
+async fn alert_reports_message_and_timeout_mutes_author() {
     let lab = Lab::new().await;
     let (bob, general) = (&lab.bob, &lab.general);
     for settings in [
@@ -78,7 +78,7 @@ async fn an_alert_reports_the_message_and_a_timeout_silences_its_author() {
 }
 
 #[tokio::test]
-async fn a_trial_checks_the_newest_thousand_messages_that_the_caller_may_read() {
+async fn rule_trial_checks_newest_thousand_readable_messages() {
     let lab = Lab::new().await;
     let (bob, eve) = (&lab.bob, &lab.member("eve").await);
     lab.role("manager", P::MANAGE_COMMUNITY, 1, &[eve]).await;

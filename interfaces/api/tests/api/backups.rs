@@ -9,7 +9,7 @@ use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use serde_json::{Value, json};
 
 #[tokio::test]
-async fn an_owner_has_a_backup_made_one_at_a_time_and_not_again_at_once() {
+async fn requested_backups_are_serialised_and_throttled() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let ada = world.register("ada").await;
@@ -38,7 +38,7 @@ async fn an_owner_has_a_backup_made_one_at_a_time_and_not_again_at_once() {
 }
 
 #[tokio::test]
-async fn the_files_of_backups_are_for_owners() {
+async fn only_owners_list_backup_files() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let ada = world.register("ada").await;

@@ -12,7 +12,7 @@ use super::{
 };
 
 #[tokio::test]
-async fn s17_a_bot_has_no_more_than_its_creator_could_give_and_a_new_token_ends_the_old() {
+async fn s17_bot_permissions_are_capped_and_new_token_revokes_old() {
     let lab = Lab::new().await;
     let wanted = |permissions: P| json!({"name": "Deckhand", "permissions": permissions});
     assert_eq!(lab.code(&lab.bob, "POST ~/bots", wanted(P::NONE)).await, "forbidden");
@@ -40,7 +40,7 @@ async fn s17_a_bot_has_no_more_than_its_creator_could_give_and_a_new_token_ends_
 }
 
 #[tokio::test]
-async fn a_command_reaches_its_bot_and_only_an_answer_for_the_room_is_stored() {
+async fn command_reaches_bot_and_only_public_response_is_stored() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     let (bot, other) = (
         lab.done(&lab.ada, "POST ~/bots", json!({"name": "Tides"})).await,

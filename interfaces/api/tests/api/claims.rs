@@ -78,7 +78,7 @@ impl Moved {
 }
 
 #[tokio::test]
-async fn an_invite_does_not_count_imported_people_as_members() {
+async fn invite_does_not_count_imported_people_as_members() {
     let moved = Moved::new().await;
     let lab = &moved.lab;
     let invite = lab.done(&lab.ada, "POST ~/invites", json!({})).await;
@@ -89,7 +89,7 @@ async fn an_invite_does_not_count_imported_people_as_members() {
 }
 
 #[tokio::test]
-async fn a_link_makes_an_account_with_the_history_and_an_undone_claim_leaves_no_trace() {
+async fn claim_link_creates_account_and_undo_leaves_no_trace() {
     let moved = Moved::new().await;
     let (lab, token) = (&moved.lab, moved.token().await);
     let (before, members) = (moved.history(&lab.ada).await, lab.items("~/members").await);
@@ -119,7 +119,7 @@ async fn a_link_makes_an_account_with_the_history_and_an_undone_claim_leaves_no_
 }
 
 #[tokio::test]
-async fn a_claimant_changes_old_messages_and_reactions_until_the_claim_is_undone() {
+async fn claimant_controls_old_messages_until_claim_is_undone() {
     let moved = Moved::new().await;
     let (lab, history) = (&moved.lab, moved.history(&moved.lab.ada).await);
     let edit = format!("PATCH {}/{}", lab.room("/messages"), history[0]["seq"]);
@@ -139,7 +139,7 @@ async fn a_claimant_changes_old_messages_and_reactions_until_the_claim_is_undone
 }
 
 #[tokio::test]
-async fn a_member_asks_and_only_the_owner_decides() {
+async fn only_owner_decides_claim_requests() {
     let moved = Moved::new().await;
     let (lab, claim) = (&moved.lab, format!("~/people/{}/claim", moved.ana));
     let admin = lab.member("admin").await;
@@ -176,7 +176,7 @@ async fn a_member_asks_and_only_the_owner_decides() {
 }
 
 #[tokio::test]
-async fn a_later_archive_moves_a_claimant_out_of_a_private_room_and_back_in() {
+async fn later_import_updates_private_room_membership_of_claimant() {
     let moved = Moved::new().await;
     moved.give_to_bob().await;
     for (staff, rooms) in [(&["old.cleo"][..], 1), (&["old.cleo", "old.ana"], 2)] {
@@ -188,7 +188,7 @@ async fn a_later_archive_moves_a_claimant_out_of_a_private_room_and_back_in() {
 }
 
 #[tokio::test]
-async fn a_removed_name_and_removed_words_do_not_come_back() {
+async fn removed_name_and_messages_stay_removed() {
     let moved = Moved::new().await;
     let lab = &moved.lab;
     let removed = lab
@@ -216,7 +216,7 @@ async fn a_removed_name_and_removed_words_do_not_come_back() {
 }
 
 #[tokio::test]
-async fn an_old_link_leads_to_its_message_for_those_who_can_read_it() {
+async fn old_link_resolves_only_for_readers() {
     let moved = Moved::new().await;
     let (lab, request) = (&moved.lab, "GET /v1/moved?url=https://discord.com/channels/8/9/2");
     let seq = &moved.history(&lab.bob).await[1]["seq"];
@@ -225,7 +225,7 @@ async fn an_old_link_leads_to_its_message_for_those_who_can_read_it() {
 }
 
 #[tokio::test]
-async fn an_account_is_exported_and_erased_with_the_person_it_has_claimed() {
+async fn export_and_erasure_include_claimed_person() {
     let moved = Moved::new().await;
     let lab = &moved.lab;
     let register = json!({"token": moved.token().await, "name": "ana", "password": PASSWORD});

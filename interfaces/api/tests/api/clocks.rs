@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 /// Whoever had asked for anything meanwhile was refused until the clock was there again, and nobody could sign in.
 #[tokio::test]
-async fn a_clock_that_was_a_day_ahead_and_is_set_right_locks_nobody_out() {
+async fn corrected_clock_skew_causes_no_lockout() {
     let world = World::new().await;
     let day = Duration::from_hours(24);
     let me = async |signed: &Value| world.request("GET", "/v1/users/@me").by(signed).send().await;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::rooms::{Lab, id_of};
 
 #[tokio::test]
-async fn a_community_begins_with_one_room_and_its_owner() {
+async fn new_community_has_one_room_and_owner() {
     let world = World::with(Registration::Open, false).await;
     let ada = world.register("ada").await;
     let body = json!({"name": "Lab", "description": "we talk"});
@@ -31,7 +31,7 @@ async fn a_community_begins_with_one_room_and_its_owner() {
 }
 
 #[tokio::test]
-async fn bodies_of_communities_are_judged_field_by_field() {
+async fn community_fields_are_validated() {
     let lab = Lab::new().await;
     let post = || lab.world.request("POST", "/v1/communities").by(&lab.ada);
     let cases = [
@@ -52,7 +52,7 @@ async fn bodies_of_communities_are_judged_field_by_field() {
 }
 
 #[tokio::test]
-async fn only_those_with_the_permission_change_a_community_and_only_the_owner_deletes_it() {
+async fn update_needs_permission_and_delete_needs_owner() {
     let lab = Lab::new().await;
     let path = lab.path("");
     let change = json!({"name": "Works", "public": false});
@@ -68,7 +68,7 @@ async fn only_those_with_the_permission_change_a_community_and_only_the_owner_de
 }
 
 #[tokio::test]
-async fn members_come_in_pages_and_by_the_beginning_of_their_names() {
+async fn members_are_paged_and_filtered_by_prefix() {
     let lab = Lab::new().await;
     let eve = lab.world.register("eve").await;
     assert_eq!(lab.world.request("PUT", &lab.path("/members/@me")).by(&eve).send().await.status, StatusCode::OK);
@@ -127,7 +127,7 @@ async fn members_join_leave_and_are_kicked() {
 }
 
 #[tokio::test]
-async fn the_log_of_a_community_is_for_those_who_may_view_it() {
+async fn community_log_needs_permission() {
     let lab = Lab::new().await;
     let by_room = format!("/v1/rooms/{}/events", lab.community);
     for path in [lab.path("/events"), by_room] {

@@ -68,7 +68,7 @@ async fn open_communities_are_listed_searched_and_paged() {
 }
 
 #[tokio::test]
-async fn a_search_of_very_many_communities_continues_on_the_next_page() {
+async fn long_directory_search_continues_on_next_page() {
     let lab = Lab::new().await;
     let community = |number: u64| metadata::Community {
         public: true,
@@ -86,7 +86,7 @@ async fn a_search_of_very_many_communities_continues_on_the_next_page() {
 }
 
 #[tokio::test]
-async fn an_address_shows_its_open_community_and_nothing_private() {
+async fn link_preview_shows_only_public_community_data() {
     let lab = Lab::new().await;
     let world = &lab.world;
     let eve = world.register("eve").await;
@@ -119,7 +119,7 @@ async fn an_address_shows_its_open_community_and_nothing_private() {
 }
 
 #[tokio::test]
-async fn where_accounts_need_an_invite_a_preview_needs_an_account() {
+async fn preview_needs_account_when_registration_needs_invite() {
     let world = World::with(Registration::Invite, false).await;
     let ada = world.owner("ada").await;
     let made =
@@ -130,7 +130,7 @@ async fn where_accounts_need_an_invite_a_preview_needs_an_account() {
 }
 
 #[tokio::test]
-async fn a_list_of_members_says_who_came_from_an_archive() {
+async fn member_list_marks_imported_people() {
     let lab = Lab::new().await;
     let bob = lab.world.store.user(id_of(&lab.bob).parse().expect("an id")).await.expect("a read").expect("bob");
     let imported = metadata::User { imported: true, ..bob };

@@ -7,7 +7,7 @@ use hubbub_app::{
 };
 
 #[tokio::test]
-async fn a_running_node_is_looked_at_from_inside() {
+async fn doctor_checks_running_node() {
     let world = World::new().await;
     let facts = running(&world.app).await;
     assert!(facts.running && facts.cluster.is_none());
@@ -22,7 +22,7 @@ async fn a_running_node_is_looked_at_from_inside() {
 }
 
 #[tokio::test]
-async fn a_node_says_what_its_process_takes() {
+async fn node_reports_process_resource_usage() {
     let world = World::new().await;
     let standing = NodeStatus::of(&world.app, 7);
     assert_eq!((standing.connections, standing.shards), (7, 256));

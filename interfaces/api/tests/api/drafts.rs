@@ -10,7 +10,7 @@ use super::rooms::{Lab, id_of};
 const DRAFTS: &str = "/v1/users/@me/drafts";
 
 #[tokio::test]
-async fn a_draft_is_kept_as_typed_for_its_author_while_its_room_is_visible() {
+async fn draft_is_kept_verbatim_while_room_is_visible() {
     let lab = Lab::new().await;
     let thread = lab.thread(&lab.ada, "tides").await;
     let save = async |room: &str, text: &str| {
@@ -42,7 +42,7 @@ async fn a_draft_is_kept_as_typed_for_its_author_while_its_room_is_visible() {
 }
 
 #[tokio::test]
-async fn drafts_that_cannot_be_reached_make_room_and_old_ones_expire_with_their_room() {
+async fn unreachable_drafts_are_evicted_and_old_drafts_expire() {
     let lab = Lab::new().await;
     let (app, bob) = (&lab.world.app, id_of(&lab.bob).parse().expect("an id"));
     for room in (1..).map(RoomId::from_raw).take(DRAFTS_MAX) {

@@ -28,11 +28,11 @@ async fn begin_during(steps: u32, pause: Duration) -> (StatusCode, bool) {
 
 /// A node finishes the requests of a killed drill, which the next drill took for signs of life.
 #[tokio::test]
-async fn a_killed_drill_is_replaced_although_its_last_steps_arrive_late() {
+async fn killed_drill_is_replaced_despite_late_steps() {
     assert_eq!(begin_during(2, Duration::from_millis(1_200)).await, (StatusCode::CREATED, false));
 }
 
 #[tokio::test]
-async fn a_slow_drill_is_not_replaced() {
+async fn slow_drill_is_not_replaced() {
     assert_eq!(begin_during(3, Duration::from_millis(7_100)).await, (StatusCode::CONFLICT, true));
 }

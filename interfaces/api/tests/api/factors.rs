@@ -53,7 +53,7 @@ async fn login(world: &World, totp: impl Into<Value>) -> Answer {
 }
 
 #[tokio::test]
-async fn s1_no_way_in_by_password_gives_a_token_without_the_second_factor() {
+async fn s1_every_password_sign_in_requires_second_factor() {
     let world = World::with(Registration::Open, false).await;
     let (ada, phone) = (world.register("ada").await, login(&world, Null).await.body);
     let (secret, codes) = enroll(&world, &ada).await;
@@ -79,7 +79,7 @@ async fn s1_no_way_in_by_password_gives_a_token_without_the_second_factor() {
 }
 
 #[tokio::test]
-async fn codes_cannot_be_guessed_from_many_addresses_and_an_operator_helps_who_has_lost_them() {
+async fn code_guessing_is_limited_and_operator_resets_factors() {
     let world = World::with(Registration::Open, false).await;
     let (owner, ada) = (world.owner("olga").await, world.register("ada").await);
     let (secret, _) = enroll(&world, &ada).await;
@@ -92,7 +92,7 @@ async fn codes_cannot_be_guessed_from_many_addresses_and_an_operator_helps_who_h
 }
 
 #[tokio::test]
-async fn an_old_session_changes_a_way_in_only_with_the_password() {
+async fn old_session_needs_password_to_change_credentials() {
     let lab = Lab::new().await;
     lab.world.clock.advance(Duration::from_secs(601));
     assert_eq!(lab.code(&lab.ada, "POST /v1/auth/totp/enroll", Null).await, "confirmation_required");
@@ -105,7 +105,7 @@ async fn an_old_session_changes_a_way_in_only_with_the_password() {
 }
 
 #[tokio::test]
-async fn a_role_that_needs_a_second_factor_grants_nothing_without_one() {
+async fn role_requiring_second_factor_grants_nothing_without_it() {
     let lab = Lab::new().await;
     let role = lab.role("Staff", Permissions::MANAGE_ROLES | Permissions::VIEW_AUDIT, 5, &[&lab.bob]).await;
     let (lower, room) = (
@@ -134,7 +134,7 @@ async fn a_role_that_needs_a_second_factor_grants_nothing_without_one() {
 }
 
 #[tokio::test]
-async fn a_common_password_is_refused_wherever_one_is_chosen() {
+async fn common_password_is_refused_everywhere() {
     let lab = Lab::new().await;
     for (request, body, field) in [
         ("POST /v1/auth/register", json!({"name": "eve", "password": "Password123"}), "password"),
@@ -188,7 +188,7 @@ fn authenticator(seed: u8) -> Authenticator {
 }
 
 #[tokio::test]
-async fn a_passkey_signs_in_once_for_each_challenge_and_only_at_its_own_site() {
+async fn passkey_is_bound_to_challenge_and_origin() {
     let (world, key) = (World::with(Registration::Open, false).await, authenticator(1));
     let ada = world.register("ada").await;
     let post = |path| world.request("POST", path).header("host", HOST);
@@ -218,7 +218,7 @@ async fn a_passkey_signs_in_once_for_each_challenge_and_only_at_its_own_site() {
 }
 
 #[test]
-fn no_damage_to_an_attestation_makes_its_reader_panic() {
+fn corrupt_attestation_never_panics() {
     let (whole, origin, mut rng) =
         (authenticator(1).attestation(), format!("http://{HOST}"), StdRng::seed_from_u64(27));
     assert!(webauthn::credential(&whole, &origin).is_some());

@@ -32,7 +32,7 @@ async fn answer_and_solved(lab: &Lab, post: &str) -> Value {
 }
 
 #[tokio::test]
-async fn the_asker_or_a_moderator_accepts_a_reply_and_takes_that_back() {
+async fn author_or_moderator_accepts_and_withdraws_answer() {
     let lab = Lab::new().await;
     let (eve, forum) = (lab.member("eve").await, forum(&lab).await);
     let post = ask(&lab, &forum, "Crash").await;
@@ -59,7 +59,7 @@ async fn the_asker_or_a_moderator_accepts_a_reply_and_takes_that_back() {
 }
 
 #[tokio::test]
-async fn an_answer_is_withdrawn_however_its_message_goes() {
+async fn removing_message_withdraws_accepted_answer() {
     let mut lab = Lab::new().await;
     let forum = forum(&lab).await;
     for way in ["deleted", "selected", "purged", "moved", "erased", "cut", "restarted"] {
@@ -94,7 +94,7 @@ async fn an_answer_is_withdrawn_however_its_message_goes() {
 }
 
 #[tokio::test]
-async fn an_answer_stays_when_the_messages_around_it_are_purged() {
+async fn accepted_answer_survives_purge_of_other_messages() {
     let lab = Lab::new().await;
     let (eve, post) = (lab.member("eve").await, ask(&lab, &forum(&lab).await, "Crash").await);
     reply(&lab, &eve, &post, "Spam").await;
@@ -106,7 +106,7 @@ async fn an_answer_stays_when_the_messages_around_it_are_purged() {
 }
 
 #[tokio::test]
-async fn a_reply_whose_deletion_is_on_its_way_to_the_disk_is_not_accepted() {
+async fn reply_with_pending_deletion_cannot_be_accepted() {
     let lab = Lab::new().await;
     let post = ask(&lab, &forum(&lab).await, "Crash").await;
     let (seq, faults) = (reply(&lab, &lab.ada, &post, "Upgrade").await, lab.world.store.faults());
@@ -125,7 +125,7 @@ async fn a_reply_whose_deletion_is_on_its_way_to_the_disk_is_not_accepted() {
 }
 
 #[tokio::test]
-async fn a_listed_post_has_its_newest_reply_and_counts_the_unread_ones() {
+async fn listed_post_has_newest_reply_and_unread_count() {
     let lab = Lab::new().await;
     let forum = forum(&lab).await;
     let post = ask(&lab, &forum, "Crash").await;
@@ -151,7 +151,7 @@ async fn a_listed_post_has_its_newest_reply_and_counts_the_unread_ones() {
 }
 
 #[tokio::test]
-async fn similar_posts_share_words_of_their_titles_and_never_match_a_removed_one() {
+async fn similar_posts_match_title_words_except_removed_ones() {
     let lab = Lab::new().await;
     let forum = forum(&lab).await;
     let similar = async |title: &str| {

@@ -22,7 +22,7 @@ async fn read(lab: &Lab, operator: &Value, wanted: Value) -> Value {
 }
 
 #[tokio::test]
-async fn an_upload_goes_on_where_it_stopped_and_nothing_is_written_before_the_import() {
+async fn upload_resumes_and_preview_writes_nothing() {
     let lab = Lab::new().await;
     let (operator, file) = (lab.world.owner("operator").await, json!({"name": "deck.log", "size": LOG.len()}));
     let begin = format!("PUT {PATH}");

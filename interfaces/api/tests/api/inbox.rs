@@ -19,7 +19,7 @@ async fn seen(lab: &Lab, by: &Value) -> (Value, u64) {
 }
 
 #[tokio::test]
-async fn a_message_is_in_the_inbox_once_with_its_first_cause_and_reading_clears_the_badge() {
+async fn inbox_lists_message_once_and_reading_clears_badge() {
     let lab = Lab::new().await;
     let (bob, role) = (id_of(&lab.bob), lab.role("crew", P::NONE, 1, &[&lab.bob, &lab.ada]).await);
     lab.done(&lab.bob, SETTINGS, json!({"keywords": ["Tide"]})).await;
@@ -46,7 +46,7 @@ async fn a_message_is_in_the_inbox_once_with_its_first_cause_and_reading_clears_
 }
 
 #[tokio::test]
-async fn only_a_mentionable_role_notifies_for_an_ordinary_member_and_only_those_who_see_the_room() {
+async fn role_mention_needs_mentionable_role_and_room_access() {
     let lab = Lab::new().await;
     let (eve, ivy) = (lab.member("eve").await, lab.member("ivy").await);
     let role = lab.role("crew", P::NONE, 1, &[&eve, &ivy]).await;
@@ -108,7 +108,7 @@ async fn blocked_people_and_keywords_in_muted_rooms_raise_no_badge() {
 }
 
 #[tokio::test]
-async fn a_blocked_person_who_mentions_everyone_raises_no_badge() {
+async fn everyone_mention_by_blocked_user_raises_no_badge() {
     let lab = Lab::new().await;
     let eve = lab.member("eve").await;
     lab.done(&lab.bob, &format!("PUT /v1/users/@me/blocks/{}", id_of(&lab.ada)), Null).await;
@@ -119,7 +119,7 @@ async fn a_blocked_person_who_mentions_everyone_raises_no_badge() {
 }
 
 #[tokio::test]
-async fn deciding_goes_on_where_it_stopped_after_a_failure_and_a_restart() {
+async fn notification_processing_resumes_after_failure_and_restart() {
     let lab = Lab::new().await;
     lab.done(&lab.bob, SETTINGS, json!({"keywords": ["tide"]})).await;
     lab.message(&lab.ada, &lab.general, json!("tide")).await;
@@ -137,7 +137,7 @@ async fn deciding_goes_on_where_it_stopped_after_a_failure_and_a_restart() {
 }
 
 #[tokio::test]
-async fn settings_name_their_wrong_field() {
+async fn invalid_settings_error_names_field() {
     let lab = Lab::new().await;
     let hours = |from: &str, zone: &str| json!({"quiet_hours": {"from": from, "to": "07:00", "zone": zone}});
     for (body, field) in [

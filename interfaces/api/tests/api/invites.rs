@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::rooms::{Lab, id_of};
 
 #[tokio::test]
-async fn an_invite_leads_into_a_closed_community_as_often_as_it_says() {
+async fn invite_admits_up_to_max_uses() {
     let lab = Lab::new().await;
     let closed = lab.world.request("PATCH", &lab.path("")).by(&lab.ada).json(&json!({"public": false})).await;
     assert_eq!(closed.status, StatusCode::OK);
@@ -37,7 +37,7 @@ async fn an_invite_leads_into_a_closed_community_as_often_as_it_says() {
 }
 
 #[tokio::test]
-async fn invites_are_listed_and_revoked_by_their_makers_and_managers() {
+async fn creators_and_managers_list_and_revoke_invites() {
     let lab = Lab::new().await;
     let make = |by: &Value| lab.world.request("POST", &lab.path("/invites")).by(by).send();
     let (of_ada, of_bob) = (make(&lab.ada).await, make(&lab.bob).await);
@@ -70,7 +70,7 @@ async fn invites_are_listed_and_revoked_by_their_makers_and_managers() {
 }
 
 #[tokio::test]
-async fn a_code_may_be_typed_in_capitals_and_in_groups() {
+async fn invite_code_ignores_case_and_grouping() {
     let lab = Lab::new().await;
     let code =
         lab.done(&lab.ada, "POST ~/invites", json!({})).await["code"].as_str().expect("a code").to_uppercase();

@@ -31,7 +31,7 @@ impl Lab {
 }
 
 #[tokio::test]
-async fn an_interrupted_purge_is_finished_and_spares_what_was_written_after_the_ban_ended() {
+async fn resumed_purge_spares_messages_sent_after_ban_ended() {
     let lab = Lab::new().await;
     let (ada, bob, ban) = (&lab.ada, &lab.bob, format!("~/bans/{}", id_of(&lab.bob)));
     lab.say_in(bob, &lab.general, "spam").await;
@@ -46,7 +46,7 @@ async fn an_interrupted_purge_is_finished_and_spares_what_was_written_after_the_
 }
 
 #[tokio::test]
-async fn an_interrupted_erasure_is_finished_by_another_node() {
+async fn interrupted_erasure_is_finished_by_another_node() {
     let lab = Lab::new().await;
     let (root, bob) = (lab.world.owner("root").await, id_of(&lab.bob));
     lab.say_in(&lab.bob, &lab.general, "private").await;
@@ -60,7 +60,7 @@ async fn an_interrupted_erasure_is_finished_by_another_node() {
 }
 
 #[tokio::test]
-async fn an_automod_timeout_is_stored_before_the_refusal_and_counts_from_then() {
+async fn automod_timeout_is_stored_and_starts_before_refusal() {
     let lab = Lab::new().await;
     let rule = json!({"name": "Cats", "enabled": true, "words": ["cat"], "action": "timeout", "timeout_s": 60});
     lab.done(&lab.ada, "POST ~/automod", rule).await;

@@ -58,7 +58,7 @@ pub(super) async fn titles(lab: &Lab, text: String) -> Value {
 }
 
 #[tokio::test]
-async fn a_page_is_fetched_once_and_only_where_the_room_and_the_author_may_have_previews() {
+async fn preview_is_fetched_once_and_only_where_permitted() {
     let (lab, site, asked) = setting(String::new()).await;
     for _ in 0..2 {
         assert_eq!(
@@ -76,7 +76,7 @@ async fn a_page_is_fetched_once_and_only_where_the_room_and_the_author_may_have_
 }
 
 #[tokio::test]
-async fn s7_a_cached_preview_is_not_shown_to_who_has_lost_the_room() {
+async fn s7_cached_preview_needs_current_room_access() {
     let (lab, site, _) = setting(String::new()).await;
     let previews = format!("GET {}/previews", lab.message(&lab.ada, &lab.general, json!(site)).await);
     assert_eq!(lab.done(&lab.bob, &previews, Null).await["items"][0]["description"], "High");
@@ -85,7 +85,7 @@ async fn s7_a_cached_preview_is_not_shown_to_who_has_lost_the_room() {
 }
 
 #[tokio::test]
-async fn s13_an_address_that_is_not_allowed_is_not_asked_however_it_is_written_or_reached() {
+async fn s13_disallowed_address_is_never_fetched() {
     // Only 127.0.0.1 is allowed, and this test listens on the other address as well.
     let other = std::net::TcpListener::bind(("127.0.0.2", free_port())).expect("a port");
     let port = other.local_addr().expect("an address").port();
@@ -97,7 +97,7 @@ async fn s13_an_address_that_is_not_allowed_is_not_asked_however_it_is_written_o
 }
 
 #[tokio::test]
-async fn s14_an_endless_page_is_read_only_in_part() {
+async fn s14_endless_page_is_truncated() {
     let (lab, site, _) = setting(String::new()).await;
     assert_eq!(titles(&lab, format!("{site}/endless")).await, json!(["Endless"]));
 }

@@ -59,7 +59,7 @@ async fn status_after(head: String, body: Vec<u8>) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_refused_while_still_sending_can_read_the_answer() {
+async fn client_refused_during_upload_can_read_response() {
     let mut chunks = Vec::with_capacity(BODY + 4_096);
     for _ in 0..BODY / 65_536 {
         chunks.extend_from_slice(b"10000\r\n");
@@ -80,7 +80,7 @@ async fn who_is_refused_while_still_sending_can_read_the_answer() {
 
 /// Some clients take a request that is reset while they send for one that failed, and never look at the answer.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_is_refused_over_http_2_may_go_on_sending() {
+async fn http2_refusal_does_not_reset_upload() {
     for (path, status) in [("/json", 413), ("/unread", 401), ("/nowhere", 404)] {
         let (stream, _stopping) = connect().await;
         let shaken = hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(stream)).await;
@@ -107,7 +107,7 @@ async fn who_is_refused_over_http_2_may_go_on_sending() {
 }
 
 #[tokio::test]
-async fn who_asks_before_sending_too_much_is_not_told_to_send_it() {
+async fn oversized_expect_continue_gets_413() {
     let (mut stream, _stopping) = connect().await;
     let asking = head("/json", &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
     stream.write_all(asking.as_bytes()).await.expect("it is listened to");
@@ -119,7 +119,7 @@ async fn who_asks_before_sending_too_much_is_not_told_to_send_it() {
 }
 
 #[tokio::test]
-async fn a_short_body_that_nobody_reads_does_not_cost_the_connection() {
+async fn short_unread_body_keeps_connection_open() {
     let (mut stream, _stopping) = connect().await;
     for turn in 0..3 {
         let asking = head("/unread", "Content-Length: 2") + "{}";

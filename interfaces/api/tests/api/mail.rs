@@ -19,7 +19,7 @@ async fn register(world: &World) {
 }
 
 #[tokio::test]
-async fn a_local_server_that_requires_starttls_gets_it() {
+async fn local_server_requiring_starttls_gets_tls() {
     let mut config = NodeConfig::default();
     let mailbox = Mailbox::with_tls().start(&mut config).await;
     let world = World::configured(config).await;
@@ -28,7 +28,7 @@ async fn a_local_server_that_requires_starttls_gets_it() {
 }
 
 #[tokio::test]
-async fn a_mail_outlasts_the_daily_quota_of_its_server() {
+async fn mail_is_retried_past_daily_server_quota() {
     let mut config = NodeConfig::default();
     let mailbox = Mailbox::default().start(&mut config).await;
     let world = World::configured(config).await;
@@ -40,7 +40,7 @@ async fn a_mail_outlasts_the_daily_quota_of_its_server() {
 }
 
 #[tokio::test]
-async fn a_request_whose_confirmation_cannot_be_stored_is_not_acknowledged() {
+async fn request_fails_if_confirmation_cannot_be_stored() {
     let (Lab { world, bob, .. }, mailbox) = lab().await;
     world.store.faults().fail_reads_of(Some("jobs"));
     let account = json!({"name": "eve", "password": PASSWORD, "email": "eve@lab.example"});
@@ -80,7 +80,7 @@ async fn digests(lab: &Lab, mailbox: &Mailbox, is_notified: bool) -> Vec<String>
 }
 
 #[tokio::test]
-async fn a_mention_that_reaches_the_inbox_late_is_in_the_next_digest_and_in_no_other() {
+async fn late_mention_appears_only_in_next_digest() {
     let (lab, mailbox) = lab().await;
     mention(&lab, "anchor").await;
     lab.world.app.hub.notifications().catch_up().await.expect("the store answers");
@@ -93,7 +93,7 @@ async fn a_mention_that_reaches_the_inbox_late_is_in_the_next_digest_and_in_no_o
 }
 
 #[tokio::test]
-async fn the_mentions_of_a_refused_digest_are_in_the_next_unless_the_mailbox_is_gone() {
+async fn refused_digest_carries_over_unless_mailbox_is_gone() {
     for (refusal, expected) in [("550 5.7.1 Sender address rejected", 1), ("550 5.1.1 User unknown", 0)] {
         let (lab, mailbox) = lab().await;
         mention(&lab, "anchor").await;
@@ -104,7 +104,7 @@ async fn the_mentions_of_a_refused_digest_are_in_the_next_unless_the_mailbox_is_
 }
 
 #[tokio::test]
-async fn opening_the_unsubscribe_address_leads_to_its_page_and_stops_nothing() {
+async fn unsubscribe_get_redirects_without_unsubscribing() {
     let (lab, mailbox) = lab().await;
     mention(&lab, "anchor").await;
     let mails = digests(&lab, &mailbox, true).await;

@@ -94,7 +94,7 @@ fn filled(path: &str) -> String {
 }
 
 #[test]
-fn the_interface_describes_itself_as_openapi_3_1() {
+fn document_is_openapi_3_1() {
     let api = serde_json::to_value(openapi()).expect("plain data");
     assert!(api["openapi"].as_str().is_some_and(|v| v.starts_with("3.1")));
     let login = &api["paths"]["/v1/auth/login"]["post"];
@@ -104,7 +104,7 @@ fn the_interface_describes_itself_as_openapi_3_1() {
 
 /// Client generators name their functions after the id. A handler with a common name sets `operation_id`.
 #[test]
-fn no_two_operations_share_an_id() {
+fn operation_ids_are_unique() {
     let api = serde_json::to_value(openapi()).expect("plain data");
     let mut seen = BTreeSet::new();
     for (method, path) in described() {
@@ -114,7 +114,7 @@ fn no_two_operations_share_an_id() {
 }
 
 #[test]
-fn every_reference_of_the_description_leads_somewhere() {
+fn openapi_references_resolve() {
     fn references(value: &Value, found: &mut BTreeSet<String>) {
         match value {
             Value::Object(map) => {
@@ -136,7 +136,7 @@ fn every_reference_of_the_description_leads_somewhere() {
 }
 
 #[tokio::test]
-async fn every_described_route_is_there() {
+async fn every_documented_route_exists() {
     let world = World::with(hubbub_base::config::values::Registration::Open, false).await;
     let published = world.request("GET", "/v1/openapi.json").send().await;
     assert_eq!(published.status, StatusCode::OK);
@@ -153,7 +153,7 @@ async fn every_described_route_is_there() {
 
 /// `OpenApiRouter::route` would add a route that is missing from the description.
 #[test]
-fn no_route_is_there_that_is_not_described() {
+fn source_has_no_undocumented_routes_or_inline_tests() {
     let (mut open, mut read) = (vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")], 0);
     while let Some(path) = open.pop() {
         if let Ok(entries) = fs::read_dir(&path) {
@@ -171,7 +171,7 @@ fn no_route_is_there_that_is_not_described() {
 }
 
 #[tokio::test]
-async fn unknown_paths_and_wrong_methods_are_refused_in_our_shape() {
+async fn unknown_path_and_wrong_method_return_json_errors() {
     let world = World::new().await;
     for path in ["/v1/nothing", "/v1/auth/login/", "/v1//auth", "/v2/auth/login"] {
         let answer = world.request("GET", path).send().await;
@@ -186,7 +186,7 @@ async fn unknown_paths_and_wrong_methods_are_refused_in_our_shape() {
 }
 
 #[tokio::test]
-async fn every_answer_has_a_number_and_is_kept_by_nobody() {
+async fn responses_have_request_id_and_no_store_headers() {
     let world = World::new().await;
     let one = world.request("GET", "/v1/users/@me").send().await;
     let two = world.request("GET", "/v1/nothing").send().await;
@@ -200,7 +200,7 @@ async fn every_answer_has_a_number_and_is_kept_by_nobody() {
 }
 
 #[tokio::test]
-async fn bodies_that_cannot_be_read_are_refused_and_say_why() {
+async fn malformed_bodies_are_refused_with_reason() {
     let world = World::with(hubbub_base::config::values::Registration::Open, false).await;
     let login = || world.request("POST", "/v1/auth/login");
     for bad in ["", "{", "[]", "null", "\"x\"", "{\"name\":\"a\"", "\u{0}\u{1}"] {
@@ -226,7 +226,7 @@ async fn bodies_that_cannot_be_read_are_refused_and_say_why() {
 }
 
 #[tokio::test]
-async fn a_handler_that_panics_answers_internal() {
+async fn handler_panic_returns_internal_error() {
     async fn boom() -> ApiResult<()> {
         panic!("secret detail")
     }
@@ -243,7 +243,7 @@ async fn a_handler_that_panics_answers_internal() {
 }
 
 #[tokio::test]
-async fn a_store_that_does_not_answer_makes_requests_unavailable() {
+async fn store_read_failure_returns_unavailable() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     world.store.faults().fail_reads(true);

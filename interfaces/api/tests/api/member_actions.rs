@@ -45,7 +45,7 @@ async fn members_are_sorted_and_filtered() {
 }
 
 #[tokio::test]
-async fn a_history_has_notes_and_sanctions_and_is_hidden_from_its_subject() {
+async fn member_history_is_hidden_from_its_subject() {
     let lab = Lab::new().await;
     let (eve, bob) = (lab.member("eve").await, id_of(&lab.bob));
     let (history, notes) = (format!("~/members/{bob}/history"), format!("~/members/{bob}/notes"));
@@ -84,7 +84,7 @@ async fn a_history_has_notes_and_sanctions_and_is_hidden_from_its_subject() {
 }
 
 #[tokio::test]
-async fn a_warning_is_shown_without_its_author_until_it_is_acknowledged() {
+async fn warning_is_shown_anonymously_until_acknowledged() {
     let lab = Lab::new().await;
     let (member, own) = (format!("~/members/{}", id_of(&lab.bob)), "/v1/users/@me/warnings");
     let add = async |list: &str, text: &str| {
@@ -106,7 +106,7 @@ async fn a_warning_is_shown_without_its_author_until_it_is_acknowledged() {
 }
 
 #[tokio::test]
-async fn a_ban_closes_all_reports_about_the_person_and_no_other() {
+async fn ban_closes_only_reports_about_banned_user() {
     let lab = Lab::new().await;
     let (eve, cleo) = (lab.member("eve").await, lab.member("cleo").await);
     // More than one transaction takes.
@@ -131,7 +131,7 @@ async fn a_ban_closes_all_reports_about_the_person_and_no_other() {
 }
 
 #[tokio::test]
-async fn an_action_on_several_members_goes_on_after_a_refusal() {
+async fn bulk_action_continues_after_refusal() {
     let lab = Lab::new().await;
     let (eve, cleo) = (lab.member("eve").await, lab.member("cleo").await);
     lab.role("mods", P::ALL.without(P::ADMINISTRATOR), 2, &[&eve]).await;
@@ -165,7 +165,7 @@ async fn an_action_on_several_members_goes_on_after_a_refusal() {
 }
 
 #[tokio::test]
-async fn a_private_category_is_seen_by_its_roles_and_its_creator() {
+async fn private_category_is_visible_to_its_roles_and_creator() {
     let lab = Lab::new().await;
     let (eve, cleo) = (lab.member("eve").await, lab.member("cleo").await);
     let staff = lab.role("staff", P::NONE, 5, &[&cleo]).await;

@@ -13,7 +13,7 @@ fn names(people: &Value, pointer: &str) -> Value {
 }
 
 #[tokio::test]
-async fn the_list_has_those_who_see_the_room_under_their_highest_separate_role() {
+async fn room_viewers_are_grouped_by_highest_separate_role() {
     let lab = Lab::new().await;
     let window = async |query: &str| {
         let window = lab.done(&lab.ada, &format!("GET {}", lab.room(&format!("/member-list{query}"))), Null).await;
@@ -44,7 +44,7 @@ async fn the_list_has_those_who_see_the_room_under_their_highest_separate_role()
 }
 
 #[tokio::test]
-async fn suggestions_are_the_people_who_see_the_room_and_the_roles_that_may_be_mentioned() {
+async fn suggestions_list_room_viewers_and_mentionable_roles() {
     let lab = Lab::new().await;
     let (bea, role) = (lab.member("bea").await, lab.role("Board", P::NONE, 1, &[]).await);
     lab.done(&bea, "PATCH /v1/users/@me", json!({"display": "Élise"})).await;

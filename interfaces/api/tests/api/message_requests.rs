@@ -20,7 +20,7 @@ async fn state(lab: &Lab, of: &Value, room: &str) -> (bool, bool) {
 }
 
 #[tokio::test]
-async fn a_request_is_silent_until_its_recipient_replies_and_its_sender_learns_nothing() {
+async fn message_request_is_silent_and_hidden_from_sender() {
     let lab = Lab::new().await;
     let (bob, eve) = (&lab.bob, &lab.member("eve").await);
     let room = begin(&lab, eve, &[bob]).await;
@@ -41,7 +41,7 @@ async fn a_request_is_silent_until_its_recipient_replies_and_its_sender_learns_n
 }
 
 #[tokio::test]
-async fn groups_are_requests_too_but_moderators_and_accepted_people_are_no_strangers() {
+async fn requests_cover_groups_but_exempt_moderators_and_accepted_users() {
     let lab = Lab::new().await;
     let (bob, eve, joe) = (&lab.bob, &lab.member("eve").await, &lab.member("joe").await);
     assert!(!state(&lab, bob, &begin(&lab, &lab.ada, &[bob]).await).await.0);

@@ -24,7 +24,7 @@ fn texts(page: &Answer) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn a_message_sent_again_with_its_key_is_the_same_message() {
+async fn resend_with_same_key_is_idempotent() {
     let lab = Lab::new().await;
     let send = |text: &str| {
         let asking = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob).header("idempotency-key", KEY);
@@ -42,7 +42,7 @@ async fn a_message_sent_again_with_its_key_is_the_same_message() {
 }
 
 #[tokio::test]
-async fn a_page_brings_the_accounts_of_its_authors_and_of_who_is_mentioned() {
+async fn history_page_includes_authors_and_mentioned_users() {
     let lab = Lab::new().await;
     let (ada, bob) = (&lab.ada["user"], &lab.bob["user"]);
     lab.say(&lab.bob, "one").await;
@@ -53,7 +53,7 @@ async fn a_page_brings_the_accounts_of_its_authors_and_of_who_is_mentioned() {
 }
 
 #[tokio::test]
-async fn texts_that_may_not_be_sent_are_refused() {
+async fn invalid_texts_are_refused() {
     let lab = Lab::new().await;
     for (text, code) in [("", "empty"), (" \u{3000}", "empty"), ("a\0b", "bad_request")] {
         assert_eq!(lab.say(&lab.bob, text).await.code(), code, "{text:?}");
@@ -72,7 +72,7 @@ async fn texts_that_may_not_be_sent_are_refused() {
 }
 
 #[tokio::test]
-async fn windows_of_history_tell_what_is_around_them() {
+async fn history_window_reports_earlier_and_later_messages() {
     let lab = Lab::new().await;
     for n in 1..=7 {
         lab.say(&lab.ada, &n.to_string()).await;
@@ -113,7 +113,7 @@ async fn windows_of_history_tell_what_is_around_them() {
 }
 
 #[tokio::test]
-async fn a_message_is_changed_by_its_author_and_keeps_its_texts() {
+async fn author_edits_message_and_history_is_kept() {
     let lab = Lab::new().await;
     lab.say(&lab.bob, "helo").await;
     let edit = |by: &Value, seq: u64, text: &str| {
@@ -134,7 +134,7 @@ async fn a_message_is_changed_by_its_author_and_keeps_its_texts() {
 }
 
 #[tokio::test]
-async fn a_deleted_message_keeps_its_place() {
+async fn deleted_message_keeps_its_place() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "mine").await;
     lab.say(&lab.bob, "spam").await;
@@ -154,7 +154,7 @@ async fn a_deleted_message_keeps_its_place() {
 }
 
 #[tokio::test]
-async fn reactions_are_given_taken_back_and_listed() {
+async fn reactions_are_added_removed_and_listed() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "cake").await;
     let thumb = "/messages/1/reactions/%F0%9F%91%8D";
@@ -179,7 +179,7 @@ async fn reactions_are_given_taken_back_and_listed() {
 
 /// A bot that wrote the name of an emoji had a reaction of its own beside everybody's.
 #[tokio::test]
-async fn an_emoji_and_its_name_are_one_reaction() {
+async fn emoji_and_its_name_are_one_reaction() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "cake").await;
     for (by, emoji) in [(&lab.ada, "%F0%9F%91%8D"), (&lab.bob, ":%2B1:"), (&lab.bob, ":thumbsup:")] {
@@ -192,7 +192,7 @@ async fn an_emoji_and_its_name_are_one_reaction() {
 }
 
 #[tokio::test]
-async fn pins_are_set_by_those_with_the_permission() {
+async fn pinning_needs_permission() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "one").await;
     lab.say(&lab.ada, "two").await;
@@ -210,7 +210,7 @@ async fn pins_are_set_by_those_with_the_permission() {
 }
 
 #[tokio::test]
-async fn a_thread_is_begun_once() {
+async fn thread_creation_is_idempotent() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "what about lunch?").await;
     let begin = |title: Value| {
@@ -235,7 +235,7 @@ async fn a_thread_is_begun_once() {
 }
 
 #[tokio::test]
-async fn the_log_of_a_room_is_read_to_its_end() {
+async fn room_log_is_paged_to_its_end() {
     let lab = Lab::new().await;
     for n in 0..5 {
         lab.say(&lab.ada, &n.to_string()).await;

@@ -12,7 +12,7 @@ use super::{
 };
 
 #[tokio::test]
-async fn a_ban_holds_against_joining_and_invites_until_it_ends() {
+async fn ban_blocks_joins_and_invites_until_expiry() {
     let lab = Lab::new().await;
     let (ada, eve, next) = (&lab.ada, &lab.world.register("eve").await, &lab.world.register("next").await);
     let invite = async |by| {
@@ -51,7 +51,7 @@ async fn a_ban_holds_against_joining_and_invites_until_it_ends() {
 }
 
 #[tokio::test]
-async fn a_purge_deletes_recent_messages_with_their_mentions_and_thread_titles_in_one_event() {
+async fn purge_deletes_messages_mentions_and_titles_in_one_event() {
     let lab = Lab::new().await;
     let (ada, bob, general) = (&lab.ada, &lab.bob, &lab.general);
     lab.say_in(bob, general, "old").await;
@@ -86,7 +86,7 @@ async fn a_purge_deletes_recent_messages_with_their_mentions_and_thread_titles_i
 }
 
 #[tokio::test]
-async fn a_timeout_leaves_reading_survives_leaving_and_ends_by_itself() {
+async fn timeout_allows_reading_survives_rejoin_and_expires() {
     let lab = Lab::new().await;
     let (ada, bob, general) = (&lab.ada, &lab.bob, &lab.general);
     let timeout = format!("~/timeouts/{}", id_of(bob));
@@ -110,7 +110,7 @@ async fn a_timeout_leaves_reading_survives_leaving_and_ends_by_itself() {
 
 /// The request used to be dropped between its commit and the update of the caches, so the member could go on writing.
 #[tokio::test]
-async fn a_kick_is_enforced_although_the_moderator_disconnects() {
+async fn kick_is_enforced_after_moderator_disconnects() {
     let lab = Lab::new().await;
     let (faults, kick) = (lab.world.store.faults(), format!("DELETE ~/members/{}", id_of(&lab.bob)));
     assert_eq!(lab.say_in(&lab.bob, &lab.general, "hi").await.code(), "");
@@ -128,7 +128,7 @@ async fn a_kick_is_enforced_although_the_moderator_disconnects() {
 }
 
 #[tokio::test]
-async fn raid_mode_keeps_people_out_and_newcomers_quiet_until_it_ends() {
+async fn raid_mode_blocks_joins_and_mutes_newcomers() {
     let lab = Lab::new().await;
     lab.world.clock.advance(Duration::from_secs(120));
     let (new, trusted, late) =
@@ -147,7 +147,7 @@ async fn raid_mode_keeps_people_out_and_newcomers_quiet_until_it_ends() {
 }
 
 #[tokio::test]
-async fn a_report_waits_in_the_queue_and_its_verdict_is_audited_without_the_text() {
+async fn report_is_queued_and_verdict_audited_without_text() {
     let lab = Lab::new().await;
     let (ada, bob, eve) = (&lab.ada, &lab.bob, &lab.member("eve").await);
     lab.role("moderator", P::MANAGE_MESSAGES, 1, &[eve]).await;
@@ -178,7 +178,7 @@ async fn a_report_waits_in_the_queue_and_its_verdict_is_audited_without_the_text
 }
 
 #[tokio::test]
-async fn a_block_closes_the_direct_conversation_and_prevents_new_ones() {
+async fn block_closes_the_direct_conversation_and_prevents_new_ones() {
     let lab = Lab::new().await;
     let (ada, bob, eve) = (&lab.ada, &lab.bob, &lab.member("eve").await);
     let direct = id(&lab.done(bob, "POST /v1/dms", json!({"users": [id_of(ada)]})).await);

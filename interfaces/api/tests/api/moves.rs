@@ -27,7 +27,7 @@ async fn texts(lab: &Lab, room: &str) -> Value {
 }
 
 #[tokio::test]
-async fn messages_move_once_with_all_that_they_have() {
+async fn move_is_idempotent_and_keeps_message_data() {
     let lab = Lab::new().await;
     let (ada, bob, general, help) = (&lab.ada, &lab.bob, &lab.general, room(&lab, json!({"name": "help"})).await);
     let first = lab.message(bob, general, json!("Whi?")).await;
@@ -64,7 +64,7 @@ async fn messages_move_once_with_all_that_they_have() {
 }
 
 #[tokio::test]
-async fn a_moved_message_notifies_nobody_and_is_found_from_the_inbox_and_the_saved_list() {
+async fn move_notifies_nobody_and_keeps_inbox_and_saved_links() {
     let lab = Lab::new().await;
     let (ada, bob, help) = (&lab.ada, &lab.bob, room(&lab, json!({"name": "help"})).await);
     lab.message(ada, &lab.general, json!(format!("<@{}> @everyone", id_of(bob)))).await;
@@ -82,7 +82,7 @@ async fn a_moved_message_notifies_nobody_and_is_found_from_the_inbox_and_the_sav
 }
 
 #[tokio::test]
-async fn a_move_to_where_more_people_can_read_asks_first() {
+async fn move_to_wider_audience_needs_confirmation() {
     let lab = Lab::new().await;
     let staff = room(&lab, json!({"name": "staff", "private": true})).await;
     let crew = room(&lab, json!({"name": "crew", "private": true})).await;
@@ -102,7 +102,7 @@ async fn a_move_to_where_more_people_can_read_asks_first() {
 }
 
 #[tokio::test]
-async fn a_refused_move_moves_nothing() {
+async fn refused_move_moves_nothing() {
     let lab = Lab::new().await;
     let (ada, bob, general) = (&lab.ada, &lab.bob, &lab.general);
     for text in ["fine", "crypto"] {
@@ -178,7 +178,7 @@ async fn interrupted_move(lab: &Lab) -> String {
 }
 
 #[tokio::test]
-async fn an_interrupted_move_is_finished_after_a_restart_with_what_changed_meanwhile() {
+async fn interrupted_move_finishes_after_restart_with_later_changes() {
     let mut lab = Lab::new().await;
     let (help, first) = (interrupted_move(&lab).await, lab.room("/messages/1"));
     lab.done(&lab.bob, &format!("PATCH {first}"), json!({"text": "one!"})).await;
@@ -195,7 +195,7 @@ async fn an_interrupted_move_is_finished_after_a_restart_with_what_changed_meanw
 }
 
 #[tokio::test]
-async fn a_retry_continues_an_interrupted_move() {
+async fn retry_continues_an_interrupted_move() {
     let lab = Lab::new().await;
     let help = interrupted_move(&lab).await;
     assert_eq!(move_to(&lab, &lab.ada, &lab.general, &[1, 2], &help).await.body["moved"][1]["seq"], 2);
@@ -204,7 +204,7 @@ async fn a_retry_continues_an_interrupted_move() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_deleted_during_its_move_is_gone_from_both_rooms() {
+async fn deletion_during_move_applies_to_both_rooms() {
     let lab = Lab::new().await;
     let help = interrupted_move(&lab).await;
     lab.done(&lab.bob, &format!("DELETE {}", lab.room("/messages/1")), Null).await;
@@ -214,7 +214,7 @@ async fn a_message_that_is_deleted_during_its_move_is_gone_from_both_rooms() {
 }
 
 #[tokio::test]
-async fn several_messages_are_deleted_together_or_not_at_all() {
+async fn bulk_delete_is_atomic() {
     let lab = Lab::new().await;
     for by in [&lab.bob, &lab.ada, &lab.bob] {
         lab.say_in(by, &lab.general, "x").await;

@@ -12,7 +12,7 @@ async fn listed(lab: &Lab, by: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_level_belongs_to_the_user_who_set_it_and_is_listed_in_pages() {
+async fn levels_are_per_user_and_paged() {
     let lab = Lab::new().await;
     let other = lab.make_room(json!({"name": "other"})).await.text("id").to_owned();
     for (room, level) in [(&lab.general, "all"), (&other, "all"), (&lab.general, "none")] {
@@ -33,7 +33,7 @@ async fn a_level_belongs_to_the_user_who_set_it_and_is_listed_in_pages() {
 }
 
 #[tokio::test]
-async fn a_level_needs_a_known_name_and_a_visible_room() {
+async fn level_needs_a_known_name_and_a_visible_room() {
     let lab = Lab::new().await;
     let eve = lab.world.register("eve").await;
     let private = lab.make_room(json!({"name": "staff", "private": true})).await.text("id").to_owned();

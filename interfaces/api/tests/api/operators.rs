@@ -52,7 +52,7 @@ async fn only_owners_are_operators_on_the_public_listener() {
 }
 
 #[tokio::test]
-async fn whoever_reaches_the_socket_is_an_operator() {
+async fn socket_callers_are_operators() {
     let world = World::new().await;
     let router = over_socket(&world.app);
     for path in PATHS {
@@ -65,7 +65,7 @@ async fn whoever_reaches_the_socket_is_an_operator() {
 }
 
 #[tokio::test]
-async fn an_operator_makes_lists_and_disables_accounts() {
+async fn operator_creates_lists_and_disables_accounts() {
     let world = World::with(hubbub_base::config::values::Registration::Closed, true).await;
     let root = world.owner("root").await;
     let create = |body: Value| {
@@ -114,7 +114,7 @@ async fn an_operator_makes_lists_and_disables_accounts() {
 }
 
 #[tokio::test]
-async fn an_operator_gets_tokens_for_programs() {
+async fn operator_creates_program_tokens() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let ada = world.register("ada").await;
@@ -130,7 +130,7 @@ async fn an_operator_gets_tokens_for_programs() {
 }
 
 #[tokio::test]
-async fn a_token_made_to_last_is_good_for_as_long_as_was_said_and_no_longer_than_its_session() {
+async fn long_lived_token_ends_at_ttl_or_with_session() {
     const DAY: Duration = Duration::from_secs(24 * 3_600);
     let world = World::new().await;
     let root = world.owner("root").await;
@@ -163,7 +163,7 @@ async fn a_token_made_to_last_is_good_for_as_long_as_was_said_and_no_longer_than
 }
 
 #[tokio::test]
-async fn an_operator_finds_nodes_shards_rooms_and_settings() {
+async fn operator_finds_nodes_shards_rooms_and_settings() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let get = |path: &str| world.request("GET", path).by(&root).send();
@@ -200,7 +200,7 @@ async fn an_operator_finds_nodes_shards_rooms_and_settings() {
 }
 
 #[tokio::test]
-async fn an_operator_finds_rooms_by_name_in_every_community() {
+async fn operator_finds_rooms_by_name_in_every_community() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     let body = json!({"name": "Club"});
@@ -215,7 +215,7 @@ async fn an_operator_finds_rooms_by_name_in_every_community() {
 }
 
 #[tokio::test]
-async fn names_of_an_archive_stand_for_the_same_rooms_and_accounts_however_often_they_are_asked_for() {
+async fn archive_names_resolve_to_stable_ids() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let ada = world.register("ada").await;
@@ -239,7 +239,7 @@ async fn names_of_an_archive_stand_for_the_same_rooms_and_accounts_however_often
 }
 
 #[tokio::test]
-async fn an_operator_sees_how_single_actors_stand() {
+async fn operator_inspects_individual_actors() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     let get = async |path: String| lab.world.request("GET", &path).by(&root).send().await;
@@ -261,7 +261,7 @@ async fn an_operator_sees_how_single_actors_stand() {
 }
 
 #[tokio::test]
-async fn s6_an_account_disabled_while_it_signs_in_ends_without_a_session() {
+async fn s6_account_disabled_during_sign_in_gets_no_session() {
     let world = World::new().await;
     world.register("ada").await;
     let auth = &world.app.auth;
@@ -272,7 +272,7 @@ async fn s6_an_account_disabled_while_it_signs_in_ends_without_a_session() {
 }
 
 #[tokio::test]
-async fn an_account_disabled_while_it_changes_itself_stays_disabled() {
+async fn account_disabled_during_update_stays_disabled() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let id = ada["user"]["id"].as_str().expect("an id").parse().expect("an id");
@@ -286,7 +286,7 @@ async fn an_account_disabled_while_it_changes_itself_stays_disabled() {
 }
 
 #[tokio::test]
-async fn an_operator_is_told_which_rooms_are_hot_by_what_is_asked_for() {
+async fn hot_rooms_are_ranked_by_requested_measure() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     for text in ["one", "two"] {
@@ -313,7 +313,7 @@ async fn an_operator_is_told_which_rooms_are_hot_by_what_is_asked_for() {
 }
 
 #[tokio::test]
-async fn levels_of_the_log_are_the_operators_and_a_slip_of_the_pen_is_told() {
+async fn log_level_needs_operator_and_valid_filter() {
     let world = World::new().await;
     let (root, ada) = (world.owner("root").await, world.register("ada").await);
     let path = "/v1/admin/log-level";

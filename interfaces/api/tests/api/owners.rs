@@ -25,7 +25,7 @@ fn message(answer: &Answer) -> &str {
 }
 
 #[tokio::test]
-async fn an_account_is_named_by_its_name_in_any_case_or_by_its_id() {
+async fn account_is_found_by_id_or_case_insensitive_name() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let ada = world.register("ada").await;
@@ -49,7 +49,7 @@ async fn an_account_is_named_by_its_name_in_any_case_or_by_its_id() {
 
 /// The link is printed in the log, so anyone who had read it could otherwise become an owner at any time.
 #[tokio::test]
-async fn the_set_up_link_is_good_for_nothing_once_somebody_was_made_the_owner() {
+async fn setup_link_is_invalid_once_owner_exists() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let token = world.app.auth.setup_token().await.expect("the store works").expect("there is no owner yet");
@@ -61,7 +61,7 @@ async fn the_set_up_link_is_good_for_nothing_once_somebody_was_made_the_owner() 
 }
 
 #[tokio::test]
-async fn a_disabled_account_signs_in_again_once_it_is_enabled() {
+async fn reenabled_account_can_sign_in() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let login = json!({"name": "ada", "password": PASSWORD});
@@ -75,7 +75,7 @@ async fn a_disabled_account_signs_in_again_once_it_is_enabled() {
 }
 
 #[tokio::test]
-async fn the_only_owner_of_the_installation_goes_when_the_next_is_named() {
+async fn removing_sole_owner_requires_successor() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let (ada, _bob) = (world.register("ada").await, world.register("bob").await);
@@ -96,7 +96,7 @@ async fn the_only_owner_of_the_installation_goes_when_the_next_is_named() {
 }
 
 #[tokio::test]
-async fn who_owns_a_community_is_disabled_and_a_successor_takes_it_over() {
+async fn successor_inherits_communities_of_disabled_owner() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     let alone = act(&lab.world, &root, "ada", "disable", json!({})).await;
@@ -108,7 +108,7 @@ async fn who_owns_a_community_is_disabled_and_a_successor_takes_it_over() {
 }
 
 #[tokio::test]
-async fn a_community_is_handed_over_by_its_owner_and_what_only_owners_see_goes_along() {
+async fn handover_transfers_owner_only_visibility() {
     let lab = Lab::new().await;
     let (ada, bob, world) = (&lab.ada, &lab.bob, &lab.world);
     let communities = world.request("GET", "/v1/communities").by(ada).send().await;
@@ -140,7 +140,7 @@ async fn a_community_is_handed_over_by_its_owner_and_what_only_owners_see_goes_a
 }
 
 #[tokio::test]
-async fn an_operator_hands_any_community_to_anyone_who_can_sign_in() {
+async fn operator_transfers_community_to_any_active_account() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     let eve = lab.world.register("eve").await;
@@ -159,7 +159,7 @@ async fn an_operator_hands_any_community_to_anyone_who_can_sign_in() {
 
 /// The installation had no owner yet, so an account that nobody can sign in to served as a placeholder.
 #[tokio::test]
-async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_runs_the_installation() {
+async fn ownerless_import_goes_to_first_installation_owner() {
     let whose = async |world: &World| {
         let archive = world.store.community_by_name("Archive").await.expect("a read").expect("it was imported");
         archive.owner.to_string()
@@ -193,7 +193,7 @@ async fn what_was_imported_before_anybody_was_there_belongs_to_the_first_who_run
 /// A user who registers from the node's machine is assumed to have run the import, unless the request came through
 /// a proxy.
 #[tokio::test]
-async fn what_was_imported_first_belongs_to_the_first_who_registers_at_the_node_s_machine() {
+async fn ownerless_import_goes_to_first_local_registration() {
     for (forwarded_for, belongs) in [(None, true), (Some("192.0.2.7"), false)] {
         let world = World::new().await;
         community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
@@ -209,7 +209,7 @@ async fn what_was_imported_first_belongs_to_the_first_who_registers_at_the_node_
 
 /// Regression: an owner who set up the installation after an import saw none of the imported data.
 #[tokio::test]
-async fn the_first_owner_has_what_was_imported_before() {
+async fn setup_owner_inherits_earlier_import() {
     let world = World::new().await;
     Importer::begin(world.app.hub.clone(), "Archive").await.expect("a community");
     let importer = Importer::begin(world.app.hub.clone(), "Another").await.expect("a community");

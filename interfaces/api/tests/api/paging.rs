@@ -351,7 +351,7 @@ async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mu
 }
 
 #[tokio::test]
-async fn pages_join_up_while_entries_come_and_go() {
+async fn pagination_is_consistent_under_inserts_and_removals() {
     let cast = People::new().await;
     for (listed, path, field) in ALL {
         for seed in 0..RUNS {
@@ -363,7 +363,7 @@ async fn pages_join_up_while_entries_come_and_go() {
 
 /// Every new list must pass the same test.
 #[test]
-fn every_list_that_is_read_by_pages_is_among_them() {
+fn every_paged_list_is_covered() {
     let api = serde_json::to_value(super::openapi()).expect("plain data");
     let paths = api["paths"].as_object().expect("paths");
     let has_pages = |methods: &Value| {

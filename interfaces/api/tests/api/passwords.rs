@@ -21,7 +21,7 @@ async fn reset(world: &World, root: &Value, body: Value) -> Answer {
 }
 
 #[tokio::test]
-async fn a_one_time_password_opens_nothing_but_the_way_to_the_next() {
+async fn one_time_password_only_allows_password_change() {
     let world = World::new().await;
     let (root, ada) = (world.owner("root").await, world.register("ada").await);
     let answer = reset(&world, &root, json!({})).await;
@@ -50,7 +50,7 @@ async fn a_one_time_password_opens_nothing_but_the_way_to_the_next() {
 }
 
 #[tokio::test]
-async fn a_one_time_password_is_good_for_a_day_and_the_next_one_takes_its_place() {
+async fn one_time_password_expires_after_day_or_replacement() {
     let world = World::new().await;
     let (root, _ada) = (world.owner("root").await, world.register("ada").await);
     let first = reset(&world, &root, json!({})).await;
@@ -62,7 +62,7 @@ async fn a_one_time_password_is_good_for_a_day_and_the_next_one_takes_its_place(
 }
 
 #[tokio::test]
-async fn an_operator_may_set_a_password_that_stays() {
+async fn operator_sets_permanent_password() {
     let world = World::new().await;
     let (root, _ada) = (world.owner("root").await, world.register("ada").await);
     let short = reset(&world, &root, json!({"password": "short"})).await;
@@ -78,7 +78,7 @@ async fn an_operator_may_set_a_password_that_stays() {
 }
 
 #[tokio::test]
-async fn a_registration_whose_answer_was_lost_is_answered_when_it_is_repeated() {
+async fn registration_retry_succeeds_after_lost_response() {
     let world = World::new().await;
     let register = async |password: &str| {
         let body = json!({"name": "ada", "password": password});
@@ -99,7 +99,7 @@ async fn a_registration_whose_answer_was_lost_is_answered_when_it_is_repeated() 
 }
 
 #[tokio::test]
-async fn the_link_of_a_new_installation_can_be_used_again_by_who_used_it() {
+async fn setup_retry_succeeds_for_same_user() {
     let world = World::new().await;
     let token = world.app.auth.setup_token().await.expect("the store works").expect("there is no owner");
     let set_up = async |password: &str| {
@@ -112,7 +112,7 @@ async fn the_link_of_a_new_installation_can_be_used_again_by_who_used_it() {
 }
 
 #[tokio::test]
-async fn a_new_password_leaves_other_sessions_if_that_is_asked_for() {
+async fn password_change_can_keep_other_sessions() {
     let world = World::new().await;
     let (laptop, phone) = (world.register("ada").await, login(&world, PASSWORD).await.body);
     let body = json!({"password": NEXT, "current_password": PASSWORD, "keep_sessions": true});
@@ -121,7 +121,7 @@ async fn a_new_password_leaves_other_sessions_if_that_is_asked_for() {
 }
 
 #[tokio::test]
-async fn a_one_time_password_may_be_typed_as_it_was_heard_and_a_chosen_one_may_not() {
+async fn only_one_time_passwords_are_normalised() {
     let world = World::configured(hubbub_base::config::NodeConfig::default()).await;
     let (root, _ada) = (world.owner("root").await, world.register("ada").await);
     let once = reset(&world, &root, json!({})).await.text("one_time_password").to_owned();

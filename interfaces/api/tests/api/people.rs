@@ -5,7 +5,7 @@ use hubbub_api::testing::{PASSWORD, World};
 use serde_json::json;
 
 #[tokio::test]
-async fn anyone_signed_in_sees_the_public_part_of_an_account() {
+async fn signed_in_users_see_public_account_fields() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let bob = world.register("bob").await;
@@ -36,7 +36,7 @@ async fn several_accounts_are_read_at_once() {
 
 /// A database that stood still for five seconds made the command fail that makes the owner.
 #[tokio::test]
-async fn an_account_is_made_although_the_store_is_away_for_a_moment() {
+async fn account_creation_survives_brief_store_outage() {
     let world = World::new().await;
     let root = world.owner("root").await;
     let faults = world.store.faults();
@@ -53,7 +53,7 @@ async fn an_account_is_made_although_the_store_is_away_for_a_moment() {
 
 /// Some HTTP clients escape the `@`, as they may; the answer was `not_found`.
 #[tokio::test]
-async fn a_path_means_the_same_however_it_is_escaped() {
+async fn percent_encoded_path_matches_same_route() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     for path in ["/v1/users/%40me", "/v1/users/%40%6De", "/%761/users/@me?x=%40"] {
@@ -65,7 +65,7 @@ async fn a_path_means_the_same_however_it_is_escaped() {
 }
 
 #[tokio::test]
-async fn one_s_own_account_is_changed_field_by_field() {
+async fn own_account_is_updated_per_field() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let patch = || world.request("PATCH", "/v1/users/@me").by(&ada);
@@ -92,7 +92,7 @@ async fn one_s_own_account_is_changed_field_by_field() {
 }
 
 #[tokio::test]
-async fn a_new_password_needs_the_old_one_and_signs_other_devices_out() {
+async fn password_change_needs_old_password_and_ends_other_sessions() {
     let world = World::new().await;
     let laptop = world.register("ada").await;
     let login = |password: &str| {
@@ -119,7 +119,7 @@ async fn a_new_password_needs_the_old_one_and_signs_other_devices_out() {
 }
 
 #[tokio::test]
-async fn requests_of_one_user_are_limited_and_told_so() {
+async fn per_user_rate_limit_sets_headers() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let bob = world.register("bob").await;

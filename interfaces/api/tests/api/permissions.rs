@@ -109,7 +109,7 @@ impl Trial {
 }
 
 #[tokio::test]
-async fn every_permission_allows_something_that_is_refused_without_it() {
+async fn every_permission_gates_some_action() {
     let (lab, site, _) = link_previews::setting(String::new()).await;
     let trial = Trial { eve: lab.member("eve").await, lab, site };
     let lab = &trial.lab;

@@ -16,7 +16,7 @@ async fn wait(lab: &Lab, seconds: u64) {
 }
 
 #[tokio::test]
-async fn favourites_and_marks_belong_to_their_user() {
+async fn favourites_and_unread_marks_are_per_user() {
     let lab = Lab::new().await;
     let list = "/v1/users/@me/room-preferences";
     lab.message(&lab.ada, &lab.general, json!("hi")).await;
@@ -32,7 +32,7 @@ async fn favourites_and_marks_belong_to_their_user() {
 }
 
 #[tokio::test]
-async fn a_saved_message_shows_its_current_text_while_it_can_be_read() {
+async fn saved_message_shows_current_text_while_readable() {
     let lab = Lab::new().await;
     let (message, list) = (lab.message(&lab.ada, &lab.general, json!("at noon")).await, "/v1/users/@me/saved");
     let save = format!("PUT {list}/{}/1", lab.general);
@@ -45,7 +45,7 @@ async fn a_saved_message_shows_its_current_text_while_it_can_be_read() {
 }
 
 #[tokio::test]
-async fn a_scheduled_message_is_sent_once_at_its_time_even_if_its_removal_is_lost() {
+async fn scheduled_message_is_sent_once_despite_lost_removal() {
     let lab = Lab::new().await;
     let (put, messages) = (format!("PUT {SCHEDULED}/{KEY}"), lab.room("/messages"));
     for text in ["draft", "good morning"] {
@@ -64,7 +64,7 @@ async fn a_scheduled_message_is_sent_once_at_its_time_even_if_its_removal_is_los
 }
 
 #[tokio::test]
-async fn a_scheduled_message_waits_for_slow_mode_and_keeps_its_text_when_it_is_refused() {
+async fn scheduled_message_waits_for_slow_mode_and_survives_refusal() {
     let lab = Lab::new().await;
     let (put, messages) = (format!("PUT {SCHEDULED}/{KEY}"), lab.room("/messages"));
     let body = |text: &str, seconds| json!({"room": lab.general, "text": text, "send_at": lab.in_seconds(seconds)});

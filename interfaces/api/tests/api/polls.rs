@@ -14,7 +14,7 @@ fn poll(more: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_poll_counts_each_voter_once_until_it_closes() {
+async fn poll_counts_each_voter_once_until_it_closes() {
     let lab = Lab::new().await;
     let message = lab.message(&lab.bob, &lab.general, poll(&json!({"for_s": 60}))).await;
     let vote =
@@ -45,7 +45,7 @@ async fn a_poll_counts_each_voter_once_until_it_closes() {
 }
 
 #[tokio::test]
-async fn a_poll_needs_its_permission_and_passes_automod_and_only_some_may_close_it() {
+async fn polls_enforce_permissions_and_automod() {
     let lab = Lab::new().await;
     let send = format!("POST {}", lab.room("/messages"));
     lab.done(
@@ -78,7 +78,7 @@ async fn a_poll_needs_its_permission_and_passes_automod_and_only_some_may_close_
 }
 
 #[tokio::test]
-async fn a_forward_is_a_copy_that_mentions_nobody_of_a_message_that_the_sender_can_read() {
+async fn forward_copies_readable_message_without_mentions() {
     let lab = Lab::new().await;
     let staff = lab.make_room(json!({"name": "staff", "private": true})).await.text("id").to_owned();
     let text = format!("<@{}> @everyone", id_of(&lab.bob));

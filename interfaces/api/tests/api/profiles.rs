@@ -15,7 +15,7 @@ async fn rename(lab: &Lab, by: &Value, user: &str, nickname: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_nickname_is_shown_and_found_only_by_members_of_its_community() {
+async fn nickname_is_visible_only_within_community() {
     let lab = Lab::new().await;
     let (bob, stranger) = (id_of(&lab.bob), lab.world.register("stranger").await);
     let elsewhere = id(&lab.done(&lab.bob, "POST /v1/communities", json!({"name": "Elsewhere"})).await);
@@ -68,7 +68,7 @@ async fn renaming_others_follows_the_hierarchy_and_is_audited() {
 }
 
 #[tokio::test]
-async fn a_profile_is_for_those_who_know_the_person() {
+async fn profile_is_hidden_from_strangers() {
     let lab = Lab::new().await;
     let (bob, stranger) = (id_of(&lab.bob), lab.world.register("stranger").await);
     let profile = |user: &Value| json!([user["bio"], user["pronouns"], user["time_zone"]]);
@@ -114,7 +114,7 @@ async fn automod_screens_nicknames_and_profiles() {
 }
 
 #[tokio::test]
-async fn a_bio_that_is_older_than_the_rule_against_it_is_hidden_from_members() {
+async fn automod_rule_hides_existing_bio() {
     let lab = Lab::new().await;
     let eve = lab.member("eve").await;
     lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"bio": "Cheap crypto", "pronouns": "he"})).await;
@@ -133,7 +133,7 @@ async fn a_bio_that_is_older_than_the_rule_against_it_is_hidden_from_members() {
 }
 
 #[tokio::test]
-async fn a_claim_brings_the_nickname_and_notes_and_removing_a_name_takes_them() {
+async fn nickname_and_notes_follow_claim_and_name_removal() {
     let moved = Moved::new().await;
     let (lab, ana) = (&moved.lab, moved.ana.as_str());
     let known = async |user: &str| {
@@ -155,7 +155,7 @@ async fn a_claim_brings_the_nickname_and_notes_and_removing_a_name_takes_them() 
 }
 
 #[tokio::test]
-async fn a_personal_export_has_the_profile_and_warnings_and_any_erasure_removes_them() {
+async fn profile_and_warnings_are_exported_and_erased() {
     let lab = Lab::new().await;
     let member = format!("~/members/{}", id_of(&lab.bob));
     lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"bio": "Sails"})).await;

@@ -49,7 +49,7 @@ async fn has_role(mock: &Mock, claims: Value) -> bool {
 }
 
 #[tokio::test]
-async fn a_role_stays_while_the_provider_does_not_say_which_groups_somebody_has() {
+async fn role_is_kept_while_groups_are_unknown() {
     let (mock, _) = with_roles().await;
     assert!(has_role(&mock, json!({"groups": ["crew"]})).await);
     assert!(has_role(&mock, json!({"_claim_names": {"groups": "src1"}})).await, "too many for Entra's token");
@@ -61,7 +61,7 @@ async fn a_role_stays_while_the_provider_does_not_say_which_groups_somebody_has(
 }
 
 #[tokio::test]
-async fn a_claim_that_the_provider_has_never_sent_takes_no_role() {
+async fn never_sent_claim_revokes_no_role() {
     let (mut mock, _) = with_roles().await;
     assert!(has_role(&mock, json!({"groups": ["crew"]})).await);
     mock.world.config.oidc.get_mut("id").expect("the provider").roles_claim = "grups".to_owned();
@@ -70,14 +70,14 @@ async fn a_claim_that_the_provider_has_never_sent_takes_no_role() {
 }
 
 #[tokio::test]
-async fn groups_are_asked_for_and_may_be_the_keys_of_an_object() {
+async fn groups_are_requested_and_may_be_object_keys() {
     let (mock, _) = with_roles().await;
     assert!(has_role(&mock, json!({"groups": {"crew": {"1": "lab.example"}}})).await);
     assert!(mock.begin("").await.header("location").contains("scope=openid+profile+email+groups&"));
 }
 
 #[tokio::test]
-async fn no_nameless_account_is_made_while_userinfo_fails() {
+async fn userinfo_failure_creates_no_nameless_account() {
     let mock = Mock::start(|_| {}).await;
     mock.said.lock().userinfo = None;
     assert_eq!(mock.come_back(&mock.begin("").await, json!({})).await.code(), "unavailable");
@@ -86,7 +86,7 @@ async fn no_nameless_account_is_made_while_userinfo_fails() {
 }
 
 #[tokio::test]
-async fn a_pending_session_of_clerk_is_signed_out() {
+async fn pending_clerk_session_counts_as_signed_out() {
     let mock = Mock::start(|_| {}).await;
     for (status, expected) in [("pending", 401), ("active", 200), ("pending", 401)] {
         assert_eq!(mock.me(&mock.token(json!({"sts": status}))).await.status, expected, "{status}");
@@ -94,14 +94,14 @@ async fn a_pending_session_of_clerk_is_signed_out() {
 }
 
 #[tokio::test]
-async fn a_token_without_claims_gives_what_everybody_gets_and_a_name_can_follow() {
+async fn token_without_claims_gets_defaults_and_name_later() {
     let (mock, community) = with_roles().await;
     assert_eq!(get(&mock.world, &mock.token(json!({})), &community).await["member_count"], 3);
     assert_eq!(mock.me(&mock.token(json!({"sid": "next", "name": "Eve Ash"}))).await.text("display"), "Eve Ash");
 }
 
 #[tokio::test]
-async fn a_refusal_names_the_reason_of_the_provider() {
+async fn refusal_includes_provider_reason() {
     let mock = Mock::start(|_| {}).await;
     let sent_back = mock.call_back(&mock.begin("").await, "error=invalid_scope&error_description=No").send().await;
     mock.said.lock().tokens = json!({"error": "invalid_client", "error_description": "The secret has expired"});
@@ -117,7 +117,7 @@ async fn a_refusal_names_the_reason_of_the_provider() {
 }
 
 #[tokio::test]
-async fn a_verified_address_gets_digests_at_once_and_any_other_after_its_link() {
+async fn digests_need_verified_or_confirmed_address() {
     let mut config = NodeConfig::default();
     let mailbox = Mailbox::default().start(&mut config).await;
     let mock = Mock::start_with(config, |_| {}).await;
@@ -142,7 +142,7 @@ async fn a_verified_address_gets_digests_at_once_and_any_other_after_its_link() 
 }
 
 #[tokio::test]
-async fn the_primary_address_at_github_is_confirmed() {
+async fn github_primary_address_is_confirmed() {
     let mock =
         Mock::start(|settings| (settings.preset, settings.registration) = ("github".to_owned(), "open".to_owned()))
             .await;
@@ -152,7 +152,7 @@ async fn the_primary_address_at_github_is_confirmed() {
 }
 
 #[tokio::test]
-async fn an_account_at_entra_outlasts_a_new_app_registration_and_elsewhere_oid_means_nothing() {
+async fn oid_identifies_accounts_only_at_entra() {
     for (preset, is_same) in [("microsoft", true), ("", false)] {
         let mock = Mock::start(|settings| preset.clone_into(&mut settings.preset)).await;
         let id = async |claims: Value| mock.me(&mock.sign_in(claims).await).await.text("id").to_owned();
@@ -164,7 +164,7 @@ async fn an_account_at_entra_outlasts_a_new_app_registration_and_elsewhere_oid_m
 }
 
 #[tokio::test]
-async fn revoking_the_keys_of_the_node_leaves_the_tokens_of_a_provider() {
+async fn node_key_revocation_keeps_provider_tokens_valid() {
     let mock = Mock::start(|_| {}).await;
     let (owner, token) = (mock.world.owner("olga").await, mock.token(json!({})));
     assert_eq!(mock.me(&token).await.status, 200);

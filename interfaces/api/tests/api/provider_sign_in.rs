@@ -14,7 +14,7 @@ async fn name_of(mock: &Mock, claims: Value) -> String {
 }
 
 #[tokio::test]
-async fn s23_an_address_leads_to_no_account_and_a_taken_name_is_not_imitated() {
+async fn s23_matching_email_or_name_takes_over_no_account() {
     let mock = Mock::start(|_| {}).await;
     let local = json!({"name": "ada", "password": PASSWORD, "email": "ada@lab.example"});
     mock.world.request("POST", "/v1/auth/register").json(&local).await;
@@ -28,7 +28,7 @@ async fn s23_an_address_leads_to_no_account_and_a_taken_name_is_not_imitated() {
 }
 
 #[tokio::test]
-async fn an_answer_for_another_flow_client_or_time_signs_nobody_in() {
+async fn callback_with_wrong_flow_client_or_time_is_refused() {
     let mock = Mock::start(|_| {}).await;
     let long_ago = mock.world.app.now().0 / 1_000 - 400;
     for claims in [
@@ -54,7 +54,7 @@ async fn an_answer_for_another_flow_client_or_time_signs_nobody_in() {
 }
 
 #[tokio::test]
-async fn s24_a_sign_in_leads_to_no_other_site() {
+async fn s24_sign_in_has_no_open_redirect() {
     let mock = Mock::start(|_| {}).await;
     for (next, expected) in [
         ("/inbox", "%2Finbox"),
@@ -69,7 +69,7 @@ async fn s24_a_sign_in_leads_to_no_other_site() {
 }
 
 #[tokio::test]
-async fn by_invite_only_a_stranger_needs_one_and_joins_its_community() {
+async fn invite_only_sign_in_needs_invite_and_joins_community() {
     let mock = Mock::start(|settings| settings.registration = "invite".to_owned()).await;
     let ada = mock.world.register("ada").await;
     let lab = mock.world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "Lab"})).await;
@@ -91,7 +91,7 @@ async fn by_invite_only_a_stranger_needs_one_and_joins_its_community() {
 }
 
 #[tokio::test]
-async fn two_accounts_of_one_person_are_joined_and_parted_again() {
+async fn provider_account_is_linked_and_unlinked() {
     let mock = Mock::start(|_| {}).await;
     let (local, claims) = (mock.world.register("local").await, json!({"preferred_username": "remote"}));
     let remote = json!({"access_token": mock.sign_in(claims.clone()).await});
@@ -111,7 +111,7 @@ async fn two_accounts_of_one_person_are_joined_and_parted_again() {
 }
 
 #[tokio::test]
-async fn s1_a_provider_does_not_replace_the_second_factor() {
+async fn s1_provider_does_not_replace_the_second_factor() {
     let mock = Mock::start(|_| {}).await;
     let (ada, token) = (json!({"access_token": mock.sign_in(json!({})).await}), mock.token(json!({})));
     assert_eq!(mock.me(&token).await.status, 200);
@@ -135,7 +135,7 @@ async fn s1_a_provider_does_not_replace_the_second_factor() {
 }
 
 #[tokio::test]
-async fn github_names_its_people_by_number() {
+async fn github_users_are_identified_by_numeric_id() {
     let mock =
         Mock::start(|settings| (settings.preset, settings.registration) = ("github".to_owned(), "open".to_owned()))
             .await;

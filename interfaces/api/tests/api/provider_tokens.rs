@@ -16,7 +16,7 @@ use serde_json::{
 use super::mock_provider::{Mock, SITE};
 
 #[tokio::test]
-async fn only_an_access_token_that_the_provider_has_signed_for_us_is_accepted() {
+async fn provider_token_needs_valid_signature_and_audience() {
     let mock = Mock::start(|settings| {
         settings.audience = Texts(vec!["hubbub".to_owned(), "client".to_owned(), SITE.to_owned()])
     })
@@ -63,7 +63,7 @@ async fn only_an_access_token_that_the_provider_has_signed_for_us_is_accepted() 
 }
 
 #[tokio::test]
-async fn no_damage_to_a_token_makes_it_valid() {
+async fn corrupt_token_is_never_valid() {
     let (mock, mut rng) = (Mock::start(|_| {}).await, StdRng::seed_from_u64(27));
     let good = mock.token(json!({}));
     for at in 0..good.len() {
@@ -75,7 +75,7 @@ async fn no_damage_to_a_token_makes_it_valid() {
 }
 
 #[tokio::test]
-async fn new_keys_are_fetched_at_once_unknown_ones_rarely_and_old_ones_outlast_an_outage() {
+async fn provider_keys_are_refetched_throttled_and_kept_during_outage() {
     let mock = Mock::start(|_| {}).await;
     mock.said.lock().is_unavailable = true;
     assert_eq!([mock.me(&mock.token(json!({}))).await.code(), mock.begin("").await.code()], ["unavailable"; 2]);
@@ -95,7 +95,7 @@ async fn new_keys_are_fetched_at_once_unknown_ones_rarely_and_old_ones_outlast_a
 }
 
 #[tokio::test]
-async fn a_clock_that_is_five_minutes_off_changes_nothing() {
+async fn five_minute_clock_skew_is_tolerated() {
     for ahead_s in [-300, 300] {
         let mock = Mock::start(|_| {}).await;
         mock.said.lock().ahead_s = ahead_s;
@@ -107,7 +107,7 @@ async fn a_clock_that_is_five_minutes_off_changes_nothing() {
 }
 
 #[tokio::test]
-async fn signing_out_there_ends_that_session_here_and_its_earlier_tokens() {
+async fn provider_logout_ends_session_and_earlier_tokens() {
     let mock = Mock::start(|_| {}).await;
     let (laptop, phone) =
         (mock.sign_in(json!({"sid": "laptop"})).await, mock.sign_in(json!({"sid": "phone"})).await);

@@ -72,7 +72,7 @@ async fn pushed(lab: &Lab, service: &Service, seconds: u64) -> usize {
 }
 
 #[tokio::test]
-async fn what_stays_unread_is_pushed_once_as_the_levels_say() {
+async fn unread_message_is_pushed_once_per_notification_level() {
     let (lab, service, _) = subscribed().await;
     let mention = json!(format!("<@{}>", id_of(&lab.bob)));
     let direct = id(&lab.done(&lab.ada, "POST /v1/dms", json!({"users": [id_of(&lab.bob)]})).await);
@@ -101,7 +101,7 @@ async fn what_stays_unread_is_pushed_once_as_the_levels_say() {
 }
 
 #[tokio::test]
-async fn the_reminder_of_a_message_is_pushed_after_it_has_moved() {
+async fn reminder_is_pushed_after_message_moves() {
     let (lab, service, _) = subscribed().await;
     lab.say_in(&lab.ada, &lab.general, "High water").await;
     let reminder = json!({"remind_at": lab.in_seconds(5)});
@@ -112,7 +112,7 @@ async fn the_reminder_of_a_message_is_pushed_after_it_has_moved() {
 }
 
 #[tokio::test]
-async fn nothing_is_pushed_that_was_read_or_deleted_or_in_quiet_hours_or_after_a_kick() {
+async fn read_deletion_quiet_hours_and_kick_suppress_push() {
     let (lab, service, _) = subscribed().await;
     let mention = async || {
         let message = lab.message(&lab.ada, &lab.general, json!(format!("<@{}>", id_of(&lab.bob)))).await;
@@ -148,7 +148,7 @@ async fn nothing_is_pushed_that_was_read_or_deleted_or_in_quiet_hours_or_after_a
 }
 
 #[tokio::test]
-async fn a_push_has_the_plain_text_and_is_tried_again_while_the_service_is_busy() {
+async fn push_has_plain_text_and_retries_while_service_is_busy() {
     let (lab, service, _) = subscribed().await;
     lab.message(&lab.ada, &lab.general, json!(format!("<@{}> **high** ||tide||", id_of(&lab.bob)))).await;
     service.status.store(503, Ordering::Relaxed);
@@ -164,7 +164,7 @@ async fn a_push_has_the_plain_text_and_is_tried_again_while_the_service_is_busy(
 }
 
 #[tokio::test]
-async fn the_test_is_signed_with_the_published_key_and_says_what_is_wrong() {
+async fn test_push_is_signed_and_reports_failure() {
     let (lab, service, origin) = subscribed().await;
     let test = async |by| lab.done(by, "POST /v1/push/test", Null).await;
     assert_eq!(test(&lab.bob).await, json!({"accepted": true, "problem": null}));
@@ -192,7 +192,7 @@ async fn the_test_is_signed_with_the_published_key_and_says_what_is_wrong() {
 }
 
 #[tokio::test]
-async fn a_subscription_needs_valid_keys_and_an_address_that_is_allowed() {
+async fn subscription_needs_valid_keys_and_allowed_endpoint() {
     let (lab, _, origin) = subscribed().await;
     let other = TcpListener::bind("127.0.0.2:0").await.expect("a free port");
     let local = format!("https://{}/", other.local_addr().expect("an address"));
@@ -205,7 +205,7 @@ async fn a_subscription_needs_valid_keys_and_an_address_that_is_allowed() {
 }
 
 #[tokio::test]
-async fn a_throttled_push_waits_as_asked_and_a_refusal_shows_even_if_another_device_accepts() {
+async fn push_honours_retry_after_and_reports_partial_refusal() {
     let (lab, service, _) = subscribed().await;
     let mention = async || lab.message(&lab.ada, &lab.general, json!(format!("<@{}>", id_of(&lab.bob)))).await;
     mention().await;

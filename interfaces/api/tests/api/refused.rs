@@ -67,7 +67,7 @@ async fn furnish(lab: &Lab) -> [String; 4] {
 }
 
 #[tokio::test]
-async fn nothing_changes_for_those_without_the_permission() {
+async fn requests_without_permission_change_nothing() {
     let lab = Lab::new().await;
     let ids = furnish(&lab).await;
     let (plain, stranger) = (lab.member("plain").await, lab.world.register("stranger").await);
@@ -117,7 +117,7 @@ async fn roles_rules_and_reports_of_another_community_are_not_found() {
 }
 
 #[tokio::test]
-async fn outsiders_reach_nothing_in_rooms_and_a_timeout_leaves_only_reading() {
+async fn outsiders_are_refused_and_timeout_allows_only_reading() {
     let lab = Lab::new().await;
     let (left, silenced, banned) =
         (lab.member("left").await, lab.member("silenced").await, lab.member("banned").await);

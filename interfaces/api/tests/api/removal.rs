@@ -16,7 +16,7 @@ async fn erase(lab: &Lab, who: &Value, messages: bool) -> Value {
 }
 
 #[tokio::test]
-async fn a_purge_takes_reactions_and_posts_but_leaves_the_answers_of_others() {
+async fn purge_removes_reactions_and_posts_but_keeps_other_replies() {
     let lab = Lab::new().await;
     let forum = format!("/v1/rooms/{}", lab.make_room(json!({"name": "help", "kind": "forum"})).await.text("id"));
     let said = lab.message(&lab.ada, &lab.general, json!("hello")).await;
@@ -39,7 +39,7 @@ async fn a_purge_takes_reactions_and_posts_but_leaves_the_answers_of_others() {
 }
 
 #[tokio::test]
-async fn a_deleted_thread_leaves_its_message_and_another_can_be_started() {
+async fn deleted_thread_keeps_message_and_can_be_recreated() {
     let lab = Lab::new().await;
     let said = lab.message(&lab.bob, &lab.general, json!("hello")).await;
     let start =
@@ -58,7 +58,7 @@ async fn a_deleted_thread_leaves_its_message_and_another_can_be_started() {
 }
 
 #[tokio::test]
-async fn an_erased_name_leaves_titles_and_the_account_stays_erased() {
+async fn erasure_removes_name_from_titles_and_is_permanent() {
     let lab = Lab::new().await;
     let root = lab.world.owner("root").await;
     lab.thread(&lab.ada, &format!("<@{}> knows", id_of(&lab.bob))).await;
@@ -71,7 +71,7 @@ async fn an_erased_name_leaves_titles_and_the_account_stays_erased() {
 }
 
 #[tokio::test]
-async fn what_an_account_writes_while_it_is_erased_goes_too() {
+async fn writes_during_erasure_are_erased() {
     let lab = Lab::new().await;
     lab.message(&lab.bob, &lab.general, json!("spam")).await;
     let spam = async {
@@ -88,7 +88,7 @@ async fn what_an_account_writes_while_it_is_erased_goes_too() {
 }
 
 #[tokio::test]
-async fn the_webhooks_and_bots_of_who_is_banned_or_erased_pause_until_they_are_taken_over() {
+async fn integrations_of_removed_creator_pause_until_taken_over() {
     for is_banned in [true, false] {
         let lab = Lab::new().await;
         lab.role("makers", P::MANAGE_WEBHOOKS, 1, &[&lab.bob]).await;
@@ -122,7 +122,7 @@ async fn the_webhooks_and_bots_of_who_is_banned_or_erased_pause_until_they_are_t
 }
 
 #[tokio::test]
-async fn a_room_with_a_webhook_follows_its_category_and_opens_without_old_mentions() {
+async fn webhook_room_follows_category_and_opens_without_old_mentions() {
     let lab = Lab::new().await;
     let everyone = format!("PUT ~/categories/Staff/overwrites/{}", id(&lab.done(&lab.ada, "GET ~", Null).await));
     lab.done(&lab.ada, "POST ~/categories", json!({"name": "Staff"})).await;
@@ -151,7 +151,7 @@ async fn a_room_with_a_webhook_follows_its_category_and_opens_without_old_mentio
 }
 
 #[tokio::test]
-async fn a_ban_closes_the_direct_conversations_that_the_community_had_opened() {
+async fn ban_closes_dms_that_depended_on_community() {
     let lab = Lab::new().await;
     let eve = lab.member("eve").await;
     let direct = id(&lab.done(&lab.bob, "POST /v1/dms", json!({"users": [id_of(&eve)]})).await);

@@ -21,7 +21,7 @@ async fn decision(lab: &Lab, room: &str, user: &Value, right: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_role_grants_its_permissions_until_it_is_changed_taken_or_deleted() {
+async fn role_grants_permissions_until_changed_revoked_or_deleted() {
     let lab = Lab::new().await;
     let (ada, bob) = (&lab.ada, &lab.bob);
     let pin =
@@ -54,7 +54,7 @@ async fn a_role_grants_its_permissions_until_it_is_changed_taken_or_deleted() {
 }
 
 #[tokio::test]
-async fn nobody_grants_or_edits_above_themselves() {
+async fn role_hierarchy_limits_grants_and_edits() {
     let lab = Lab::new().await;
     let (bob, eve, joe) = (&lab.bob, &lab.member("eve").await, &lab.member("joe").await);
     let high = lab.role("high", P::NONE, 9, &[eve]).await;
@@ -124,7 +124,7 @@ async fn bad_roles_and_overwrites_are_refused() {
 }
 
 #[tokio::test]
-async fn overwrites_hide_a_room_and_its_threads_and_open_a_private_one() {
+async fn overwrites_control_room_and_thread_visibility() {
     let lab = Lab::new().await;
     let (ada, bob, general) = (&lab.ada, &lab.bob, &lab.general);
     let cellar = id(&lab.make_room(json!({"name": "cellar", "private": true})).await.body);
@@ -164,7 +164,7 @@ async fn overwrites_hide_a_room_and_its_threads_and_open_a_private_one() {
 }
 
 #[tokio::test]
-async fn rooms_follow_their_category_until_they_are_changed_and_after_a_copy() {
+async fn rooms_follow_category_until_changed_and_after_resync() {
     let lab = Lab::new().await;
     let (ada, bob) = (&lab.ada, &lab.bob);
     let create =
@@ -189,7 +189,7 @@ async fn rooms_follow_their_category_until_they_are_changed_and_after_a_copy() {
 }
 
 #[tokio::test]
-async fn s17_an_invite_gives_its_roles_while_its_creator_still_could() {
+async fn s17_invite_grants_roles_only_while_creator_can() {
     let lab = Lab::new().await;
     let (manager, guest) =
         (lab.role("manager", P::MANAGE_ROLES, 2, &[&lab.bob]).await, lab.role("guest", P::PIN, 1, &[]).await);

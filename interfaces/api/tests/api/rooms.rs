@@ -53,7 +53,7 @@ impl Lab {
 }
 
 #[tokio::test]
-async fn rooms_are_made_by_those_with_the_permission_and_listed_in_pages() {
+async fn room_creation_needs_permission_and_list_is_paged() {
     let lab = Lab::new().await;
     let refused = lab.world.request("POST", &lab.path("/rooms")).by(&lab.bob).json(&json!({"name": "x"})).await;
     assert_eq!((refused.status, refused.code()), (StatusCode::FORBIDDEN, "forbidden"));
@@ -97,7 +97,7 @@ async fn only_publishers_write_announcements() {
 }
 
 #[tokio::test]
-async fn a_room_is_changed_and_the_room_s_log_tells_of_it() {
+async fn room_update_is_logged() {
     let lab = Lab::new().await;
     let patch = |by| lab.world.request("PATCH", &lab.room("")).by(by);
     assert_eq!(patch(&lab.bob).json(&json!({"name": "x"})).await.code(), "forbidden");
@@ -127,7 +127,7 @@ async fn a_room_is_changed_and_the_room_s_log_tells_of_it() {
 }
 
 #[tokio::test]
-async fn a_private_room_is_there_for_its_members_alone() {
+async fn private_room_is_visible_only_to_members() {
     let lab = Lab::new().await;
     let eve = lab.world.register("eve").await;
     let room = lab.make_room(json!({"name": "cellar", "private": true})).await.text("id").to_owned();
@@ -154,7 +154,7 @@ async fn a_private_room_is_there_for_its_members_alone() {
 }
 
 #[tokio::test]
-async fn a_deleted_room_is_gone_with_its_threads() {
+async fn deleting_room_deletes_its_threads() {
     let lab = Lab::new().await;
     let post = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob).json(&json!({"text": "hi"})).await;
     let thread = lab.room(&format!("/messages/{}/thread", post.body["seq"]));
@@ -168,7 +168,7 @@ async fn a_deleted_room_is_gone_with_its_threads() {
 }
 
 #[tokio::test]
-async fn permissions_are_explained_to_oneself_and_to_those_who_manage_them() {
+async fn permissions_are_explained_to_self_and_managers() {
     let lab = Lab::new().await;
     let explain =
         |by, who: &str| lab.world.request("GET", &lab.room(&format!("/permissions/{who}/explain"))).by(by);
@@ -184,7 +184,7 @@ async fn permissions_are_explained_to_oneself_and_to_those_who_manage_them() {
 }
 
 #[tokio::test]
-async fn conversations_are_for_people_who_know_each_other() {
+async fn conversations_with_strangers_are_refused() {
     let lab = Lab::new().await;
     let eve = lab.world.register("eve").await;
     let dm = |by, users: Value| {

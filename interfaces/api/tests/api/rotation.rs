@@ -19,7 +19,7 @@ async fn renew(world: &World, who: &Value, key: &str) -> Answer {
 }
 
 #[tokio::test]
-async fn a_rotation_signs_nobody_out_on_any_node_and_a_revocation_ends_only_access_tokens() {
+async fn rotation_keeps_sessions_and_revocation_ends_only_access_tokens() {
     let world = World::new().await;
     let (owner, other_node) = (world.owner("olga").await, world.restarted().await);
     let program = world.request("POST", "/v1/auth/tokens").by(&owner).json(&json!({"name": "script"})).await.body;
@@ -47,7 +47,7 @@ async fn a_rotation_signs_nobody_out_on_any_node_and_a_revocation_ends_only_acce
 }
 
 #[tokio::test]
-async fn a_lost_answer_is_fetched_hours_later_with_its_key_and_not_without() {
+async fn late_refresh_retry_needs_idempotency_key() {
     const KEY: &str = "0123456789abcdef";
     let world = World::new().await;
     let ada = world.register("ada").await;
@@ -64,7 +64,7 @@ async fn a_lost_answer_is_fetched_hours_later_with_its_key_and_not_without() {
 }
 
 #[tokio::test]
-async fn tokens_of_revoked_keys_are_not_listed_and_the_log_tells_a_revocation_from_a_rotation() {
+async fn key_revocation_unlists_tokens_and_is_logged_distinctly() {
     let world = World::new().await;
     let mut owner = world.owner("olga").await;
     world.request("POST", "/v1/auth/tokens").by(&owner).json(&json!({"name": "script"})).await;

@@ -87,7 +87,7 @@ impl Scene {
 }
 
 #[tokio::test]
-async fn who_has_sent_a_message_finds_it_at_once_and_strangers_do_not() {
+async fn new_message_is_found_by_sender_but_not_strangers() {
     let scene = Scene::new().await;
     let (ada, eve) = (scene.world.register("ada").await, scene.world.register("eve").await);
     let (_, general) = scene.community(&ada, "Lab").await;
@@ -104,7 +104,7 @@ async fn who_has_sent_a_message_finds_it_at_once_and_strangers_do_not() {
 }
 
 #[tokio::test]
-async fn answers_are_found_and_names_need_neither_their_accents_nor_their_apostrophe() {
+async fn search_finds_replies_and_ignores_accents_and_apostrophes() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, _) = scene.community(&ada, "Lab").await;
@@ -118,7 +118,7 @@ async fn answers_are_found_and_names_need_neither_their_accents_nor_their_apostr
 }
 
 #[tokio::test]
-async fn what_is_edited_or_deleted_is_found_as_it_stands() {
+async fn results_reflect_edits_and_deletions() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;
@@ -137,7 +137,7 @@ async fn what_is_edited_or_deleted_is_found_as_it_stands() {
 }
 
 #[tokio::test]
-async fn pages_have_every_message_once_and_their_cursors_belong_to_one_search() {
+async fn pages_have_no_duplicates_and_cursors_bind_to_query() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;
@@ -169,7 +169,7 @@ async fn pages_have_every_message_once_and_their_cursors_belong_to_one_search() 
 }
 
 #[tokio::test]
-async fn names_mean_people_and_rooms_that_the_reader_can_know() {
+async fn name_filters_resolve_only_visible_people_and_rooms() {
     let scene = Scene::new().await;
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     scene.world.register("eve").await;
@@ -211,7 +211,7 @@ async fn names_mean_people_and_rooms_that_the_reader_can_know() {
 }
 
 #[tokio::test]
-async fn whatever_is_typed_is_answered_soon() {
+async fn unusual_queries_succeed_or_are_refused() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;
@@ -244,7 +244,7 @@ async fn whatever_is_typed_is_answered_soon() {
 }
 
 #[tokio::test]
-async fn what_is_typed_is_completed() {
+async fn partial_queries_get_suggestions() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;
@@ -273,7 +273,7 @@ async fn what_is_typed_is_completed() {
 }
 
 #[tokio::test]
-async fn where_search_is_off_nothing_is_indexed_and_a_search_says_so() {
+async fn disabled_search_indexes_nothing_and_returns_error() {
     let (world, folder) = (World::with(Registration::Open, false).await, TempDir::new().expect("a folder"));
     let (app, nobody) = (&world.app, Arc::new(NoPeers(NodeId(1))));
     let off = SearchSettings { enabled: false };

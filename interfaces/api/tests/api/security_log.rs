@@ -26,7 +26,7 @@ fn every_logged_route_exists() {
 }
 
 #[tokio::test]
-async fn sign_ins_failures_and_changes_of_permissions_are_logged_without_what_was_typed() {
+async fn security_events_are_logged_without_user_input() {
     let lab = Lab::new().await;
     for name in ["ada", "my mistyped password"] {
         lab.world
@@ -58,7 +58,7 @@ async fn sign_ins_failures_and_changes_of_permissions_are_logged_without_what_wa
 }
 
 #[tokio::test]
-async fn an_entry_that_is_changed_or_removed_is_found_wherever_it_is() {
+async fn changed_or_removed_entry_is_detected() {
     let (folder, clock) = (tempfile::tempdir().expect("a folder"), Arc::new(ManualClock::default()));
     let log_over =
         |store: &Arc<MemStore>| SecurityLog::new(store.clone(), clock.clone(), Some(folder.path().join("head")));
@@ -90,7 +90,7 @@ async fn an_entry_that_is_changed_or_removed_is_found_wherever_it_is() {
 }
 
 #[tokio::test]
-async fn old_entries_go_and_the_chain_stays_whole() {
+async fn pruning_keeps_hash_chain_valid() {
     let world = World::new().await;
     let log = world.app.auth.log();
     world.register("ada").await;

@@ -19,7 +19,7 @@ async fn choose(lab: &Lab, by: &Value, method: &str, role: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_member_takes_and_drops_a_role_with_its_rooms() {
+async fn member_takes_and_drops_a_role_with_its_rooms() {
     let lab = Lab::new().await;
     let (role, other) = (offer(&lab, 1).await, lab.role("other", P::NONE, 2, &[]).await);
     lab.done(&lab.ada, "POST ~/categories", json!({"name": "Sea", "visible_to": [role]})).await;
@@ -42,7 +42,7 @@ async fn a_member_takes_and_drops_a_role_with_its_rooms() {
 }
 
 #[tokio::test]
-async fn it_gets_no_privilege_in_either_order() {
+async fn self_assignable_role_cannot_gain_privileges() {
     let lab = Lab::new().await;
     let (offered, on) = (offer(&lab, 1).await, json!({"self_assignable": true}));
     for (bit, name) in P::NAMES {
@@ -76,7 +76,7 @@ async fn it_gets_no_privilege_in_either_order() {
 }
 
 #[tokio::test]
-async fn it_gives_no_rank() {
+async fn self_assignable_role_gives_no_rank() {
     let lab = Lab::new().await;
     let (eve, role) = (lab.member("eve").await, offer(&lab, 9).await);
     lab.role("junior", P::KICK, 1, &[&lab.bob]).await;
@@ -87,7 +87,7 @@ async fn it_gives_no_rank() {
 }
 
 #[tokio::test]
-async fn it_lifts_neither_raid_mode_nor_the_denial_of_an_assigned_role() {
+async fn self_assignable_role_lifts_no_raid_mode_or_denial() {
     let lab = Lab::new().await;
     let (role, overwrites) = (offer(&lab, 9).await, lab.room("/overwrites"));
     let sends = async || lab.say_in(&lab.bob, &lab.general, "hi").await.status.is_success();

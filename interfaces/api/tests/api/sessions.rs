@@ -26,7 +26,7 @@ async fn current(world: &World, signed_in: &Value) -> String {
 }
 
 #[tokio::test]
-async fn a_browser_is_listed_by_all_that_it_says_of_itself_within_reason() {
+async fn device_name_keeps_user_agent_up_to_limit() {
     let edge = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 \
                 Safari/537.36 Edg/140.0.0.0";
     let world = World::new().await;
@@ -40,7 +40,7 @@ async fn a_browser_is_listed_by_all_that_it_says_of_itself_within_reason() {
 }
 
 #[tokio::test]
-async fn a_refresh_token_is_replaced_at_each_use() {
+async fn refresh_token_rotates_on_use() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let sid = current(&world, &ada).await;
@@ -58,7 +58,7 @@ async fn a_refresh_token_is_replaced_at_each_use() {
 }
 
 #[tokio::test]
-async fn the_token_just_used_gives_the_same_answer_for_30_seconds() {
+async fn refresh_retry_within_30_seconds_gets_same_response() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     world.clock.advance(Duration::from_secs(1));
@@ -74,7 +74,7 @@ async fn the_token_just_used_gives_the_same_answer_for_30_seconds() {
 }
 
 #[tokio::test]
-async fn two_who_refresh_at_once_get_the_same_answer() {
+async fn concurrent_refreshes_get_same_response() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let (one, two) = tokio::join!(refresh(&world, &ada["refresh_token"]), refresh(&world, &ada["refresh_token"]),);
@@ -83,7 +83,7 @@ async fn two_who_refresh_at_once_get_the_same_answer() {
 }
 
 #[tokio::test]
-async fn a_used_refresh_token_that_comes_back_later_signs_the_device_out() {
+async fn late_refresh_token_reuse_signs_device_out() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let sid = current(&world, &ada).await;
@@ -98,7 +98,7 @@ async fn a_used_refresh_token_that_comes_back_later_signs_the_device_out() {
 }
 
 #[tokio::test]
-async fn a_token_two_generations_old_signs_the_device_out_at_once() {
+async fn token_two_generations_old_signs_the_device_out_at_once() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let one = refresh(&world, &ada["refresh_token"]).await.body;
@@ -108,7 +108,7 @@ async fn a_token_two_generations_old_signs_the_device_out_at_once() {
 }
 
 #[tokio::test]
-async fn a_made_up_refresh_token_harms_nobody() {
+async fn forged_refresh_token_ends_no_session() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let real = ada["refresh_token"].as_str().expect("a token");
@@ -124,7 +124,7 @@ async fn a_made_up_refresh_token_harms_nobody() {
 }
 
 #[tokio::test]
-async fn a_refresh_token_lasts_30_days_from_its_last_use() {
+async fn refresh_token_lasts_30_days_from_its_last_use() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let day = Duration::from_secs(24 * 3_600);
@@ -140,7 +140,7 @@ async fn a_refresh_token_lasts_30_days_from_its_last_use() {
 }
 
 #[tokio::test]
-async fn logging_out_ends_this_session_alone_at_once() {
+async fn logout_ends_only_current_session_immediately() {
     let world = World::new().await;
     let laptop = world.register("ada").await;
     let body = json!({"name": "ada", "password": PASSWORD});
@@ -159,7 +159,7 @@ async fn logging_out_ends_this_session_alone_at_once() {
 }
 
 #[tokio::test]
-async fn one_s_devices_are_listed_and_can_be_signed_out_but_not_those_of_others() {
+async fn users_list_and_sign_out_only_own_devices() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let bob = world.register("bob").await;
@@ -189,7 +189,7 @@ async fn one_s_devices_are_listed_and_can_be_signed_out_but_not_those_of_others(
 }
 
 #[tokio::test]
-async fn requests_without_a_good_token_are_refused() {
+async fn requests_without_valid_token_are_refused() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let token = ada["access_token"].as_str().expect("a token");
@@ -207,7 +207,7 @@ async fn requests_without_a_good_token_are_refused() {
 }
 
 #[tokio::test]
-async fn our_page_is_signed_in_by_cookies_that_other_sites_cannot_use() {
+async fn cookie_sign_in_is_csrf_protected() {
     let world = World::new().await;
     world.register("ada").await;
     let body = json!({"name": "ada", "password": PASSWORD});
@@ -232,7 +232,7 @@ async fn our_page_is_signed_in_by_cookies_that_other_sites_cannot_use() {
 }
 
 #[tokio::test]
-async fn a_page_learns_without_an_error_whether_it_has_the_cookie() {
+async fn cookie_check_never_returns_error() {
     let world = World::new().await;
     for (cookies, has) in [("other=1", false), ("hubbub_refresh=", false), ("other=1; hubbub_refresh=r", true)] {
         let answer = world.request("GET", "/v1/auth/cookie").header("cookie", cookies).send().await;
@@ -241,7 +241,7 @@ async fn a_page_learns_without_an_error_whether_it_has_the_cookie() {
 }
 
 #[tokio::test]
-async fn the_published_keys_verify_our_tokens() {
+async fn published_keys_verify_our_tokens() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let token = ada["access_token"].as_str().expect("a token");

@@ -9,7 +9,7 @@ use hubbub_storage::{InviteStore as _, mem::AppendFault};
 use serde_json::{Value, json};
 
 #[tokio::test]
-async fn who_registers_is_signed_in() {
+async fn registration_signs_in() {
     let world = World::new().await;
     let body = json!({"name": "ada", "password": PASSWORD, "display": " Ada L. ", "email": "a@b.c"});
     let answer = world.request("POST", "/v1/auth/register").json(&body).await;
@@ -26,7 +26,7 @@ async fn who_registers_is_signed_in() {
 }
 
 #[tokio::test]
-async fn a_bad_name_password_or_address_is_refused_by_field() {
+async fn invalid_registration_error_names_field() {
     let world = World::with(Registration::Open, false).await;
     let cases = [
         (json!({"name": "Ada", "password": PASSWORD}), "name"),
@@ -45,7 +45,7 @@ async fn a_bad_name_password_or_address_is_refused_by_field() {
 }
 
 #[tokio::test]
-async fn a_taken_name_is_a_conflict() {
+async fn taken_name_is_a_conflict() {
     let world = World::new().await;
     world.register("ada").await;
     let body = json!({"name": "ada", "password": "somebody else's"});
@@ -54,7 +54,7 @@ async fn a_taken_name_is_a_conflict() {
 }
 
 #[tokio::test]
-async fn s19_a_wrong_name_and_a_wrong_password_are_answered_alike() {
+async fn s19_wrong_name_and_wrong_password_get_same_response() {
     let world = World::new().await;
     world.register("ada").await;
     let login = |name: &str, password: &str| {
@@ -75,7 +75,7 @@ async fn s19_a_wrong_name_and_a_wrong_password_are_answered_alike() {
 }
 
 #[tokio::test]
-async fn registration_can_be_closed_or_ask_for_an_invite() {
+async fn registration_can_be_closed_or_invite_only() {
     let body = json!({"name": "ada", "password": PASSWORD});
     for mode in [Registration::Closed, Registration::Invite] {
         let world = World::with(mode, true).await;
@@ -99,7 +99,7 @@ async fn invite(world: &World, owner: &Value, max_uses: u32) -> (String, String)
 }
 
 #[tokio::test]
-async fn an_invite_lets_one_register_and_join_as_often_as_it_says() {
+async fn invite_registers_and_joins_up_to_max_uses() {
     let world = World::with(Registration::Invite, true).await;
     let owner = world.owner("root").await;
     let (community, code) = invite(&world, &owner, 1).await;
@@ -119,7 +119,7 @@ async fn an_invite_lets_one_register_and_join_as_often_as_it_says() {
 }
 
 #[tokio::test]
-async fn a_registration_that_fails_leaves_its_invite_unused() {
+async fn failed_registration_leaves_invite_unused() {
     let world = World::with(Registration::Invite, false).await;
     let owner = world.owner("root").await;
     let (_, code) = invite(&world, &owner, 2).await;
@@ -146,7 +146,7 @@ async fn a_registration_that_fails_leaves_its_invite_unused() {
 }
 
 #[tokio::test]
-async fn the_set_up_token_makes_one_owner_and_is_gone() {
+async fn setup_token_creates_only_one_owner() {
     let world = World::with(Registration::Closed, true).await;
     let token = world.app.auth.setup_token().await.expect("the store works");
     let token = token.expect("there is no owner yet");
@@ -174,7 +174,7 @@ async fn the_set_up_token_makes_one_owner_and_is_gone() {
 }
 
 #[tokio::test]
-async fn a_set_up_that_fails_can_be_tried_again() {
+async fn failed_setup_can_be_retried() {
     let world = World::with(Registration::Open, true).await;
     world.register("root").await;
     let token = world.app.auth.setup_token().await.expect("the store works");
@@ -188,7 +188,7 @@ async fn a_set_up_that_fails_can_be_tried_again() {
 }
 
 #[tokio::test]
-async fn guessing_at_a_password_is_slowed_down_and_told_so() {
+async fn password_guessing_is_rate_limited() {
     let world = World::new().await;
     world.register("ada").await;
     let guess = |address: &str| {
@@ -214,7 +214,7 @@ async fn guessing_at_a_password_is_slowed_down_and_told_so() {
 }
 
 #[tokio::test]
-async fn limits_that_are_off_are_not_told_of() {
+async fn disabled_rate_limits_send_no_headers() {
     let world = World::with(Registration::Open, false).await;
     let body = json!({"name": "nobody", "password": "wrong"});
     for _ in 0..12 {

@@ -13,7 +13,7 @@ use super::{
 const FOLLOWED: &str = "/v1/users/@me/threads";
 
 #[tokio::test]
-async fn an_idle_thread_is_listed_as_archived_until_its_next_message() {
+async fn idle_thread_is_listed_as_archived_until_its_next_message() {
     let lab = Lab::new().await;
     let (old, _) = (lab.thread(&lab.ada, "old").await, lab.thread(&lab.ada, "new").await);
     lab.done(&lab.ada, &format!("PATCH {}", lab.room("")), json!({"auto_archive_s": 60})).await;
@@ -28,7 +28,7 @@ async fn an_idle_thread_is_listed_as_archived_until_its_next_message() {
 }
 
 #[tokio::test]
-async fn replying_or_being_mentioned_follows_a_thread_and_its_unread_state_clears() {
+async fn reply_or_mention_follows_thread_and_unread_state_clears() {
     let lab = Lab::new().await;
     let (eve, thread) = (lab.member("eve").await, lab.thread(&lab.ada, "tides").await);
     let unread = async |by| lab.column(by, FOLLOWED, "/unread").await;
@@ -55,7 +55,7 @@ async fn replying_or_being_mentioned_follows_a_thread_and_its_unread_state_clear
 }
 
 #[tokio::test]
-async fn a_locked_thread_is_open_only_to_those_who_manage_threads() {
+async fn locked_thread_needs_manage_threads() {
     let lab = Lab::new().await;
     let thread = lab.thread(&lab.bob, "heated").await;
     let (patch, reply) = (format!("PATCH /v1/rooms/{thread}"), lab.message(&lab.bob, &thread, json!("hm")).await);
@@ -76,7 +76,7 @@ async fn a_locked_thread_is_open_only_to_those_who_manage_threads() {
 }
 
 #[tokio::test]
-async fn a_reply_to_the_room_appears_there_once_and_follows_its_edit_and_deletion() {
+async fn reply_copied_to_room_follows_edit_and_deletion() {
     let lab = Lab::new().await;
     let (thread, messages) = (lab.thread(&lab.ada, "tides").await, lab.room("/messages"));
     let reply = lab.message(&lab.bob, &thread, json!({"text": "at noon", "also_to_room": true})).await;
@@ -90,7 +90,7 @@ async fn a_reply_to_the_room_appears_there_once_and_follows_its_edit_and_deletio
 }
 
 #[tokio::test]
-async fn the_copy_of_a_reply_is_deleted_with_it_and_needs_the_permission_to_send_to_the_room() {
+async fn reply_copy_needs_send_permission_and_shares_deletion() {
     let lab = Lab::new().await;
     let (thread, messages) = (lab.thread(&lab.ada, "tides").await, lab.room("/messages"));
     let body = json!({"text": "spam", "also_to_room": true});
@@ -109,7 +109,7 @@ async fn the_copy_of_a_reply_is_deleted_with_it_and_needs_the_permission_to_send
 }
 
 #[tokio::test]
-async fn posts_have_the_tags_of_their_forum_and_their_author_marks_them_as_solved() {
+async fn posts_use_forum_tags_and_author_marks_solved() {
     let lab = Lab::new().await;
     let (eve, forum) = (
         lab.member("eve").await,
@@ -163,7 +163,7 @@ async fn posts_have_the_tags_of_their_forum_and_their_author_marks_them_as_solve
 }
 
 #[tokio::test]
-async fn any_participant_names_a_group_but_nobody_a_direct_conversation() {
+async fn groups_can_be_named_but_dms_cannot() {
     let lab = Lab::new().await;
     let group = lab.done(&lab.ada, "POST /v1/dms", json!({"users": [id_of(&lab.bob)], "name": "Trip"})).await;
     assert_eq!((&group["kind"], &group["name"]), (&json!("group"), &json!("Trip")));

@@ -16,7 +16,7 @@ fn message(answer: &hubbub_api::testing::Answer) -> &str {
 }
 
 #[tokio::test]
-async fn a_token_has_a_name_and_an_end_and_is_revoked_from_a_list() {
+async fn named_token_with_expiry_is_listed_and_revoked() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let now = world.app.now();
@@ -61,7 +61,7 @@ async fn a_token_has_a_name_and_an_end_and_is_revoked_from_a_list() {
 }
 
 #[tokio::test]
-async fn nobody_moves_the_end_of_a_token() {
+async fn token_expiry_cannot_be_extended() {
     let world = World::new().await;
     let (root, _ada) = (world.owner("root").await, world.register("ada").await);
     let ends = world.app.now().plus_ms(60_000);
@@ -83,7 +83,7 @@ async fn nobody_moves_the_end_of_a_token() {
 }
 
 #[tokio::test]
-async fn an_operator_sees_and_revokes_the_tokens_of_everyone() {
+async fn operator_lists_and_revokes_any_token() {
     let world = World::new().await;
     let (root, ada) = (world.owner("root").await, world.register("ada").await);
     for (device, field) in [("two\nlines", "device"), ("\u{200b}", "device")] {
@@ -113,7 +113,7 @@ async fn an_operator_sees_and_revokes_the_tokens_of_everyone() {
 }
 
 #[tokio::test]
-async fn the_last_use_of_a_token_that_lasts_is_told() {
+async fn long_lived_token_reports_last_use() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let made = world.request("POST", "/v1/auth/tokens").by(&ada).json(&json!({"name": "bot"})).await;
@@ -131,7 +131,7 @@ async fn the_last_use_of_a_token_that_lasts_is_told() {
 }
 
 #[tokio::test]
-async fn a_person_sees_their_sessions_and_ends_all_others() {
+async fn user_lists_sessions_and_ends_all_others() {
     let world = World::new().await;
     let laptop = world.register("ada").await;
     let login = json!({"name": "ada", "password": PASSWORD});

@@ -22,7 +22,7 @@ const RENEW: &str = "HUBBUB_RENEW";
 struct Socket;
 
 #[test]
-fn the_web_client_has_the_types_of_this_node() {
+fn generated_sdk_types_are_current() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(FILE);
     let wanted = written();
     if std::env::var_os(RENEW).is_some() {

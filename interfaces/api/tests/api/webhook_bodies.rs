@@ -17,7 +17,7 @@ async fn post(lab: &Lab, path: &str, body: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_body_notifies_only_whom_it_would_have_notified_on_its_platform() {
+async fn mentions_follow_rules_of_source_platform() {
     let (lab, path) = with_webhook().await;
     let id = id_of(&lab.bob);
     let (bob, both) = (format!("<@{id}>"), format!("@everyone <@{id}>"));
@@ -57,7 +57,7 @@ async fn a_body_notifies_only_whom_it_would_have_notified_on_its_platform() {
 }
 
 #[tokio::test]
-async fn no_part_of_a_long_log_mentions_anybody() {
+async fn split_long_log_mentions_nobody() {
     let (lab, path) = with_webhook().await;
     let log = "told @everyone\n".repeat(800);
     post(&lab, &path, &json!({"markdown": format!("```\n{log}```")})).await;
@@ -68,7 +68,7 @@ async fn no_part_of_a_long_log_mentions_anybody() {
 }
 
 #[tokio::test]
-async fn words_and_links_arrive_whatever_else_the_body_has() {
+async fn text_and_links_survive_unsupported_fields() {
     let (lab, path) = with_webhook().await;
     let (url, link) = ("https://example.org/1", "[Silence](https://example.org/1)");
     let actions = json!([{"type": "button", "text": "Silence", "url": url}, {"type": "button", "text": "Ack"}]);
@@ -96,7 +96,7 @@ async fn words_and_links_arrive_whatever_else_the_body_has() {
 }
 
 #[tokio::test]
-async fn an_event_of_github_is_shown_and_notifies_nobody() {
+async fn github_event_is_posted_without_notifications() {
     let (lab, path) = with_webhook().await;
     let issue = json!({"number": 7, "title": "Hi @everyone", "html_url": "https://example.org/7"});
     let body = json!({"action": "opened", "issue": issue, "repository": {"full_name": "sea/tides"}, "sender": {"login": "eve"}});

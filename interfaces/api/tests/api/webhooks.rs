@@ -68,7 +68,7 @@ fn texts(requests: &[(String, Value)]) -> Value {
 }
 
 #[tokio::test]
-async fn scripts_for_slack_and_discord_go_on_after_a_change_of_address() {
+async fn slack_and_discord_payloads_are_accepted() {
     let moved = Moved::new().await;
     moved.give_to_bob().await;
     let lab = &moved.lab;
@@ -106,7 +106,7 @@ async fn scripts_for_slack_and_discord_go_on_after_a_change_of_address() {
 }
 
 #[tokio::test]
-async fn a_webhook_writes_where_its_creator_may_and_nowhere_else() {
+async fn webhook_writes_only_where_creator_may() {
     let lab = Lab::new().await;
     let staff = id(&lab.make_room(json!({"name": "staff", "private": true})).await.body);
     let news = id(&lab.make_room(json!({"name": "news", "kind": "announcement"})).await.body);
@@ -130,7 +130,7 @@ async fn a_webhook_writes_where_its_creator_may_and_nowhere_else() {
 }
 
 #[tokio::test]
-async fn events_are_signed_filtered_repeated_and_sent_again() {
+async fn deliveries_are_signed_filtered_retried_and_resent() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     lab.say_in(&lab.bob, &lab.general, "Deploy before").await;
     let filter = json!({"events": ["message.created"], "words": ["deploy"]});
@@ -163,7 +163,7 @@ async fn events_are_signed_filtered_repeated_and_sent_again() {
 }
 
 #[tokio::test]
-async fn a_webhook_begins_with_the_next_event_whatever_the_clock_says() {
+async fn webhook_starts_at_next_event_despite_clock_skew() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     lab.world.clock.advance(Duration::from_secs(120));
     let filter = json!({"events": ["message.created"]});
@@ -175,7 +175,7 @@ async fn a_webhook_begins_with_the_next_event_whatever_the_clock_says() {
 }
 
 #[tokio::test]
-async fn a_webhook_gets_only_what_its_creator_can_read_now() {
+async fn webhook_gets_only_events_its_creator_can_read() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     let staff = id(&lab.make_room(json!({"name": "staff", "private": true})).await.body);
     let role = lab.role("hooks", Permissions::MANAGE_WEBHOOKS, 1, &[&lab.bob]).await;
@@ -192,7 +192,7 @@ async fn a_webhook_gets_only_what_its_creator_can_read_now() {
 }
 
 #[tokio::test]
-async fn an_address_that_the_operator_has_not_allowed_is_refused_also_after_a_redirect() {
+async fn disallowed_address_is_refused_even_after_redirect() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     // Only 127.0.0.1 is allowed, and this test listens on the other address as well.
     let other = std::net::TcpListener::bind("127.0.0.2:0").expect("a port");
@@ -211,7 +211,7 @@ async fn an_address_that_the_operator_has_not_allowed_is_refused_also_after_a_re
 }
 
 #[tokio::test]
-async fn a_receiver_is_left_alone_for_as_long_as_it_asks_and_its_reason_is_kept() {
+async fn retry_after_is_honoured_and_reason_recorded() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     let made = lab.done(&lab.ada, "POST ~/webhooks", json!({"name": "Ops", "url": url})).await;
     receiver.planned.lock().extend([(429, "120".to_owned()), (500, "disk full".to_owned())]);
@@ -227,7 +227,7 @@ async fn a_receiver_is_left_alone_for_as_long_as_it_asks_and_its_reason_is_kept(
 }
 
 #[tokio::test]
-async fn a_slow_receiver_does_not_hold_up_the_others() {
+async fn slow_receiver_does_not_block_others() {
     let (lab, (receiver, url)) = (Lab::new().await, Receiver::start().await);
     let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
     for (word, url) in [("quick", url), ("slow", format!("http://{}/", silent.local_addr().expect("an address")))] {

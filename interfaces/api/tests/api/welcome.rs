@@ -5,7 +5,7 @@ use serde_json::{Value::Null, json};
 use super::rooms::{Lab, id_of};
 
 #[tokio::test]
-async fn whoever_joins_after_the_rules_reads_only_until_accepting_them() {
+async fn new_member_is_read_only_until_accepting_rules() {
     let lab = Lab::new().await;
     let staff = lab.make_room(json!({"name": "staff", "private": true})).await.text("id").to_owned();
     lab.done(
@@ -34,7 +34,7 @@ async fn whoever_joins_after_the_rules_reads_only_until_accepting_them() {
 }
 
 #[tokio::test]
-async fn a_custom_emoji_has_a_plain_name_that_nothing_else_has() {
+async fn custom_emoji_name_is_valid_and_unique() {
     let lab = Lab::new().await;
     for (name, code) in [
         ("hubbub_1", ""),

@@ -22,7 +22,7 @@ async fn keywords_match_titles_and_answers_once_for_each_message() {
 }
 
 #[tokio::test]
-async fn automod_reads_reactions_whole_words_and_what_a_pattern_spells_out() {
+async fn automod_matches_reactions_whole_words_and_patterns() {
     let lab = Lab::new().await;
     let (words, patterns) = (["idiot", "sik", "ılık", "कम"], ["schei(ß|b)e", "(\\n.*){5,}"]);
     let rule = json!({"name": "Rude", "enabled": true, "action": "block", "words": words, "patterns": patterns});
@@ -39,7 +39,7 @@ async fn automod_reads_reactions_whole_words_and_what_a_pattern_spells_out() {
 }
 
 #[tokio::test]
-async fn a_scheduled_message_that_has_gone_out_is_not_saved_again() {
+async fn sent_scheduled_message_is_not_saved_again() {
     let lab = Lab::new().await;
     let put = "PUT /v1/users/@me/scheduled/0192f3a0-7c1e-4d2a-9b1e-3f5a6c7d8e9f";
     let at = |seconds| json!({"room": lab.general, "text": "hi", "send_at": lab.in_seconds(seconds)});

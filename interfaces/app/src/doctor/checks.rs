@@ -55,7 +55,7 @@ mod tests {
     };
 
     #[test]
-    fn a_node_on_its_own_and_a_member_are_well_when_all_is() {
+    fn healthy_standalone_node_and_member_pass() {
         for facts in [alone(), member()] {
             let report = Report::of(&facts);
             assert_eq!(report.state, State::Ok, "{report:#?}");
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn the_worst_finding_is_that_of_the_report() {
+    fn report_state_is_worst_finding() {
         let mut facts = alone();
         facts.running = false;
         assert_eq!(Report::of(&facts).state, State::Warning);
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn times_and_sizes_are_told_in_words() {
+    fn durations_and_sizes_are_formatted() {
         assert_eq!(about(Duration::from_micros(400)), "less than 1 ms");
         assert_eq!(about(Duration::from_millis(1_400)), "1400 ms");
         assert_eq!(about(Duration::from_secs(90)), "90 s");

@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clock_is_compared_with_the_middle_of_the_question() {
+    fn skew_is_measured_at_request_midpoint() {
         let apart = ahead(Timestamp(1_000), Timestamp(1_520), Timestamp(1_040));
         assert_eq!((apart.ahead_ms, apart.unsure_ms), (500, 20));
         let apart = ahead(Timestamp(1_000), Timestamp(900), Timestamp(1_000));

@@ -335,7 +335,7 @@ mod tests {
     use crate::doctor::{Report, State, facts::StoreFacts};
 
     #[tokio::test]
-    async fn a_stopped_node_is_looked_at_and_stays_as_it_is() {
+    async fn inspecting_stopped_node_changes_nothing() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let (path, config) = (folder.path().join("data"), NodeConfig::default());
         let facts = stopped(&path, &config).await;
@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_database_that_is_not_there_is_a_fault_of_a_stopped_node() {
+    async fn missing_database_is_fault_on_stopped_node() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let url = "postgres://nobody:secret@127.0.0.1:1/none".to_owned();
         let config = NodeConfig { store: StoreConfig { url, ..StoreConfig::default() }, ..NodeConfig::default() };

@@ -149,14 +149,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_has_its_row_and_what_cannot_be_read_the_last() {
+    fn each_op_has_row_and_invalid_is_last() {
         assert_eq!((op_names().count(), code_names().count()), (OPS, CODES));
         assert_eq!(op_names().nth(usize::from(OpRow::of::<()>(&Ok(Op::Heartbeat)).0)), Some("heartbeat"));
         assert_eq!(op_names().nth(usize::from(OpRow::of(&Err(())).0)), Some(INVALID));
     }
 
     #[test]
-    fn meters_that_are_off_count_no_request() {
+    fn disabled_meters_count_no_requests() {
         let meters = EdgeMeters::new(Arc::new(Meters::new(false)));
         let row = OpRow::of::<()>(&Ok(Op::Heartbeat));
         meters.count_request(row);

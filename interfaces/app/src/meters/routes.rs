@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_place_for_every_route() {
+    fn all_routes_fit_within_limit() {
         let routes = routes();
         assert!(routes.rows.len() > 60 && routes.rows.len() <= ROUTES_MAX + 1, "{}", routes.rows.len());
     }
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_route_is_told_by_path_and_method() {
+    fn route_is_identified_by_path_and_method() {
         let routes = routes();
         let asked = routes.start_timer(Some("/v1/auth/login"), &Method::POST);
         assert_eq!(

@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_never_answers_is_given_up() {
+    async fn unresponsive_node_times_out() {
         let begun = Instant::now();
         let failure = answer("the node in ./data", std::future::pending::<Result<(), Failure>>()).await;
         let failure = failure.expect_err("it never answers");
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn one_that_takes_its_time_is_waited_for() {
+    async fn slow_node_is_awaited() {
         let late = async {
             sleep(ANSWERS_WITHIN - Duration::from_secs(1)).await;
             Ok("well")

@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn remedies_follow_the_table_the_worst_first() {
+    fn remedies_follow_table_worst_first() {
         let findings = vec![
             Finding::ok("disk", "much room"),
             Finding::warning("copies", "one copy", "set up a standby"),
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_fault_has_an_exit_code_of_its_own() {
+    async fn fault_has_distinct_exit_code() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let config = || PartialConfig::of(None, Vec::new());
         run(folder.path(), config, Form { json: true }).await.expect("an empty directory is well enough");

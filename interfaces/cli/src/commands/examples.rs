@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_main_commands_show_examples_that_can_be_typed() {
+    fn help_examples_parse() {
         let cli = Cli::command();
         let main =
             ["serve", "init", "join", "status", "top", "doctor", "user", "token", "import", "export", "config"];

@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_that_serves_tells_in_spite_of_what() {
+    fn serving_node_prints_warnings() {
         let health = Health { ready: true, reasons: Vec::new(), warnings: vec!["little room".to_owned()] };
         assert_eq!(render(&health), "the node is serving\nwarning: little room");
     }

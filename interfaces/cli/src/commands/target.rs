@@ -241,7 +241,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_on_every_address_is_reached_on_this_machine() {
+    fn wildcard_listener_is_reached_on_loopback() {
         assert_eq!(url_of("127.0.0.1:8080", false), "http://127.0.0.1:8080");
         assert_eq!(url_of("0.0.0.0:8080", false), "http://localhost:8080");
         assert_eq!(url_of("[::]:80", false), "http://localhost:80");
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_of_a_node_is_refused_before_anything_is_asked() {
+    fn invalid_url_is_refused_before_connecting() {
         for text in ["127.0.0.1:8080", "localhost:8080", "[::1]:8080", "https://chat.example/hub", "10.example"] {
             assert!(parse_url(text).is_ok(), "{text}");
         }

@@ -72,14 +72,14 @@ async fn use_accounts(world: &World, link: &AdminLink) {
 }
 
 #[tokio::test]
-async fn accounts_are_run_without_a_node() {
+async fn user_commands_work_on_stopped_node() {
     let world = World::new().await;
     let link = AdminLink::Local(Box::new(over_socket(&world.app)));
     use_accounts(&world, &link).await;
 }
 
 #[tokio::test]
-async fn accounts_are_run_over_the_socket_of_a_node() {
+async fn user_commands_work_over_socket() {
     let world = World::new().await;
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let socket = folder.path().join("admin.sock");
@@ -109,7 +109,7 @@ async fn many_accounts_are_listed_page_by_page() {
 }
 
 #[test]
-fn tokens_of_nodes_and_of_accounts_share_a_word() {
+fn token_command_covers_nodes_and_accounts() {
     let joining = |line: &[&str]| match command(line) {
         Command::Token(TokenCommand { command, account, .. }) => {
             (command.is_some(), account.map(|account| account.name))

@@ -203,7 +203,7 @@ mod tests {
     use super::password::password;
 
     #[test]
-    fn a_password_is_read_from_a_file_however_it_was_saved() {
+    fn password_file_accepts_any_encoding_and_line_ending() {
         let wide = |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
         for file in [
             b"correct horse 1".to_vec(),

@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_flag_goes_ahead_of_the_variable_that_would_choose_another_node() {
+    fn flag_overrides_conflicting_target_variable() {
         let url =
             |line: &str| gives_way("HUBBUB_URL".as_ref(), &line.split(' ').map(OsString::from).collect::<Vec<_>>());
         assert!(url("hubbub user list --data-dir b") && url("hubbub --data-dir=b status"));

@@ -31,7 +31,7 @@ async fn founder(folder: &std::path::Path) -> Member {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_alone_says_how_it_becomes_one_of_a_cluster() {
+async fn standalone_node_explains_how_to_form_cluster() {
     let world = World::new().await;
     let root = world.owner("root").await;
     for path in ["/v1/admin/cluster", "/v1/admin/join-tokens"] {
@@ -45,7 +45,7 @@ async fn a_node_alone_says_how_it_becomes_one_of_a_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_makes_lists_and_drops_tokens_and_sees_the_members() {
+async fn operator_manages_join_tokens_and_lists_members() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let world = World::new().await;
     let root = world.owner("root").await;

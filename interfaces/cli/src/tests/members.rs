@@ -116,7 +116,7 @@ impl TestNode {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
+async fn three_nodes_form_cluster_and_survive_restart() {
     let ada = TestNode::member();
     let (bob, eve) = (ada.same_database(), ada.same_database());
     ada.run(&["init", "--name", "ada"]).await.expect("a pristine directory");
@@ -175,7 +175,7 @@ async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
+async fn init_refuses_embedded_store_with_remedy() {
     let node = TestNode::new("sqlite");
     let sentence = |what: &str, remedy: &str| {
         format!("a node with the embedded store cannot {what}, since nodes share one PostgreSQL database: {remedy}")
@@ -200,7 +200,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
 
 /// In a second terminal, without the variable that was exported in the first.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_without_its_database_is_told_to_name_it_and_backs_up_nothing_older() {
+async fn member_without_database_url_refuses_stale_backup() {
     let node = TestNode::member();
     node.run(&["init", "--name", "ada"]).await.expect("an empty database");
     // Its earlier data has been migrated.
@@ -217,7 +217,7 @@ async fn a_member_without_its_database_is_told_to_name_it_and_backs_up_nothing_o
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stopped_node_over_the_database_of_another_cluster_is_told_before_it_starts() {
+async fn foreign_database_is_reported_before_start() {
     let ada = TestNode::member();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     assert_eq!(stopped(&ada.data(), &ada.config()).await.data_fault, None, "it is its own");
@@ -228,7 +228,7 @@ async fn a_stopped_node_over_the_database_of_another_cluster_is_told_before_it_s
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_directory_is_one_members_for_good() {
+async fn data_directory_stays_bound_to_one_member() {
     let node = TestNode::member();
     node.run(&["init", "--name", "ada"]).await.expect("a pristine directory");
     let sentence = format!(
@@ -243,7 +243,7 @@ async fn a_directory_is_one_members_for_good() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_joiner_got_wrong_is_told_before_anybody_is_asked() {
+async fn join_options_are_validated_before_connecting() {
     let node = TestNode::member();
     let wrong = node.refused(&["join", "--token", "hub1.abc", "--seed", "127.0.0.1:9"]).await;
     let sentence = "--token: this is no join token: copy the whole line that `hubbub token create` printed, it begins \
@@ -258,7 +258,7 @@ async fn what_a_joiner_got_wrong_is_told_before_anybody_is_asked() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_is_one_clusters_until_somebody_names_that_cluster() {
+async fn database_takeover_requires_naming_its_cluster() {
     let ada = TestNode::member();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     let founded = member_of(&ada).cluster_id;
@@ -304,7 +304,7 @@ fn member_of(node: &TestNode) -> Membership {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_that_cannot_be_used_leaves_nothing_half_made() {
+async fn unusable_database_leaves_no_partial_state() {
     let (wrong, gone) = (TestNode::new("postgres://ada:no@127.0.0.1:1/chat"), fresh_database());
     let missing_voters = TestNode::new(&database_of(&gone, "missing"));
     let empty = TestNode::new(&gone);
@@ -325,7 +325,7 @@ async fn a_database_that_cannot_be_used_leaves_nothing_half_made() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_start_that_was_cut_off_while_founding_goes_on_where_it_was() {
+async fn interrupted_founding_resumes() {
     let node = TestNode::member();
     node.run(&["init"]).await.expect("a pristine directory");
     let founding = membership::directory(&node.data()).join("founding.json");

@@ -18,7 +18,7 @@ fn shown(text: &str) -> String {
 }
 
 #[test]
-fn markdown_is_written_as_html() {
+fn markdown_renders_as_html() {
     let cases = [
         ("**a** *b* ~~c~~ `d<e`", "<p><strong>a</strong> <em>b</em> <del>c</del> <code>d&lt;e</code></p>"),
         ("# One", "<h3 dir='auto' class='size1'>One</h3>"),
@@ -48,7 +48,7 @@ fn markdown_is_written_as_html() {
 }
 
 #[test]
-fn a_link_that_reads_like_another_says_where_it_leads() {
+fn misleading_link_shows_real_host() {
     assert!(shown("[https://bank.example](https://evil.example/a)").ends_with("<small>(evil.example)</small></p>"));
     for honest in
         ["https://a.example/b", "[a.example](https://www.a.example)", "[read](https://a.example)", "a@b.example"]
@@ -58,7 +58,7 @@ fn a_link_that_reads_like_another_says_where_it_leads() {
 }
 
 #[test]
-fn an_excerpt_is_one_line_without_marks_and_spoilers() {
+fn excerpt_is_one_line_without_markup_or_spoilers() {
     let text = "# One\n\n- **two** <@0000000000001>\n- ||three||\n\n```\nfour\n```";
     assert_eq!(plain(&parse(text), &names(), 100), "One two @<b>'Ada\" (spoiler) four");
     assert_eq!(plain(&parse("ab cd ef"), &names(), 3), "ab…");
@@ -157,7 +157,7 @@ fn hostile() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn s24_nobodys_words_become_markup(text in hostile()) {
+    fn s24_user_text_never_becomes_markup(text in hostile()) {
         for tag in tags(&shown(&text)) {
             let is_known = KNOWN.split(' ').any(|known| known == tag) || KNOWN_WITH_ATTRIBUTES.contains(&&*tag)
                 || ["h4 dir=' class='", "h5 dir=' class='", "h6 dir=' class='"].contains(&&*tag);
@@ -166,7 +166,7 @@ proptest! {
     }
 
     #[test]
-    fn every_link_leads_to_the_web_or_to_a_mailbox(text in hostile()) {
+    fn links_use_only_web_or_mailto_schemes(text in hostile()) {
         let html = shown(&text);
         for href in html.split("href='").skip(1) {
             let is_safe = ["http:", "https:", "mailto:", "/c/"].iter().any(|begin| {

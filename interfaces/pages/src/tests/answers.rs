@@ -8,7 +8,7 @@ fn data_of(page: &str) -> Value {
 }
 
 #[tokio::test]
-async fn an_accepted_answer_stands_below_its_question_even_from_a_later_page() {
+async fn accepted_answer_from_later_page_follows_question() {
     let sea = Sea::new().await;
     let thread =
         sea.thread(sea.say(&sea.ada, &sea.room, "When is **high** water?").await, &json!({"title": "Tides"})).await;

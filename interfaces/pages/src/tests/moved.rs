@@ -22,7 +22,7 @@ impl Sea {
 }
 
 #[tokio::test]
-async fn an_old_link_leads_to_the_new_place_only_while_that_is_published() {
+async fn old_link_redirects_only_to_published_room() {
     let sea = Sea::new().await;
     let (other, seq) = (sea.other_room().await, sea.say(&sea.ada, &sea.room, "High water").await);
     let thread = sea.thread(sea.say(&sea.ada, &sea.room, "Tides").await, &json!({})).await;
@@ -47,7 +47,7 @@ async fn an_old_link_leads_to_the_new_place_only_while_that_is_published() {
 }
 
 #[tokio::test]
-async fn a_moved_message_stands_under_the_day_on_which_it_was_written() {
+async fn moved_message_is_listed_under_original_day() {
     let sea = Sea::new().await;
     let other = sea.other_room().await;
     sea.say(&sea.ada, &sea.room, "Low water").await;
@@ -60,7 +60,7 @@ async fn a_moved_message_stands_under_the_day_on_which_it_was_written() {
 }
 
 #[tokio::test]
-async fn the_page_of_a_moved_thread_leads_to_its_new_page() {
+async fn moved_thread_redirects_to_new_page() {
     let sea = Sea::new().await;
     let (other, seq) = (sea.other_room().await, sea.say(&sea.ada, &sea.room, "Tides").await);
     let thread = sea.thread(seq, &json!({})).await;

@@ -29,7 +29,7 @@ impl Sea {
 }
 
 #[tokio::test]
-async fn imported_messages_stand_under_their_own_dates() {
+async fn imported_messages_are_listed_under_original_dates() {
     let sea = Sea::new().await;
     sea.say(&sea.ada, &sea.room, "live one").await;
     assert!(!sea.below("sitemap.xml").await.contains("2020"));
@@ -58,7 +58,7 @@ async fn imported_messages_stand_under_their_own_dates() {
 }
 
 #[tokio::test]
-async fn people_of_one_name_are_told_apart() {
+async fn duplicate_names_are_disambiguated() {
     let sea = Sea::new().await;
     let mut last = 0;
     for (name, display) in [("ana", "Ana"), ("ana2", "ana\u{200b}"), ("eve", "Ana (@ana)"), ("mal", "a member")] {
@@ -77,7 +77,7 @@ async fn people_of_one_name_are_told_apart() {
 }
 
 #[tokio::test]
-async fn the_ids_of_a_feed_do_not_depend_on_where_it_is_read() {
+async fn feed_ids_are_independent_of_origin() {
     let sea = Sea::new().await;
     sea.say(&sea.ada, &sea.room, "one").await;
     sea.say(&sea.ada, &sea.room, "two").await;
@@ -91,7 +91,7 @@ async fn the_ids_of_a_feed_do_not_depend_on_where_it_is_read() {
 }
 
 #[tokio::test]
-async fn each_page_is_in_a_sitemap_that_may_name_it() {
+async fn each_page_is_within_scope_of_its_sitemap() {
     let sea = Sea::new().await;
     sea.say(&sea.ada, &sea.room, "one").await;
     let (index, robots) = (sea.get("/sitemap.xml").await.text, sea.get("/robots.txt").await.text);
@@ -123,7 +123,7 @@ async fn headings_of_messages_skip_no_level() {
 }
 
 #[tokio::test]
-async fn a_nickname_is_shown_at_once_unless_its_member_is_unnamed() {
+async fn nickname_is_shown_at_once_unless_its_member_is_unnamed() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     sea.say(&bob, &sea.room, "hello").await;

@@ -52,7 +52,7 @@ async fn edited_out_words_leave_titles_addresses_and_sitemaps_at_once() {
 }
 
 #[tokio::test]
-async fn a_title_taken_from_a_message_reads_as_the_web_reads_the_message() {
+async fn derived_title_uses_public_form_of_message() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     let text = format!("<@{}> is **high** tide ||butler||", bob["user"]["id"].as_str().expect("an id"));
@@ -68,7 +68,7 @@ async fn a_title_taken_from_a_message_reads_as_the_web_reads_the_message() {
 }
 
 #[tokio::test]
-async fn a_title_of_an_earlier_release_shows_no_spoiler_and_a_chosen_one_stays() {
+async fn legacy_title_hides_spoilers_and_custom_title_stays() {
     let sea = Sea::new().await;
     for (text, edited, title) in [
         ("it was ||the butler||", None, "it was (spoiler)"),
@@ -92,7 +92,7 @@ async fn a_title_of_an_earlier_release_shows_no_spoiler_and_a_chosen_one_stays()
 }
 
 #[tokio::test]
-async fn a_spoiler_is_left_out_where_a_message_is_cut_and_in_feeds() {
+async fn spoilers_are_omitted_from_truncated_messages_and_feeds() {
     let sea = Sea::new().await;
     let long = sea.say(&sea.ada, &sea.room, &format!("So: ||{}end||", "butler ".repeat(600))).await;
     for part in ["", "2027-01-15", "feed.xml"] {
@@ -107,7 +107,7 @@ async fn a_spoiler_is_left_out_where_a_message_is_cut_and_in_feeds() {
 }
 
 #[tokio::test]
-async fn deleted_messages_make_room_for_those_beside_them() {
+async fn pages_fill_past_deleted_messages() {
     let sea = Sea::new().await;
     let first = sea.say(&sea.ada, &sea.room, "before the spam").await;
     let thread = sea.thread(first, &json!({"title": "Tides"})).await;
@@ -128,7 +128,7 @@ async fn deleted_messages_make_room_for_those_beside_them() {
 }
 
 #[tokio::test]
-async fn a_reply_to_a_deleted_message_has_no_link() {
+async fn reply_to_a_deleted_message_has_no_link() {
     let sea = Sea::new().await;
     let first = sea.say(&sea.ada, &sea.room, "Who has a rope?").await;
     let path = format!("/v1/rooms/{}/messages", sea.room);

@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_link_shows_its_community_where_everybody_may_know_it_and_never_a_room() {
+    async fn preview_shows_public_community_but_never_rooms() {
         let world = World::new().await;
         let ada = world.register("ada").await;
         let make = async |path: &str, body| world.request("POST", path).by(&ada).json(&body).await;

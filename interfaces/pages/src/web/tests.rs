@@ -47,7 +47,7 @@ async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], wanted: &str
 }
 
 #[tokio::test]
-async fn every_address_of_the_client_is_its_page_and_a_missing_file_is_missing() {
+async fn client_routes_serve_page_and_missing_files_404() {
     let routes = routes(Client::embedded(CLIENT)).await;
     for path in ["/", "/setup", "/reset", "/rooms/01k/17", "/invite/x7k2", "/a/view/of/later"] {
         let (status, cache, body) = ask(&routes, &format!("GET {path}"), &[], "cache-control").await;
@@ -62,7 +62,7 @@ async fn every_address_of_the_client_is_its_page_and_a_missing_file_is_missing()
 }
 
 #[tokio::test]
-async fn the_plain_page_stands_in_for_the_client_and_stays_beside_it() {
+async fn plain_page_is_fallback_and_always_available() {
     let is_plain = |body: &str| body.contains("/js/app.js");
     let with = routes(Client::embedded(CLIENT)).await;
     let without = routes(Client::embedded(&[])).await;
@@ -82,7 +82,7 @@ async fn the_plain_page_stands_in_for_the_client_and_stays_beside_it() {
 }
 
 #[tokio::test]
-async fn the_smallest_form_that_a_browser_takes_is_sent_once() {
+async fn smallest_accepted_encoding_is_sent_and_cached() {
     let routes = routes(Client::embedded(CLIENT)).await;
     for (accepted, coding, body) in [
         ("gzip, deflate, br, zstd", "br", "smallest"),

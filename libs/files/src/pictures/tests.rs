@@ -49,7 +49,7 @@ fn is_red(pixel: &Rgba<u8>) -> bool {
 }
 
 #[test]
-fn a_cleaned_picture_is_upright_and_says_nothing_about_its_origin() {
+fn cleaned_picture_is_upright_without_metadata() {
     for format in STILL {
         for (orientation, dimensions, red_corner) in
             [(1, (64, 32), (2, 2)), (6, (32, 64), (2, 2)), (8, (32, 64), (2, 60))]
@@ -67,7 +67,7 @@ fn a_cleaned_picture_is_upright_and_says_nothing_about_its_origin() {
 }
 
 #[test]
-fn a_variant_is_never_larger_than_its_picture_and_keeps_transparency() {
+fn variant_never_upscales_and_keeps_transparency() {
     for (from, expected) in [((400, 100), (160, 40)), ((1, 4_000), (1, 160)), ((20, 10), (20, 10))] {
         let mut png = Vec::new();
         let image = RgbaImage::from_pixel(from.0, from.1, Rgba([9, 9, 9, 0]));
@@ -81,7 +81,7 @@ fn a_variant_is_never_larger_than_its_picture_and_keeps_transparency() {
 }
 
 #[test]
-fn an_animation_keeps_its_frames_and_their_times() {
+fn animation_keeps_frames_and_durations() {
     let picture = open(ImageFormat::Gif, &moving_square(3, 40)).expect("a picture");
     let (webp, _) = picture.resized(Variant::Medium).expect("a variant");
     let frames = WebPDecoder::new(Cursor::new(webp)).expect("WebP").into_frames().collect_frames().expect("frames");
@@ -106,7 +106,7 @@ fn s15_limits_are_read_from_the_headers() {
 }
 
 #[test]
-fn a_photo_of_a_phone_is_within_the_limits() {
+fn phone_photo_is_within_limits() {
     let mut jpeg = photo(ImageFormat::Jpeg, 1);
     let frame = jpeg.windows(2).position(|marker| marker == [0xff, 0xc0]).expect("a frame");
     for (width, height, is_accepted) in
@@ -118,7 +118,7 @@ fn a_photo_of_a_phone_is_within_the_limits() {
 }
 
 #[test]
-fn a_picture_that_is_cut_off_is_refused_but_a_jpeg_needs_no_end_marker() {
+fn truncated_picture_is_refused_except_missing_jpeg_end_marker() {
     for format in STILL {
         let whole = open(format, &photo(format, 1)).and_then(Picture::cleaned).expect("a picture");
         let scan =
@@ -135,7 +135,7 @@ fn a_picture_that_is_cut_off_is_refused_but_a_jpeg_needs_no_end_marker() {
 
 proptest! {
     #[test]
-    fn stripping_survives_any_damage_and_is_complete_after_one_pass(
+    fn stripping_survives_corruption_and_is_idempotent(
         format in prop::sample::select(&[ImageFormat::Jpeg, ImageFormat::Png, ImageFormat::WebP, ImageFormat::Gif][..]),
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 0..6),
     ) {

@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_address_is_signed_with_the_keys_and_the_token_of_a_role() {
+    async fn url_is_signed_with_role_keys_and_token() {
         let sign = async |status| {
             with_role(status).await.sign_get("a", "inline", Timestamp(0), Duration::from_secs(60)).await
         };

@@ -69,7 +69,7 @@ mod tests {
 
     /// No request is made here.
     #[test]
-    fn only_a_source_that_the_environment_names_in_full_is_used() {
+    fn only_fully_configured_source_is_used() {
         let keys = |set: &[&str]| {
             let found = Credentials::of_environment(|name| set.contains(&name).then(|| "value".to_owned()));
             found.map(|found| found.0.into_iter().map(|(key, _)| key).collect::<Vec<_>>())

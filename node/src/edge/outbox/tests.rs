@@ -22,7 +22,7 @@ fn event(outbox: &mut Outbox, seq: u64) {
 }
 
 #[test]
-fn frames_leave_in_the_order_in_which_they_came() {
+fn frames_are_written_in_fifo_order() {
     let mut outbox = Outbox::new(Format::Json);
     event(&mut outbox, 1);
     outbox.push_reply(Frame::new(b"answer").wire(Format::Json).clone());
@@ -32,7 +32,7 @@ fn frames_leave_in_the_order_in_which_they_came() {
 }
 
 #[test]
-fn what_does_not_fit_becomes_one_gap_ahead_of_the_rooms_next_event() {
+fn overflow_becomes_one_gap_before_next_room_event() {
     let mut outbox = Outbox::new(Format::Json);
     let max = OUTBOX_FRAMES_MAX as u64;
     for seq in 1..=max + 10 {
@@ -51,7 +51,7 @@ fn what_does_not_fit_becomes_one_gap_ahead_of_the_rooms_next_event() {
 }
 
 #[test]
-fn a_gap_is_told_even_when_no_later_event_comes() {
+fn gap_is_sent_without_later_event() {
     let mut outbox = Outbox::new(Format::Json);
     for seq in 1..=OUTBOX_FRAMES_MAX as u64 + 1 {
         event(&mut outbox, seq);
@@ -77,7 +77,7 @@ fn partial_writes_lose_nothing() {
 }
 
 #[test]
-fn what_was_written_in_part_is_not_counted_any_more() {
+fn written_bytes_stop_counting_against_limit() {
     let mut outbox = Outbox::new(Format::Json);
     let large = Frame::new(&vec![b' '; 60_000]);
     for seq in 1..=4 {
@@ -92,7 +92,7 @@ fn what_was_written_in_part_is_not_counted_any_more() {
 }
 
 #[test]
-fn only_a_frame_that_was_begun_outlives_a_goodbye() {
+fn close_keeps_only_partly_written_frame() {
     let mut outbox = Outbox::new(Format::Json);
     event(&mut outbox, 1);
     event(&mut outbox, 2);
@@ -106,7 +106,7 @@ fn only_a_frame_that_was_begun_outlives_a_goodbye() {
 }
 
 #[test]
-fn answers_nobody_reads_clog_it_until_they_leave() {
+fn unread_replies_apply_backpressure_until_written() {
     let mut outbox = Outbox::new(Format::Json);
     let answer = Frame::new(&vec![b' '; OUTBOX_BYTES_MAX]).wire(Format::Json).clone();
     outbox.push_reply(answer.clone());
@@ -117,7 +117,7 @@ fn answers_nobody_reads_clog_it_until_they_leave() {
 }
 
 #[test]
-fn a_replay_does_not_count_against_live_events() {
+fn replay_does_not_count_against_live_events() {
     let mut outbox = Outbox::new(Format::Json);
     for seq in 1..=1_000 {
         outbox.push_event(ROOM, Seq(seq), &Frame::new(b"old"), Kind::Replay);
@@ -127,7 +127,7 @@ fn a_replay_does_not_count_against_live_events() {
 }
 
 #[test]
-fn replayed_events_have_bounds_of_their_own_beyond_which_they_become_a_gap() {
+fn replay_overflow_becomes_gap_at_separate_limit() {
     for (bytes, fit) in [(3, REPLAY_QUEUE_MAX as u64), (60_000, (REPLAY_BYTES_MAX / 60_000 + 1) as u64)] {
         let mut outbox = Outbox::new(Format::Json);
         let frame = Frame::new(&vec![b' '; bytes]);
@@ -142,7 +142,7 @@ fn replayed_events_have_bounds_of_their_own_beyond_which_they_become_a_gap() {
 }
 
 #[test]
-fn a_connection_that_stays_idle_holds_no_memory_for_what_may_wait() {
+fn idle_connection_frees_queue_memory() {
     let mut outbox = Outbox::new(Format::Json);
     (1..=OUTBOX_FRAMES_MAX as u64).for_each(|seq| event(&mut outbox, seq));
     assert!(outbox.waiting.capacity() >= OUTBOX_FRAMES_MAX);

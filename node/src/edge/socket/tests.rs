@@ -33,7 +33,7 @@ fn wire(events: &[(Seq, Arc<Frame>)]) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn a_run_of_events_longer_than_one_write_arrives_whole_and_in_order() {
+async fn batch_longer_than_one_write_arrives_in_order() {
     let (socket, mut reader) = pair().await;
     let events = run(0..150);
     socket.events(ROOM, &events);
@@ -44,7 +44,7 @@ async fn a_run_of_events_longer_than_one_write_arrives_whole_and_in_order() {
 }
 
 #[tokio::test]
-async fn what_a_full_socket_left_of_a_run_follows_once_it_has_room() {
+async fn batch_remainder_is_sent_when_socket_drains() {
     let (socket, mut reader) = pair().await;
     socket.stream().options().set_send_buffer_size(8 * 1024).expect("a smaller buffer");
     let mut sent = Vec::new();

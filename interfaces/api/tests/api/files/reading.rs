@@ -17,7 +17,7 @@ use super::PICTURE;
 use crate::rooms::{Lab, id_of};
 
 #[tokio::test]
-async fn s8_a_file_is_read_by_those_who_can_read_its_message_now() {
+async fn s8_file_access_follows_current_message_access() {
     let lab = Lab::new().await;
     let (eve, file) = (lab.world.register("eve").await, lab.upload(&lab.ada, "a.txt", b"hello").await);
     assert_eq!(lab.fetch(&lab.bob, &file).await.code(), "not_found");
@@ -42,7 +42,7 @@ async fn s8_a_file_is_read_by_those_who_can_read_its_message_now() {
 }
 
 #[tokio::test]
-async fn only_pictures_sound_and_video_are_shown_and_all_is_sandboxed() {
+async fn only_media_is_inline_and_all_files_are_sandboxed() {
     let lab = Lab::new().await;
     for (bytes, served, how) in [
         (PICTURE, "image/gif", "inline"),
@@ -88,7 +88,7 @@ async fn ranges_variants_and_previews_are_served() {
 }
 
 #[tokio::test]
-async fn a_cdn_gets_one_address_for_all_readers_which_lasts_at_most_a_minute() {
+async fn cdn_url_is_shared_and_expires_within_minute() {
     let settings = FileSettings { cdn_url: "https://cdn.example/".to_owned(), ..FileSettings::default() };
     let lab = Lab::in_world(World::with_files(settings).await).await;
     let file = lab.upload(&lab.bob, "a", PICTURE).await;
@@ -104,7 +104,7 @@ async fn a_cdn_gets_one_address_for_all_readers_which_lasts_at_most_a_minute() {
 }
 
 #[tokio::test]
-async fn a_published_room_shows_pictures_with_their_descriptions_to_anyone() {
+async fn published_room_shows_pictures_with_alt_text() {
     let lab = Lab::new().await;
     let file = lab.upload(&lab.bob, "a.gif", PICTURE).await;
     lab.done(&lab.bob, &format!("PATCH /v1/files/{file}"), json!({"description": "An \"owl\" <b>"})).await;
@@ -132,7 +132,7 @@ async fn a_published_room_shows_pictures_with_their_descriptions_to_anyone() {
 
 /// A player kept the address that it was redirected to, and could not seek once that had expired.
 #[tokio::test]
-async fn a_player_gets_an_address_that_still_works_after_an_hour() {
+async fn player_url_is_valid_after_one_hour() {
     let settings = FileSettings { cdn_url: "https://cdn.example/".to_owned(), ..FileSettings::default() };
     let lab = Lab::in_world(World::with_files(settings).await).await;
     let file = lab.upload(&lab.bob, "a.wav", b"RIFF\x24\0\0\0WAVEfmt \x10\0\0\0").await;

@@ -14,7 +14,7 @@ use crate::{moderated::id, rooms::Lab};
 const PART: usize = 8 << 20;
 
 #[tokio::test]
-async fn a_file_gets_its_type_from_its_content_and_cannot_be_used_before_that() {
+async fn file_is_unusable_until_type_is_detected() {
     let lab = Lab::new().await;
     let slot = lab.slot(&lab.bob, "../../owl.png", PICTURE.len()).await;
     let file = id(&slot);
@@ -40,7 +40,7 @@ async fn a_file_gets_its_type_from_its_content_and_cannot_be_used_before_that() 
 }
 
 #[tokio::test]
-async fn a_signed_request_takes_only_its_size_and_type_until_it_expires() {
+async fn signed_upload_enforces_size_type_and_expiry() {
     let lab = Lab::new().await;
     let (slot, other) = (lab.slot(&lab.bob, "a", 4).await, lab.slot(&lab.bob, "b", 4).await);
     assert_eq!(lab.put(&slot, b"abcde").await.code(), "too_large");
@@ -56,7 +56,7 @@ async fn a_signed_request_takes_only_its_size_and_type_until_it_expires() {
 }
 
 #[tokio::test]
-async fn a_large_upload_is_resumed_with_the_parts_that_are_missing() {
+async fn multipart_upload_resumes_with_missing_parts() {
     let lab = Lab::new().await;
     let bytes = [vec![1; PART], vec![2; 5]].concat();
     let slot = lab.slot(&lab.bob, "large", bytes.len()).await;
@@ -70,7 +70,7 @@ async fn a_large_upload_is_resumed_with_the_parts_that_are_missing() {
 }
 
 #[tokio::test]
-async fn work_that_a_crash_has_interrupted_goes_on_when_its_lease_ends() {
+async fn interrupted_processing_resumes_after_lease_expires() {
     for state in [FileState::Checking, FileState::Scanning, FileState::Processing] {
         let mut lab = Lab::new().await;
         let slot = lab.slot(&lab.bob, "notes", 5).await;
@@ -89,7 +89,7 @@ async fn work_that_a_crash_has_interrupted_goes_on_when_its_lease_ends() {
 }
 
 #[tokio::test]
-async fn s16_sizes_and_quotas_are_refused_before_any_byte_and_deleting_makes_room() {
+async fn s16_quotas_apply_before_upload_and_deletion_frees_space() {
     let limits = FileSettings {
         size_max: Size(10),
         user_quota: Size(16),

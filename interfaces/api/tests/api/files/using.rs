@@ -13,7 +13,7 @@ async fn sweep(lab: &Lab) -> u64 {
 }
 
 #[tokio::test]
-async fn a_community_decides_which_types_are_sent_and_by_whom() {
+async fn community_rules_restrict_file_types_and_senders() {
     let lab = Lab::new().await;
     let (text, picture) =
         (lab.upload(&lab.bob, "a.png", b"text").await, lab.upload(&lab.bob, "b.EXE", PICTURE).await);
@@ -34,7 +34,7 @@ async fn a_community_decides_which_types_are_sent_and_by_whom() {
 }
 
 #[tokio::test]
-async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
+async fn file_removal_event_updates_messages_and_forwards() {
     let lab = Lab::new().await;
     let file = lab.upload(&lab.bob, "plans.txt", b"plans").await;
     let (body, key) = (json!({"text": "look", "files": [file]}), "0190a0a0-0000-7000-8000-000000000001");
@@ -60,7 +60,7 @@ async fn a_removed_file_leaves_its_messages_and_their_forwards_by_an_event() {
 }
 
 #[tokio::test]
-async fn content_is_stored_once_and_goes_with_its_last_file() {
+async fn content_is_deduplicated_and_deleted_with_last_file() {
     let lab = Lab::new().await;
     let (sent, _unsent) = (lab.upload(&lab.bob, "a", b"same").await, lab.upload(&lab.ada, "b", b"same").await);
     lab.put(&lab.slot(&lab.bob, "abandoned", 1).await, b"x").await;
@@ -75,7 +75,7 @@ async fn content_is_stored_once_and_goes_with_its_last_file() {
 }
 
 #[tokio::test]
-async fn avatars_and_emoji_are_pictures_that_stay_while_they_are_shown() {
+async fn avatar_and_emoji_files_are_kept_while_in_use() {
     let lab = Lab::new().await;
     let text = lab.upload(&lab.ada, "a.png", b"text").await;
     let uses = [("PATCH /v1/users/@me", "avatar"), ("PATCH ~", "avatar"), ("POST ~/emoji", "image")];
@@ -100,7 +100,7 @@ async fn avatars_and_emoji_are_pictures_that_stay_while_they_are_shown() {
 }
 
 #[tokio::test]
-async fn a_rule_matches_the_type_that_it_names_or_is_refused() {
+async fn file_rule_must_match_its_named_type() {
     let lab = Lab::new().await;
     let rules = json!({"allowed": ["image/*", "text/csv", "application/xml"], "denied": ["application/json"]});
     lab.done(&lab.ada, "PUT ~/file-rules", rules).await;
@@ -119,7 +119,7 @@ async fn a_rule_matches_the_type_that_it_names_or_is_refused() {
 }
 
 #[tokio::test]
-async fn what_shows_a_picture_forgets_it_when_it_is_removed() {
+async fn picture_removal_clears_its_references() {
     let lab = Lab::new().await;
     for by_operator in [false, true] {
         let (own, shared) = (lab.upload(&lab.ada, "a", PICTURE).await, lab.upload(&lab.ada, "b", PICTURE).await);
@@ -159,7 +159,7 @@ async fn only_audio_becomes_a_voice_message() {
 }
 
 #[tokio::test]
-async fn the_file_of_a_moved_message_is_for_the_readers_of_its_new_room() {
+async fn file_access_follows_moved_message() {
     let lab = Lab::new().await;
     let (file, eve) = (lab.upload(&lab.bob, "notes.txt", b"words").await, lab.member("eve").await);
     let seq = lab.send_file(&lab.bob, &file).await.body["seq"].clone();

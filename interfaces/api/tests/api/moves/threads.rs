@@ -43,7 +43,7 @@ async fn assert_moved(lab: &Lab, from: &str, to: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_post_moves_to_another_forum_with_its_replies_answer_and_followers() {
+async fn moved_post_keeps_replies_answer_and_followers() {
     let lab = Lab::new().await;
     let (ada, bob, eve) = (&lab.ada, &lab.bob, lab.member("eve").await);
     let (help, bugs) = (forum(&lab, "help", &["bug", "old"]).await, forum(&lab, "bugs", &["bug"]).await);
@@ -67,7 +67,7 @@ async fn a_post_moves_to_another_forum_with_its_replies_answer_and_followers() {
 }
 
 #[tokio::test]
-async fn a_post_that_moves_into_a_thread_is_merged_into_it() {
+async fn post_moved_into_thread_is_merged() {
     let lab = Lab::new().await;
     let (help, thread) = (forum(&lab, "help", &["bug", "old"]).await, lab.thread(&lab.ada, "Crashes").await);
     answered_post(&lab, &help).await;
@@ -79,7 +79,7 @@ async fn a_post_that_moves_into_a_thread_is_merged_into_it() {
 }
 
 #[tokio::test]
-async fn the_move_of_a_post_is_finished_after_a_failure_at_any_of_its_commits() {
+async fn post_move_recovers_from_failure_at_any_commit() {
     let mut lab = Lab::new().await;
     // Two commits for each of the three messages, one that closes the old thread, and one that accepts the answer.
     for commits in 1..=8 {

@@ -14,7 +14,7 @@ async fn found(scene: &Scene, by: &Value, q: &str) -> usize {
 }
 
 #[tokio::test]
-async fn a_mention_is_found_by_the_name_that_its_person_has_now() {
+async fn mention_is_found_by_current_name() {
     let scene = Scene::new().await;
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     let (lab, general) = scene.community(&ada, "Lab").await;
@@ -31,7 +31,7 @@ async fn a_mention_is_found_by_the_name_that_its_person_has_now() {
 }
 
 #[tokio::test]
-async fn a_room_is_found_by_its_name_by_those_who_see_it() {
+async fn room_name_matches_only_for_its_viewers() {
     let scene = Scene::new().await;
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     let (lab, general) = scene.community(&ada, "Lab").await;
@@ -52,7 +52,7 @@ async fn a_room_is_found_by_its_name_by_those_who_see_it() {
 }
 
 #[tokio::test]
-async fn an_imported_message_is_dated_filtered_and_sorted_by_the_time_of_its_archive() {
+async fn imported_message_uses_original_time() {
     let scene = Scene::new().await;
     let ada = scene.world.owner("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;

@@ -3,7 +3,7 @@
 use super::*;
 
 #[tokio::test]
-async fn a_question_comes_with_its_accepted_answer_until_that_is_deleted() {
+async fn question_includes_accepted_answer_until_deleted() {
     let scene = Scene::new().await;
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     let (lab, _) = scene.community(&ada, "Lab").await;
@@ -30,7 +30,7 @@ async fn a_question_comes_with_its_accepted_answer_until_that_is_deleted() {
 }
 
 #[tokio::test]
-async fn a_moved_message_is_found_once_under_its_original_time() {
+async fn moved_message_is_found_once_under_its_original_time() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, general) = scene.community(&ada, "Lab").await;
@@ -52,7 +52,7 @@ async fn a_moved_message_is_found_once_under_its_original_time() {
 }
 
 #[tokio::test]
-async fn an_author_is_found_by_their_nickname() {
+async fn author_is_found_by_their_nickname() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, general) = scene.community(&ada, "Lab").await;

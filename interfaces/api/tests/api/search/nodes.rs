@@ -129,7 +129,7 @@ async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, servic
 }
 
 #[tokio::test]
-async fn a_lost_node_loses_no_message_and_a_part_that_is_missing_is_told() {
+async fn search_survives_lost_node_and_reports_missing_shards() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (community, _) = scene.community(&ada, "Lab").await;

@@ -171,7 +171,7 @@ impl Town {
 }
 
 #[tokio::test]
-async fn s10_nobody_finds_what_they_may_not_read() {
+async fn s10_search_returns_only_readable_messages() {
     for seed in 0..3 {
         let mut town = Town::new(seed).await;
         for _ in 0..LOOKS {

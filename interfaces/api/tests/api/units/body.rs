@@ -14,7 +14,7 @@ fn field<T: DeserializeOwned + std::fmt::Debug>(json: &str) -> Option<String> {
 }
 
 #[test]
-fn the_field_that_was_wrong_is_named() {
+fn decode_error_names_invalid_field() {
     let login = field::<Login>;
     assert_eq!(login(r#"{"name":"ada"}"#).as_deref(), Some("password"));
     assert_eq!(login(r#"{"name":7,"password":"x"}"#).as_deref(), Some("name"));
@@ -26,7 +26,7 @@ fn the_field_that_was_wrong_is_named() {
 }
 
 #[test]
-fn what_is_no_json_object_names_no_field() {
+fn malformed_json_is_bad_request() {
     for bad in ["", "{", "[]", "7", "null", "{}}", "\u{0}", r#"{"name":"\ud800"}"#] {
         let refused = decode::<Login>(bad.as_bytes()).expect_err(bad);
         assert_eq!(refused.code, ErrorCode::BadRequest, "{bad}");

@@ -4,7 +4,7 @@ use axum::http::{HeaderMap, HeaderValue, header};
 use hubbub_api::extract::cookies::{ACCESS_COOKIE, REFRESH_COOKIE, cookie, write};
 
 #[test]
-fn a_cookie_is_found_among_others() {
+fn cookie_is_found_among_others() {
     let mut headers = HeaderMap::new();
     headers.append(header::COOKIE, HeaderValue::from_static("a=1; hubbub_access=t.o.k"));
     headers.append(header::COOKIE, HeaderValue::from_static("hubbub_refresh=r"));
@@ -14,7 +14,7 @@ fn a_cookie_is_found_among_others() {
 }
 
 #[test]
-fn cookies_are_kept_from_scripts_and_other_sites() {
+fn cookies_are_http_only_and_same_site() {
     let mut headers = HeaderMap::new();
     write(&mut headers, ("t", 900), ("r", 1_000), true);
     let cookies: Vec<_> = headers.get_all(header::SET_COOKIE).iter().collect();

@@ -6,7 +6,7 @@ use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_storage::StoreError;
 
 #[test]
-fn every_code_has_a_status_of_its_kind() {
+fn every_error_code_maps_to_its_http_status() {
     for code in ErrorCode::ALL {
         let error = ApiError::from(Refusal::new(*code, "no"));
         let response = error.into_response();
@@ -16,14 +16,14 @@ fn every_code_has_a_status_of_its_kind() {
 }
 
 #[test]
-fn a_wait_is_told_in_whole_seconds() {
+fn retry_after_rounds_up_to_seconds() {
     let refusal = Refusal::new(ErrorCode::SlowMode, "wait").after_ms(1_001);
     let response = ApiError::from(refusal).into_response();
     assert_eq!(response.headers()[header::RETRY_AFTER], "2");
 }
 
 #[test]
-fn a_taken_name_is_a_conflict_and_a_lost_store_is_temporary() {
+fn store_errors_map_to_conflict_or_unavailable() {
     let taken = ApiError::from(StoreError::Taken { what: "the name" });
     assert_eq!(taken.refusal().code, ErrorCode::Conflict);
     let lost = StoreError::Read { what: "a user", source: "secret detail".into() };

@@ -19,7 +19,7 @@ fn report(seconds: u64, rooms: Vec<Counted>) -> HotReport {
 }
 
 #[test]
-fn a_room_that_several_nodes_have_followers_of_is_told_once() {
+fn room_costs_are_summed_across_nodes() {
     let told = [
         (NodeId(1), report(10, vec![counted(7, 1_000, 50), counted(8, 900, 200)])),
         (NodeId(2), report(20, vec![counted(7, 1_000, 50)])),
@@ -35,7 +35,7 @@ fn a_room_that_several_nodes_have_followers_of_is_told_once() {
 }
 
 #[test]
-fn a_node_that_has_just_begun_tells_no_rates_it_cannot_know() {
+fn zero_period_counts_as_one_second() {
     let told = [(NodeId(1), HotReport { period: Duration::ZERO, ..report(0, vec![counted(7, 10, 1)]) })];
     assert_eq!(combine(HotBy::Bytes, &told).0.bytes_per_s, 1_000.0);
 }

@@ -4,7 +4,7 @@ use axum::http::Uri;
 use hubbub_api::extract::path::{plain, plain_uri};
 
 #[test]
-fn only_what_may_stand_for_itself_is_taken_out_of_its_escape() {
+fn only_safe_characters_are_percent_decoded() {
     let cases = [
         ("/v1/users/%40me", "/v1/users/@me"),
         ("/v1/%75sers/@m%65", "/v1/users/@me"),

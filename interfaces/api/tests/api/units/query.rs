@@ -4,7 +4,7 @@ use hubbub_api::extract::query::{PageQuery, decode, page, paginate, paginate_by_
 use hubbub_protocol::ids::{Seq, UserId};
 
 #[test]
-fn a_limit_out_of_range_is_refused_by_name() {
+fn invalid_limit_error_names_field() {
     for good in ["", "limit=1", "limit=100&other=7"] {
         let query: PageQuery = decode(good).expect(good);
         assert!(query.limit().is_ok(), "{good}");
@@ -24,7 +24,7 @@ fn a_limit_out_of_range_is_refused_by_name() {
 }
 
 #[test]
-fn a_cursor_is_one_that_a_page_gave() {
+fn malformed_cursor_is_refused() {
     let query: PageQuery = decode("cursor=0000000000007").expect("a query");
     assert_eq!(query.after(), Ok(Some(UserId::from_raw(7))));
     let query: PageQuery = decode("cursor=elsewhere").expect("a query");
@@ -33,7 +33,7 @@ fn a_cursor_is_one_that_a_page_gave() {
 }
 
 #[test]
-fn pages_of_a_list_in_memory_join_up() {
+fn in_memory_pagination_survives_removed_entries() {
     let query = |cursor: Option<String>| PageQuery { limit: Some(2), cursor };
     let by_arrival = |items: &[u64], cursor: Option<&str>| {
         let page = paginate_by_arrival(items.to_vec(), &query(cursor.map(str::to_owned)), |item| *item);
@@ -50,7 +50,7 @@ fn pages_of_a_list_in_memory_join_up() {
 }
 
 #[test]
-fn a_page_tells_where_the_next_begins() {
+fn only_last_page_lacks_next_cursor() {
     let full = page(vec![Seq(1), Seq(2), Seq(3)], 2, |seq| *seq);
     assert_eq!(full.items, [Seq(1), Seq(2)]);
     assert_eq!(full.next.as_deref(), Some("2"));

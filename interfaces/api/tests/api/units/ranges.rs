@@ -4,7 +4,7 @@ use hubbub_api::files::downloads::byte_range;
 use proptest::prelude::*;
 
 #[test]
-fn ranges_are_read_as_the_standard_says() {
+fn range_header_follows_rfc_9110() {
     for (header, expected) in [
         ("bytes=0-0", Some(0..1)),
         ("bytes=2-", Some(2..10)),
@@ -23,7 +23,7 @@ fn ranges_are_read_as_the_standard_says() {
 
 proptest! {
     #[test]
-    fn a_range_never_leaves_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", size in 0..100_u64) {
+    fn range_stays_within_file_size(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", size in 0..100_u64) {
         prop_assert!(byte_range(&header, size).is_none_or(|range| range.start <= range.end && range.end <= size));
     }
 }

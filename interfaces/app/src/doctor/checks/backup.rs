@@ -42,7 +42,7 @@ mod tests {
     use crate::doctor::State;
 
     #[test]
-    fn a_backup_that_is_missing_or_failed_is_told() {
+    fn missing_or_failed_backup_is_reported() {
         let last = Some(LastBackup { cut: Timestamp(0), file: String::new(), bytes: 1, node: NodeId(1) });
         let well = BackupStatus { scheduled: true, last, due: Some(Timestamp(0)), ..BackupStatus::default() };
         assert_eq!(check(&well).state, State::Ok);

@@ -47,7 +47,7 @@ mod tests {
     }
 
     #[test]
-    fn a_redis_that_does_not_answer_is_no_more_than_a_warning() {
+    fn unreachable_redis_is_only_warning() {
         let said = found(Err("connection refused".to_owned()), State::Warning);
         for part in ["redis://cache:6379/0", "connection refused", "works without it", "redis.url"] {
             assert!(said.contains(part), "{part}: {said}");
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn without_one_nothing_is_said_of_it() {
+    fn unconfigured_cache_has_no_finding() {
         assert!(Report::of(&alone()).findings.iter().all(|finding| finding.check != "redis"));
     }
 }

@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn members_whose_clocks_are_surely_apart_are_named_the_worst_first() {
+    fn skewed_clocks_are_listed_worst_first() {
         assert!(
             only(&with([Some((250, 0)), Some((-300, 50)), None]), "clocks", State::Ok).contains("2 other members")
         );

@@ -35,14 +35,14 @@ mod tests {
     use crate::doctor::finding::State;
 
     #[test]
-    fn a_rollback_is_reported_with_its_loss_for_a_day() {
+    fn rollback_and_its_loss_are_reported_for_one_day() {
         let noticed = Rollback { at: Timestamp(0), lost: 3, whole_at: None };
         assert!(rollback(noticed, Timestamp(1_000)).is_some_and(|finding| finding.found.contains("at least 3")));
         assert_eq!(rollback(noticed, Timestamp(25 * 3_600_000)), None);
     }
 
     #[test]
-    fn a_region_is_well_only_while_its_standby_answers_and_follows() {
+    fn region_is_healthy_only_while_standby_replicates() {
         let well = Lag { is_standby: true, events: Some(2), seconds: Some(1) };
         assert_eq!(region(well).state, State::Ok);
         for unwell in [Lag { is_standby: false, ..well }, Lag { seconds: Some(31), ..well }, Lag::default()] {

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_is_told_by_how_long_it_is_still_good() {
+    fn certificate_severity_follows_remaining_validity() {
         // Seven days in all; renewed after 112 hours.
         only(&with(Some(valid(-112, 56))), "certificate", State::Ok);
         only(&with(Some(valid(-126, 42))), "certificate", State::Ok);
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_that_ended_has_not_begun_or_cannot_be_read_is_a_fault() {
+    fn expired_future_or_unreadable_certificate_is_fault() {
         let said = only(&with(Some(valid(-200, -3))), "certificate", State::Fault);
         assert!(said.contains("expired 3 h ago") && said.contains("hubbub join"), "{said}");
         assert!(only(&with(Some(valid(5, 168))), "certificate", State::Fault).contains("set the clock"));
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_root_that_lasts_longest_is_told_by_how_long_it_is_still_good() {
+    fn root_severity_follows_latest_expiry() {
         let with = |ends: &[i64]| {
             let roots = ends.iter().map(|days| valid(-1, days * 24)).collect();
             check(&IdentityFacts { certificate: Some(valid(-1, 160)), roots }, NOW)

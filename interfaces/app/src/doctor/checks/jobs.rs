@@ -61,7 +61,7 @@ mod tests {
     use crate::doctor::State;
 
     #[test]
-    fn a_kind_that_fails_is_late_or_has_given_up_is_named() {
+    fn failing_late_or_abandoned_job_kind_is_reported() {
         let well =
             KindStatus { kind: "mail".to_owned(), shape: Some(Shape::Queue), waiting: 2, ..KindStatus::default() };
         assert_eq!(check(&Ok(vec![well.clone()]))[0].state, State::Ok);

@@ -94,7 +94,7 @@ mod tests {
     use crate::doctor::State;
 
     #[test]
-    fn a_node_that_does_not_run_is_told() {
+    fn stopped_node_is_reported() {
         let mut facts = alone();
         facts.running = false;
         let said = only(&check(&facts), "node", State::Warning);
@@ -102,14 +102,14 @@ mod tests {
     }
 
     #[test]
-    fn a_data_directory_that_cannot_be_used_is_a_fault() {
+    fn unusable_data_directory_is_fault() {
         let mut facts = alone();
         facts.data_fault = Some("it is in use by process 7".to_owned());
         assert!(only(&check(&facts), "data", State::Fault).contains("process 7"));
     }
 
     #[test]
-    fn scarce_room_is_a_warning_and_none_a_fault() {
+    fn low_disk_warns_and_full_disk_is_fault() {
         let disk = |free_bytes| {
             let facts = Facts { disk: Some(DiskFacts { free_bytes, space_min_bytes: 64 << 20 }), ..alone() };
             check(&facts)
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn open_files_that_do_not_suffice_for_the_connections_are_told() {
+    fn low_open_file_limit_is_reported() {
         let files = |may_open, wanted| check(&Facts { files: FileFacts { may_open, wanted }, ..alone() });
         only(&files(None, Connections::Auto), "open_files", State::Ok);
         only(&files(Some(FILES_FEW), Connections::Auto), "open_files", State::Ok);
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn small_udp_buffers_are_told_with_the_command_that_raises_them() {
+    fn small_udp_buffers_are_reported_with_remedy() {
         let mut facts = member();
         let buffers = SocketFacts { receive_bytes_max: 212_992, send_bytes_max: 8 << 20, wanted_bytes: 8 << 20 };
         facts.sockets = Some(buffers);

@@ -36,7 +36,7 @@ mod tests {
     use crate::doctor::{Facts, State};
 
     #[test]
-    fn a_proxy_that_hides_everybody_is_told_with_the_setting() {
+    fn proxy_hiding_client_addresses_is_reported_with_setting() {
         let shared_address = |trusted| Some(SharedAddress { address: [10, 0, 0, 5].into(), trusted });
         let judged = |shared_address| check(&Facts { shared_address, ..alone() });
         let said = only(&judged(shared_address(false)), "proxies", State::Warning);

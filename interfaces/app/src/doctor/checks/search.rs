@@ -21,7 +21,7 @@ mod tests {
     use crate::doctor::{State, checks::samples::only};
 
     #[test]
-    fn an_index_that_takes_nothing_in_is_a_warning_and_one_that_is_made_is_none() {
+    fn stalled_index_warns_but_building_index_does_not() {
         let mut status = SearchStatus {
             state: SearchState::CatchingUp,
             documents: 250,

@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_does_not_answer_is_a_fault_and_one_that_was_never_made_is_none() {
+    fn unreachable_store_is_fault_but_absent_store_is_not() {
         let away = StoreFacts::Unreachable("connection refused".to_owned());
         let said = only(&check(&away, false), "store", State::Fault);
         assert!(said.contains("connection refused") && said.contains("store.url"), "{said}");
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_reads_are_told_by_how_slow_they_are() {
+    fn read_severity_follows_latency() {
         let read = |ms| of(ReachedStore { read: Some(Duration::from_millis(ms)), ..postgres() });
         only(&read(49), "store", State::Ok);
         assert!(only(&read(50), "store", State::Warning).contains("50 ms"));
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_and_failed_writes_are_told() {
+    fn slow_and_failed_writes_are_reported() {
         let write = |wrote| of(ReachedStore { write: Some(wrote), ..sqlite() });
         only(&write(Ok(Duration::from_millis(99))), "store_writes", State::Ok);
         only(&write(Ok(Duration::from_millis(100))), "store_writes", State::Warning);
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn clocks_apart_are_told_as_far_as_they_are_surely_apart() {
+    fn clock_skew_excludes_measurement_error() {
         let clock = |ahead_ms, unsure_ms| {
             of(ReachedStore { ahead: Some(ClockFacts { ahead_ms, unsure_ms }), ..postgres() })
         };
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_crash_may_take_is_told() {
+    fn weak_durability_is_reported() {
         let with = |fsync, full_page_writes, synchronous_commit: &str, standbys: &str| {
             let durability = Durability::Postgres {
                 fsync,
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn an_embedded_store_that_does_not_sync_and_one_in_memory_are_faults() {
+    fn unsynced_and_in_memory_stores_are_faults() {
         let with = |durability| of(ReachedStore { info: StoreInfo { durability, ..sqlite().info }, ..sqlite() });
         let sqlite = |synchronous| Durability::Sqlite { synchronous, journal: "wal".to_owned() };
         assert!(only(&with(sqlite(2)), "durability", State::Ok).contains("only copy"));
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_schema_of_another_version_is_told() {
+    fn schema_version_mismatch_is_reported() {
         let with = |schema| of(ReachedStore { info: StoreInfo { schema, ..sqlite().info }, ..sqlite() });
         only(&with(3), "schema", State::Ok);
         assert!(only(&with(2), "schema", State::Warning).contains("upgraded to 3"));

@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_else_reads_a_store_that_is_tried_out_and_none_is_left() {
+    fn scratch_store_is_private_and_cleaned_up() {
         let parent = tempfile::tempdir().expect("a temporary folder");
         let abandoned = parent.path().join("hubbub-verify-x");
         fs::create_dir(&abandoned).expect("a writable folder");

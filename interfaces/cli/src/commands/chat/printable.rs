@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobodys_text_looks_like_another_message_or_changes_the_terminal() {
+    fn text_cannot_spoof_messages_or_control_terminal() {
         assert_eq!(printable("plain, é 🎉"), "plain, é 🎉");
         assert_eq!(printable("a\r\n7 ada: b\u{1b}[2J\u{9b}31m"), "a\n    7 ada: b[2J31m");
     }

@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn a_room_is_found_by_the_names_that_people_have_for_it() {
+    fn room_is_found_by_any_name_form() {
         let rooms =
             [room(1, "Lab", "general"), room(2, "Lab", "Help"), room(3, "Sea", "general"), room(4, "Sea", "help")];
         for (text, id) in
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn an_ambiguous_name_is_answered_with_the_choices() {
+    fn ambiguous_name_lists_choices() {
         let rooms = [room(1, "Lab", "general"), room(2, "Sea", "general"), room(3, "Sea", "general")];
         let refused = choose(&rooms, "#general").expect_err("three");
         assert_eq!(refused.exit_code(), 2);

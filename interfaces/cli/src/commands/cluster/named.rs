@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_called_by_its_name_or_its_number() {
+    fn node_is_found_by_name_or_number() {
         let names = ["berlin", "paris", "n1"];
         for (text, node) in [("berlin", 1), ("Paris", 2), ("2", 2), ("n2", 2), ("n1", 3), ("3", 3), (" 3", 3)] {
             assert_eq!(found(names, text), Ok(node), "{text}");
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_means_two_nodes_is_answered_with_both() {
+    fn ambiguous_node_name_lists_both() {
         let (exit, said) = found(["2", "paris", "rome"], "2").expect_err("two");
         assert_eq!(exit, 2);
         assert!(said.contains("node 1") && said.contains("node 2 `paris`"), "{said}");

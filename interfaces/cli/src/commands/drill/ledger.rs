@@ -143,13 +143,13 @@ mod tests {
     }
 
     #[test]
-    fn a_message_without_an_acknowledgement_may_be_stored_or_not() {
+    fn unacknowledged_message_may_be_absent() {
         assert_eq!(found(|_| {}), "");
         assert_eq!(found(|log| log.truncate(3)), "");
     }
 
     #[test]
-    fn every_change_of_a_log_is_found() {
+    fn every_log_alteration_is_detected() {
         assert!(found(|log| drop(log.remove(0))).ends_with("is missing"));
         assert!(found(|log| log.truncate(2)).ends_with("all after it"));
         assert!(found(|log| log.swap(0, 1)).contains("out of order"));
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_has_one_seq_and_a_seq_has_one_key() {
+    fn keys_and_seqs_map_one_to_one() {
         let (mut ledger, _) = talk();
         assert_eq!(ledger.acknowledged(key(1), 1), None);
         assert!(matches!(ledger.acknowledged(key(1), 9), Some((Check::Retries, _))));
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_delivered_must_be_stored() {
+    fn delivered_message_must_be_stored() {
         let (mut ledger, log) = talk();
         assert_eq!(ledger.delivered(&log[3]), None);
         assert_eq!(ledger.compare(ROOM, &log[..3]).len(), 1);

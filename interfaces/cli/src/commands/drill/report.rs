@@ -249,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn neither_a_finding_nor_an_early_end_is_a_pass() {
+    fn finding_or_early_end_prevents_pass() {
         let findings = Findings::default();
         findings.pass(Check::Files, "fine".to_owned());
         assert!(findings.report(true).passed && !findings.report(false).passed);
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn waits_that_overlap_are_one_pause() {
+    fn overlapping_waits_merge_into_one_pause() {
         let (findings, ms) = (Findings::default(), Duration::from_millis);
         assert_eq!(findings.waited(ms(0), ms(20)), None);
         assert_eq!(findings.waited(ms(1_000), ms(2_000)), Some(ms(2_000)));

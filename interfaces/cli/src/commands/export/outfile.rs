@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_file_is_replaced_when_the_new_one_is_whole_and_keeps_its_mode() {
+    async fn file_is_replaced_atomically_and_keeps_mode() {
         let folder = folder();
         let path = folder.path().join("a");
         fs::write(&path, "old").expect("written");
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_link_stays_and_what_it_names_is_written() {
+    async fn symlink_is_kept_and_target_written() {
         let folder = folder();
         let at = |name: &str| folder.path().join(name);
         fs::write(at("real"), "old").expect("written");
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_second_name_of_a_file_goes_on_naming_it() {
+    async fn hard_link_is_preserved() {
         let folder = folder();
         let (one, other) = (folder.path().join("one"), folder.path().join("other"));
         fs::write(&one, "old and long").expect("written");
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_file_that_the_caller_has_open_is_written_on() {
+    async fn open_descriptor_is_appended_to() {
         let folder = folder();
         let path = folder.path().join("log");
         let mut open = File::create(&path).expect("a file");
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_pipe_is_written_to() {
+    async fn pipe_is_written_to() {
         let folder = folder();
         let path = folder.path().join("pipe");
         let mode = rustix::fs::Mode::from_raw_mode(0o600);
@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_pipe_that_nobody_reads_is_given_up() {
+    async fn pipe_without_reader_times_out() {
         let folder = folder();
         let path = folder.path().join("pipe");
         let mode = rustix::fs::Mode::from_raw_mode(0o600);
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_folder_is_no_file() {
+    async fn folder_is_refused() {
         let refused = write(folder().path(), "x").await.expect_err("a folder");
         assert_eq!(refused.exit_code(), 2);
         let refused = write(&folder().path().join("no/file"), "x").await.expect_err("no such folder");

@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn reports_are_followed_to_the_last_however_they_are_cut() {
+    async fn reports_are_parsed_across_any_chunking() {
         let progress = Progress { lines: 2_000, ..Progress::default() };
         let mut text = Vec::new();
         let done = Progress { lines: 3_000, ..progress.clone() };

@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn on_other_machines_the_next_node_needs_the_store_a_token_and_a_seed_that_leads_here() {
+    fn remote_join_command_has_store_token_and_seed() {
         let config = config("postgres://ada:s3cret@db.internal:5432/chat?sslmode=verify-full");
         let text = next(&config, usual(), "chat-1.internal:7400");
         let wanted = [
@@ -230,14 +230,14 @@ mod tests {
     }
 
     #[test]
-    fn a_database_on_this_machine_is_named_as_the_others_reach_it() {
+    fn local_database_url_uses_reachable_host() {
         let text = next(&config("postgres://ada@localhost/chat"), usual(), "chat-1.internal:7400");
         assert!(text.contains("'postgres://ada@chat-1.internal/chat'") && text.contains("pg_hba.conf"), "{text}");
         assert!(!text.contains("PASSWORD"), "{text}");
     }
 
     #[test]
-    fn on_one_machine_no_two_nodes_share_a_directory_or_a_port() {
+    fn local_nodes_get_distinct_directories_and_ports() {
         let config = config("postgres://ada@127.0.0.1/chat");
         let paths = NodePaths { data_dir: Path::new("/srv/my chat"), file: Some(Path::new("hubbub.toml")) };
         let text = NewCluster { paths, config: &config, address: "127.0.0.1:7400", token: "hub1.abc" }
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_started_on_ports_that_no_other_has() {
+    fn serve_command_uses_free_ports() {
         let config = config("postgres://ada@127.0.0.1/chat");
         let taken = |address: SocketAddr| !(8080..8083).contains(&address.port());
         assert_eq!(

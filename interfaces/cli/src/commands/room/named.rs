@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_of_several_rooms_is_answered_with_all_of_them() {
+    fn ambiguous_room_name_lists_all_matches() {
         let room = |id, community: &str| NamedRoom {
             room: RoomId::from_raw(id),
             name: "general".to_owned(),

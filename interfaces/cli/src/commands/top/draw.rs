@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_screen_shows_nodes_hot_rooms_and_keys() {
+    fn screen_shows_nodes_hot_rooms_and_keys() {
         let mut view = view();
         view.marked = 1;
         let (lines, terminal) = drawn(&view, 112, 16);
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_screen_of_any_size_is_drawn_on() {
+    fn any_screen_size_renders() {
         let mut view = view();
         for (width, height) in [(1, 1), (20, 3), (40, 6), (80, 8), (300, 100)] {
             let (lines, _) = drawn(&view, width, height);
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn before_the_first_look_and_after_one_that_failed_it_says_so() {
+    fn screen_shows_pending_and_failed_samples() {
         let mut view = View::new(HotBy::Bytes, "1s".to_owned());
         assert_eq!(drawn(&view, 40, 4).0[0], "loading …");
         view.update(Err("no node runs there".to_owned()));

@@ -245,7 +245,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_rate_is_the_difference_of_two_counts_by_the_nodes_own_clock() {
+    fn rate_uses_counter_delta_and_node_clock() {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
         let wanted = Rates { events_per_s: 250.0, deliveries_per_s: 80_000.0, cpu_ms_per_s: 800.0 };
         assert_eq!((picture.nodes[0].rates, picture.rates), (Some(wanted), Some(wanted)));
@@ -256,7 +256,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn there_are_no_rates_of_one_look_nor_of_a_node_that_began_anew() {
+    fn single_sample_or_restart_yields_no_rates() {
         assert_eq!(Picture::of(None, &sample(1_000, 100, 5_000)).rates, None);
         assert_eq!(Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 7, 9)).rates, None);
         let same = sample(1_000, 100, 5_000);
@@ -264,7 +264,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_node_that_is_alone_is_a_picture_too() {
+    fn standalone_node_is_shown() {
         let alone = |at, appended| Sample { cluster: None, ..sample(at, appended, 0) };
         let picture = Picture::of(Some(&alone(0, 0)), &alone(1_000, 10));
         assert_eq!((picture.cluster, picture.shards, picture.moving), (None, 128, 0));

@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mark_stays_among_the_rooms() {
+    fn selection_stays_within_room_list() {
         let mut view = view();
         for (code, wanted) in [
             (KeyCode::Up, 0),
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_compares_rooms_by_something_else_and_looks_at_once() {
+    fn sort_key_changes_measure_and_resamples() {
         let mut view = view();
         view.marked = 2;
         for (key, by) in [('d', HotBy::Deliveries), ('b', HotBy::Bytes), ('c', HotBy::Cpu)] {
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn three_keys_end_it() {
+    fn three_keys_quit() {
         let mut view = view();
         assert_eq!(press(&mut view, KeyCode::Char('q')), Step::Quit);
         assert_eq!(press(&mut view, KeyCode::Esc), Step::Quit);
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_look_that_fails_leaves_the_last_picture_standing() {
+    fn failed_sample_keeps_last_picture() {
         let mut view = view();
         view.update(Err("the node has gone".to_owned()));
         assert!(view.picture.is_some());

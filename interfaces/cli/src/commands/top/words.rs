@@ -157,7 +157,7 @@ mod tests {
     use crate::commands::top::picture::tests::sample;
 
     #[test]
-    fn figures_are_written_as_people_read_them() {
+    fn numbers_are_human_readable() {
         let numbers = [0.0, 0.04, 2.5, 99.6, 9_999.0, 12_345.0, 82_000.0, 12_345_678.0, 2e10];
         let wanted = ["0", "0.0", "2.5", "100", "9999", "12.3k", "82.0k", "12.3M", "20.0G"];
         assert_eq!(numbers.map(number), wanted);
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_can_be_read_without_a_terminal() {
+    fn picture_renders_as_plain_text() {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
         let page = page(&picture);
         let wanted = "\

@@ -19,7 +19,7 @@ fn was_off(node: &TestNode, founder: &Member) {
 const DAY: Duration = Duration::from_hours(24);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_was_off_too_long_is_told_to_join_again_and_keeps_its_number() {
+async fn expired_node_must_rejoin_and_keeps_its_number() {
     let ada = TestNode::member();
     let bob = ada.same_database();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
@@ -56,7 +56,7 @@ async fn a_node_that_was_off_too_long_is_told_to_join_again_and_keeps_its_number
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_voter_that_was_off_too_long_signs_its_own_certificate() {
+async fn expired_voter_signs_own_certificate() {
     let ada = TestNode::member();
     ada.run(&["init"]).await.expect("an empty database");
     let first = ada.serve().await;

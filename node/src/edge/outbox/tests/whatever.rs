@@ -212,7 +212,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, max_shrink_iters: 300, ..ProptestConfig::with_cases(48) })]
 
     #[test]
-    fn the_client_gets_all_it_is_owed_in_order_and_a_gap_for_what_was_left_out(steps in any_steps()) {
+    fn frames_arrive_in_order_with_gaps_for_drops(steps in any_steps()) {
         let outbox = Outbox::new(Format::Json);
         let (newest, covered) = ([0; ROOMS], [0; ROOMS]);
         let mut trial = Trial { outbox, taken: vec![], come: 0, waiting: [(0, 0); 3], part: vec![], newest, covered };

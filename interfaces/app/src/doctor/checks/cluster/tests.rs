@@ -16,7 +16,7 @@ fn with(spoil: impl FnOnce(&mut ClusterFacts)) -> Vec<Finding> {
 }
 
 #[test]
-fn a_node_is_told_how_it_stands_among_the_members() {
+fn own_membership_state_is_reported() {
     only(&with(|_| {}), "membership", State::Ok);
     assert!(only(&with(|facts| facts.superseded = true), "membership", State::Fault).contains("removed"));
     only(&with(|facts| facts.members.retain(|member| member.node != facts.me)), "membership", State::Warning);
@@ -33,7 +33,7 @@ fn a_node_is_told_how_it_stands_among_the_members() {
 }
 
 #[test]
-fn a_node_that_was_removed_is_told_that_alone() {
+fn removed_node_gets_single_finding() {
     let findings = with(|facts| {
         facts.removed = true;
         facts.superseded = true;
@@ -46,7 +46,7 @@ fn a_node_that_was_removed_is_told_that_alone() {
 }
 
 #[test]
-fn a_node_that_cannot_begin_is_told_whom_it_waits_for() {
+fn blocked_start_names_awaited_nodes() {
     let findings = with(|facts| {
         facts.starting = true;
         facts.coasting = true;
@@ -58,7 +58,7 @@ fn a_node_that_cannot_begin_is_told_whom_it_waits_for() {
 }
 
 #[test]
-fn a_node_without_word_from_a_leader_is_told() {
+fn lost_leader_contact_is_reported() {
     only(&with(|facts| facts.leader = None), "leader", State::Warning);
     only(&with(|facts| facts.coasting = true), "leader", State::Fault);
     let started = with(|facts| (facts.coasting, facts.confirmed) = (true, false));
@@ -66,7 +66,7 @@ fn a_node_without_word_from_a_leader_is_told() {
 }
 
 #[test]
-fn it_is_told_how_many_voters_may_fail() {
+fn voter_fault_tolerance_is_reported() {
     assert!(only(&with(|_| {}), "voters", State::Ok).contains("1 can fail"));
     let said = only(&with(|facts| facts.members[1].linked = false), "voters", State::Warning);
     assert!(said.contains("no failure can be tolerated") && said.contains("node 2 `chat-2`"), "{said}");
@@ -80,7 +80,7 @@ fn it_is_told_how_many_voters_may_fail() {
 }
 
 #[test]
-fn too_few_an_even_number_changing_and_unknown_voters_are_warnings() {
+fn few_even_changing_or_unknown_voters_warn() {
     let voters = |count: usize| {
         with(|facts| {
             for (at, member) in facts.members.iter_mut().enumerate() {
@@ -103,7 +103,7 @@ fn too_few_an_even_number_changing_and_unknown_voters_are_warnings() {
 }
 
 #[test]
-fn a_vote_is_promised_only_to_nodes_that_will_get_one() {
+fn only_eligible_nodes_are_promised_votes() {
     let two = with(|facts| {
         facts.members.truncate(2);
         facts.members[1].votes = false;
@@ -119,7 +119,7 @@ fn a_vote_is_promised_only_to_nodes_that_will_get_one() {
 }
 
 #[test]
-fn members_that_are_away_are_named_up_to_a_bound() {
+fn absent_members_are_listed_up_to_limit() {
     let said = only(&with(|facts| facts.members[3].state = MemberState::Down), "members", State::Warning);
     assert!(said.contains("node 4 `chat-4` is down") && said.contains("node remove"), "{said}");
     let said = only(&with(|facts| facts.members[3].state = MemberState::Joining), "members", State::Warning);
@@ -135,7 +135,7 @@ fn members_that_are_away_are_named_up_to_a_bound() {
 }
 
 #[test]
-fn a_missing_link_is_told_with_its_fault_and_none_at_all_is_a_fault() {
+fn missing_link_is_reported_and_isolation_is_fault() {
     let one = with(|facts| {
         facts.members[3].linked = false;
         facts.members[3].fault = Some("nothing answers at 192.0.2.4:7400".to_owned());
@@ -155,7 +155,7 @@ fn a_missing_link_is_told_with_its_fault_and_none_at_all_is_a_fault() {
 }
 
 #[test]
-fn a_member_that_says_it_is_on_loopback_is_told_where_there_are_other_machines() {
+fn loopback_address_is_reported_in_multi_host_cluster() {
     let said =
         only(&with(|facts| facts.members[0].address = "127.0.0.1:7400".to_owned()), "addresses", State::Warning);
     assert!(said.contains("node 1 `chat-1` advertises 127.0.0.1:7400"), "{said}");
@@ -167,7 +167,7 @@ fn a_member_that_says_it_is_on_loopback_is_told_where_there_are_other_machines()
 }
 
 #[test]
-fn a_member_whose_store_takes_no_writes_is_a_fault() {
+fn unwritable_member_store_is_fault() {
     only(&with(|facts| facts.members[2].storage_ok = Some(true)), "member_stores", State::Ok);
     let said = only(&with(|facts| facts.members[2].storage_ok = Some(false)), "member_stores", State::Fault);
     assert!(said.contains("node 3") && said.contains("doctor` on that node"), "{said}");
@@ -177,7 +177,7 @@ fn a_member_whose_store_takes_no_writes_is_a_fault() {
 }
 
 #[test]
-fn releases_that_differ_are_told_and_an_upgrade_that_is_not_finished() {
+fn mixed_releases_and_unfinished_upgrade_are_reported() {
     let range = |min, max| VersionRange { min, max };
     let some = with(|facts| facts.members[0].versions = range(1, 2));
     assert!(only(&some, "versions", State::Warning).contains("upgrade those"));
@@ -188,7 +188,7 @@ fn releases_that_differ_are_told_and_an_upgrade_that_is_not_finished() {
 }
 
 #[test]
-fn shards_without_an_owner_that_serves_and_moves_that_hang_are_faults() {
+fn unserved_shards_and_stuck_moves_are_faults() {
     assert!(only(&with(|facts| facts.orphans = 21), "shards", State::Fault).contains("21 of 64"));
     assert!(only(&with(|facts| facts.unreached = 3), "shards", State::Warning).contains("3 of 64"));
     assert!(only(&with(|facts| facts.hanging = 2), "moves", State::Fault).contains("2 shards"));
