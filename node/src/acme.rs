@@ -1,12 +1,12 @@
 //! Gets and renews the certificate for `listen.domain` (ACME, RFC 8555, with the HTTP challenge).
 //!
-//! The certificate and the open challenges are in the store. So all nodes behind one name show the same certificate, one
-//! of them orders it, and any of them answers the authority.
+//! The certificate and pending challenges are in the store, so all nodes behind one name serve the same certificate.
+//! One node orders it, and any node can answer a challenge.
 //!
 //! # Failure
 //!
-//! A failed order is repeated after a pause that doubles up to an hour. The certificate before stays in use. The reason
-//! is logged, and plain HTTP shows it while there is no certificate at all.
+//! A failed order is retried with exponential backoff of up to an hour, and the previous certificate stays in use. The
+//! reason is logged, and shown over plain HTTP while there is no certificate.
 
 mod order;
 pub mod plain_http;
@@ -29,14 +29,14 @@ use parking_lot::Mutex;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde::{Deserialize, Serialize};
 
-/// How soon a node looks again for a certificate that is missing or due.
+/// The poll interval while a certificate is missing or due for renewal.
 const SOON: Duration = Duration::from_secs(2);
 /// How long an order may take.
 const ORDER_WITHIN: Duration = Duration::from_secs(120);
 /// How often the authority is asked whether to renew early.
 const ADVICE_EVERY: Duration = Duration::from_secs(6 * 3_600);
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// With this pause and its doubling, the sixth attempt comes after an hour: Let's Encrypt allows five failures in one.
+/// The initial backoff. Doubling puts the sixth attempt after an hour: Let's Encrypt allows five failures per hour.
 const PAUSE_FIRST: Duration = Duration::from_secs(150);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
@@ -52,7 +52,7 @@ impl Kind for Issued {
 }
 
 impl Issued {
-    /// When two thirds of its time are over.
+    /// The renewal time: two thirds into its lifetime.
     fn due(&self) -> Option<Timestamp> {
         let (begin, end) = validity(&CertificateDer::from_pem_slice(self.chain.as_bytes()).ok()?)?;
         Some(Timestamp((begin.unix_timestamp() + 2 * end.unix_timestamp()) * 1_000 / 3))
@@ -67,21 +67,20 @@ impl Kind for Challenge {
     const KIND: &'static str = "acme_challenge";
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct Acme {
     domain: String,
     settings: AcmeSettings,
     tls: Arc<Tls>,
     credentials: OnceLock<Credentials>,
-    /// The chain that is shown.
+    /// The chain being served.
     shown: Mutex<String>,
     /// Why the last order failed.
     problem: Mutex<Option<String>>,
 }
 
 impl Acme {
-    /// The certificates of a node that has a domain and no files for it.
+    /// Enables ACME if the node has a domain but no certificate files.
     #[must_use]
     pub fn of(listen: &ListenConfig, settings: &AcmeSettings, tls: Option<&Arc<Tls>>) -> Option<Arc<Self>> {
         let tls = tls.filter(|_| listen.tls_cert.is_empty())?.clone();
@@ -102,7 +101,7 @@ impl Acme {
         self.shown.lock().is_empty().then(|| self.problem.lock().clone().unwrap_or_else(waiting))
     }
 
-    /// Shows the stored certificate, and returns when it is due.
+    /// Serves the stored certificate, and returns its renewal time.
     async fn show_stored(&self, credentials: &Credentials, name: &str) -> Result<Option<Timestamp>, Refusal> {
         let Some(Stored { value: issued, .. }) = credentials.get::<Issued>(name).await? else { return Ok(None) };
         if *self.shown.lock() != issued.chain {
@@ -115,7 +114,7 @@ impl Acme {
         Ok(issued.due())
     }
 
-    /// Registers the ordering of certificates by one node, and their use by this one.
+    /// Registers the jobs that order certificates on one node and load them on this one.
     pub fn register_jobs(self: &Arc<Self>, credentials: &Credentials, clock: Arc<dyn Clock>, runner: &mut Runner) {
         let credentials = self.credentials.get_or_init(|| credentials.clone()).clone();
         let name = format!("{} {}", self.domain, self.settings.directory);
@@ -134,7 +133,7 @@ impl Acme {
     }
 }
 
-/// What the jobs work with.
+/// The state of the renewal jobs.
 struct Renewal {
     acme: Arc<Acme>,
     credentials: Credentials,
@@ -144,7 +143,7 @@ struct Renewal {
 }
 
 impl Renewal {
-    /// Shows the stored certificate, and returns the time until it is due, unless it is due or missing.
+    /// Serves the stored certificate, and returns the time until renewal, unless it is due or missing.
     async fn time_left(&self) -> Result<Option<Duration>, Refusal> {
         let (due, now) = (self.acme.show_stored(&self.credentials, &self.name).await?, self.clock.now());
         Ok(due.filter(|due| *due > now).map(|due| Duration::from_millis(due.ms_since(now))))

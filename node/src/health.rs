@@ -1,11 +1,11 @@
-//! Health and metrics over HTTP: whether the process runs, whether it serves, and why not.
+//! Liveness, readiness and metrics over HTTP.
 //!
-//! Both listeners answer from the first moment on, so that everybody sees what a node waits for that does not serve yet.
+//! Both listeners respond from startup on, so that a node that is not ready can report why.
 //!
 //! # Invariants
 //!
-//! * An answer comes within a second, whatever hangs: what does not tell in time is a reason.
-//! * However many ask, the disk and the store are looked at once at a time.
+//! * A response takes under a second: a check that times out is reported as a reason.
+//! * Concurrent requests share one check of the disk and the store.
 
 use std::{
     error::Error,
@@ -35,39 +35,39 @@ use tokio::sync::watch;
 
 use crate::metrics::Metrics;
 
-/// How long a look at the disk and the store may take: an answer comes within a second.
+/// The timeout for checking the disk and the store, so that a response takes under a second.
 const CHECK_WITHIN: Duration = Duration::from_millis(800);
 /// How often a node that has started checks whether it has settled.
 const SETTLE_EVERY: Duration = Duration::from_millis(100);
 
-/// What health and metrics are read from.
+/// The state behind the health and metrics routes.
 #[derive(Debug)]
 pub struct Readiness {
     disk: Disk,
     startup: Arc<Startup>,
-    /// Why it does not serve any more.
+    /// Why the node is stopping.
     stopping: OnceLock<String>,
-    /// The last look, or the one that is under way.
+    /// The running or most recent check.
     check: Mutex<Option<watch::Receiver<Option<Findings>>>>,
-    /// What was wrong when a look last ended.
+    /// The failures from the last completed check.
     last: Arc<Mutex<Vec<String>>>,
     /// The node's parts, once they are up.
     up: OnceLock<(App, Metrics)>,
-    /// Whether the node has carried its part of the cluster at some time since it started.
+    /// Whether the node has taken on its share of the cluster's work since it started.
     has_settled: AtomicBool,
 }
 
-/// What keeps a node from serving, and what it serves in spite of.
+/// Reasons why a node is not ready, and warnings.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct Findings {
     reasons: Vec<String>,
     warnings: Vec<String>,
-    /// Whether the store is among them, which the web client tells its users.
+    /// Whether the store is one of the reasons. The web client shows this.
     waits_for_store: bool,
 }
 
 impl Readiness {
-    /// Of a node that starts.
+    /// The state of a starting node.
     #[must_use]
     pub fn starting(disk: Disk, startup: Arc<Startup>) -> Arc<Self> {
         Arc::new(Self {
@@ -81,17 +81,17 @@ impl Readiness {
         })
     }
 
-    /// From now on the node serves, if its parts are well.
+    /// Marks the node as started. It is ready whenever its checks pass.
     pub fn set_started(&self, app: App, metrics: Metrics) {
-        // The first counts; a node comes up once.
+        // Only the first call takes effect.
         let _ = self.up.set((app, metrics));
     }
 
-    /// From now on the node says that it does not serve, and why if it was not told to stop.
+    /// Marks the node as stopping, with the failure if the stop was not requested.
     pub fn stop(&self, why: Option<&Failure>) {
         let told =
             why.map_or_else(|| "the node is stopping".to_owned(), |why| format!("the node is stopping: {why}"));
-        // The first counts; a node stops once.
+        // Only the first call takes effect.
         let _ = self.stopping.set(told);
     }
 
@@ -135,7 +135,7 @@ impl Readiness {
         pending.map(|pending| format!("the node is starting: {pending}"))
     }
 
-    /// Notices when the node has settled, whether or not anybody asks at that time.
+    /// Polls until the node has settled, independently of readiness requests.
     pub async fn settle(self: Arc<Self>) {
         let Some(member) = self.up.get().and_then(|(app, _)| app.member.get()) else { return };
         while self.unsettled(&member.cluster.status()).is_some() {
@@ -143,7 +143,7 @@ impl Readiness {
         }
     }
 
-    /// What a look at the disk and the store tells; of one that hangs, that it does.
+    /// The result of checking the disk and the store, or a timeout finding.
     async fn latest_check(&self, up: Option<&App>) -> Findings {
         let mut check = self.current_check(up);
         let told = tokio::time::timeout(CHECK_WITHIN, check.wait_for(Option::is_some)).await;
@@ -158,7 +158,7 @@ impl Readiness {
 
     fn current_check(&self, up: Option<&App>) -> watch::Receiver<Option<Findings>> {
         let mut check = self.check.lock();
-        // One that panicked tells nothing any more.
+        // A check that panicked has dropped its sender, and is replaced.
         if let Some(check) = check.as_ref().filter(|check| check.borrow().is_none() && check.has_changed().is_ok())
         {
             return check.clone();
@@ -178,7 +178,7 @@ impl Readiness {
 
 async fn run_check(disk: Disk, store: Option<Arc<dyn Store>>) -> Findings {
     let mut found = Findings::default();
-    // A file system over a network may keep its caller waiting for ever.
+    // A network file system may block indefinitely.
     let warning = tokio::task::spawn_blocking(move || disk.warning());
     if let Some(store) = store {
         let probe = [RoomId::from_raw(0)];
@@ -204,7 +204,7 @@ fn others_do_better(status: &ClusterStatus) -> bool {
     up.peek().is_some() && up.all(|node| node != status.node)
 }
 
-/// What the cluster adds: a node that lost it goes on as far as the fence lets it.
+/// Adds the cluster's findings. An isolated node keeps serving until it is fenced.
 fn of_cluster(found: &mut Findings, status: &ClusterStatus) {
     if status.superseded {
         let reason = "another process runs under this node's number, or the cluster has removed it: stop this one, \
@@ -221,7 +221,7 @@ fn of_cluster(found: &mut Findings, status: &ClusterStatus) {
                        rooms go on";
         found.warnings.push(warning.to_owned());
     }
-    // Before the first word of a leader the node has just started.
+    // A node with no leader contact yet has only just started.
     if status.coasting && status.last_contact.is_some() {
         let warning = "no leader has confirmed this node for a while: what it orders goes on under the fence, and \
                        what it says of presence and rights may be old; see `hubbub doctor`";
@@ -238,7 +238,7 @@ fn of_cluster(found: &mut Findings, status: &ClusterStatus) {
     }
 }
 
-/// The deepest cause of an error, which says what went wrong.
+/// The root cause of an error.
 fn root(mut error: &dyn Error) -> String {
     while let Some(cause) = error.source() {
         error = cause;
@@ -254,7 +254,7 @@ pub fn router(readiness: &Arc<Readiness>) -> Router {
         .with_state(readiness.clone())
 }
 
-/// The same and `/metrics`, for the admin listener.
+/// The health routes and `/metrics`, for the admin listener.
 pub fn admin_router(readiness: &Arc<Readiness>) -> Router {
     let metrics = Router::new().route("/metrics", get(metrics)).with_state(readiness.clone());
     router(readiness).merge(metrics)

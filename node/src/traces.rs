@@ -2,8 +2,8 @@
 //!
 //! # Failure
 //!
-//! Spans wait in a bounded queue for a thread of their own. While the collector is away they are dropped, and the log says so
-//! once.
+//! A dedicated thread exports spans from a bounded queue. While the collector is unreachable, spans are dropped and one
+//! warning is logged.
 
 use std::{
     env,
@@ -33,7 +33,7 @@ const FLUSH_WITHIN: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub struct Traces(Option<SdkTracerProvider>);
 
-/// Whether the variables ask for traces, or why they cannot be had.
+/// Whether the variables enable traces, or why they are invalid.
 fn is_wanted(variable: impl Fn(&str) -> Option<String>) -> Result<bool, String> {
     let value =
         |name: &str| variable(name).map(|value| value.trim().to_lowercase()).filter(|value| !value.is_empty());
@@ -55,7 +55,7 @@ fn is_wanted(variable: impl Fn(&str) -> Option<String>) -> Result<bool, String> 
     }
 }
 
-/// What tells this node's spans from others. The variables override it.
+/// The resource attributes that identify this node. The variables override them.
 fn resource(config: &NodeConfig) -> Resource {
     let name = Key::from_static_str("service.name");
     let given = Resource::builder_empty().with_detector(Box::new(EnvResourceDetector::new())).build();
@@ -71,7 +71,7 @@ fn resource(config: &NodeConfig) -> Resource {
 }
 
 impl Traces {
-    /// Starts the export, if it is wanted. Wrong variables are no reason not to serve: they are logged.
+    /// Starts the exporter if it is enabled. Invalid variables are logged, and do not stop the node.
     #[must_use]
     pub fn start(config: &NodeConfig) -> Self {
         let exporter = is_wanted(|name| env::var(name).ok()).and_then(|is_wanted| {
@@ -92,16 +92,16 @@ impl Traces {
         }))
     }
 
-    /// Sends the spans that wait.
+    /// Exports the queued spans.
     pub async fn flush(self) {
         if let Some(provider) = self.0 {
-            // A collector that is away has been reported already.
+            // An unreachable collector has already been logged.
             drop(tokio::task::spawn_blocking(move || provider.shutdown_with_timeout(FLUSH_WITHIN)).await);
         }
     }
 }
 
-/// Logs when exports begin and cease to fail.
+/// Logs when exports start failing and when they recover.
 #[derive(Debug)]
 struct Reporting {
     exporter: SpanExporter,

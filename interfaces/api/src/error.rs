@@ -34,7 +34,6 @@ impl ApiError {
         Self { refusal, status }
     }
 
-    /// The underlying refusal.
     #[must_use]
     pub const fn refusal(&self) -> &Refusal {
         &self.refusal

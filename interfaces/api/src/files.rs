@@ -1,4 +1,4 @@
-//! Uploading files, and what is known about them.
+//! File uploads and metadata.
 
 pub mod downloads;
 pub mod rules;
@@ -70,12 +70,12 @@ async fn create_file(
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct UploadQuery {
-    /// As the slot gave it.
+    /// The signature from the upload slot.
     #[serde(default)]
     signature: String,
 }
 
-/// Takes the bytes of a file or of a part, where the node and not a bucket does. The slot gives the whole address.
+/// Receives a file or a part, for uploads that do not go to a bucket. The slot provides the full URL.
 #[utoipa::path(
     put, path = "/v1/files/{id}/parts/{number}", tag = "files", security(()),
     params(("id" = FileId, Path), ("number" = u64, Path), UploadQuery),
@@ -100,11 +100,11 @@ async fn upload_part(
     let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let bytes = body.into_data_stream().map_err(std::io::Error::other).boxed();
     app.files.receive(part, content_type, &query.signature, bytes).await?;
-    // As a bucket answers.
+    // Matches the status that S3 returns.
     Ok(StatusCode::OK)
 }
 
-/// New addresses for an unfinished upload, with the parts that have not arrived.
+/// New upload URLs for the missing parts of an unfinished upload.
 #[utoipa::path(
     get, path = "/v1/files/{id}/upload", tag = "files", params(("id" = FileId, Path)),
     responses(
@@ -122,7 +122,7 @@ async fn resume_upload(
     Ok(Json(app.files.resume(caller.user, id).await?))
 }
 
-/// Ends an upload, and waits up to 20 s for the file to be ready. It may be repeated.
+/// Completes an upload, and waits up to 20 s for the file to be ready. It is safe to retry.
 #[utoipa::path(
     post, path = "/v1/files/{id}/complete", tag = "files", params(("id" = FileId, Path)),
     responses(
@@ -177,7 +177,7 @@ async fn describe_file(
     Ok(Json(shown(&app.files.describe(caller.user, id, wanted.description).await?)))
 }
 
-/// Cancels an upload, or deletes one of the caller's files, which then leaves all its messages.
+/// Cancels an upload, or deletes one of the caller's files and removes it from all messages.
 #[utoipa::path(
     delete, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
     responses((status = 204, description = "It is deleted"), (status = 404, description = "`not_found`"))
@@ -218,7 +218,7 @@ pub(crate) async fn page_of_files(
     Ok(page(found.iter().map(shown).collect(), limit, |file| file.id))
 }
 
-/// How much room the caller's files take.
+/// The storage used by the caller's files.
 #[utoipa::path(
     get, path = "/v1/users/@me/file-usage", tag = "files",
     responses((status = 200, description = "The usage and the limits", body = rest::FileUsage))

@@ -84,7 +84,6 @@ pub fn record_limit(parts: &Parts, decision: Option<Decision>) -> Result<(), Api
     decision.allowed().map(drop).map_err(ApiError::from)
 }
 
-/// Wraps a request.
 pub async fn wrap(State(app): State<App>, request: Request, next: Next) -> Response {
     let route = request.extensions().get::<MatchedPath>().map_or(OTHER, MatchedPath::as_str);
     // Only the methods of our routes: a client can make up others.
@@ -125,7 +124,7 @@ async fn answer(app: App, mut request: Request, next: Next) -> Response {
     let (node, trace) = (app.clone(), Span::current());
     let work = tokio::time::timeout(within, async move {
         let run = pin!(next.run(request).instrument(span));
-        // A task of its own is outside the request's scope.
+        // A spawned task does not inherit the request's trace scope.
         let mut response = if must_finish { trace.scope(run).await } else { run.await };
         if audit.end(&node, response.status()).await {
             response.extensions_mut().insert(WasSignedIn);

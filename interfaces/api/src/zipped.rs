@@ -1,4 +1,4 @@
-//! Responses that are zip files, sent while they are being made.
+//! Streamed zip responses.
 
 use std::{future::Future, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Gives the identity service a place for profile pictures, without its knowing of files.
+//! Stores avatars for the identity service, so that it need not depend on the file service.
 
 use std::sync::Arc;
 

@@ -30,7 +30,6 @@ pub struct Report {
     pub state: State,
     /// Whether the node is running; less can be checked on a stopped node.
     pub running: bool,
-    /// The findings.
     pub findings: Vec<Finding>,
 }
 

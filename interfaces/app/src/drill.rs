@@ -34,7 +34,7 @@ use crate::state::App;
 /// How often a node reads the record, and after how many equal reads it removes the drill: 30 s.
 const WATCH_EVERY: Duration = Duration::from_secs(5);
 const ABANDONED_AFTER_READS: u32 = 6;
-/// How many seconds a new drill waits for a sign of life from the previous one, which gives one every second.
+/// Seconds that a new drill waits for a renewal by the previous one, which renews every second.
 const TAKE_OVER_AFTER_S: u32 = 10;
 /// Steps that can still arrive after a drill was killed: a renewal, and one of its checks.
 const LATE_STEPS_MAX: u64 = 2;
@@ -58,7 +58,7 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
         key_hash: secrets::hash(&key),
         owner: user(),
         guest: user(),
-        // At least two, so that each receives what it has not sent.
+        // At least two, so that each receives messages from another.
         talkers: (0..nodes.len().max(2)).map(|_| user()).collect(),
         rooms: [room(), room()],
         private_room: room(),
@@ -125,7 +125,7 @@ pub async fn step(app: &App, id: CommunityId, step: DrillStep) -> Result<DrillCl
     Ok(cluster::view(app))
 }
 
-/// Removes a drill whose record is still `seen`. Of several nodes that try this, one does.
+/// Removes a drill whose record still equals `seen`. If several nodes race, one wins.
 async fn remove_abandoned(app: &App, seen: &Running) -> Result<(), Refusal> {
     let claim = |record: &mut Record| {
         let same = record.running.as_mut().filter(|running| **running == *seen);

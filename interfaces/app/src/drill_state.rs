@@ -26,7 +26,6 @@ pub fn fingerprint(certificate: &[u8]) -> Vec<u8> {
     Sha256::digest(certificate).to_vec()
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct DrillState {
     /// The public listener's TLS, if it has any.
@@ -37,7 +36,6 @@ pub struct DrillState {
 }
 
 impl DrillState {
-    /// That of a node with this configuration.
     #[must_use]
     pub fn of(config: &NodeConfig) -> Self {
         let secret = &config.auth.drill_secret.0;

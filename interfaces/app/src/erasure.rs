@@ -15,7 +15,7 @@ use hubbub_storage::{OrUnavailable as _, metadata::User};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedSemaphorePermit;
 
-/// What every erasure leaves, and what one without `messages` leaves besides. `docs/exporting.md` has the reasons.
+/// The data that every erasure retains, and that one without `messages` also retains. See `docs/exporting.md`.
 const REMAINS: [&str; 5] = [
     "what others have written or quoted about the person, in messages and audit logs",
     "what the person set up for a community: rooms, roles, rules, emoji and pictures, and webhooks and bots, now paused",
@@ -36,7 +36,6 @@ impl Payload for EraseAccount {
     const QUEUE: Queue = Queue::new("erase_account", 1);
 }
 
-/// See the module.
 #[derive(Debug, Clone)]
 pub struct Erasure {
     auth: Auth,
@@ -51,7 +50,7 @@ impl Erasure {
         Self { auth, hub, files }
     }
 
-    /// Registers the finishing of erasures.
+    /// Registers the job that finishes interrupted erasures.
     pub fn register_jobs(&self, runner: &mut Runner) {
         runner.queue(self, |erasure, job: EraseAccount| async move {
             erasure.carry_out(job).await?;
@@ -102,7 +101,7 @@ impl Erasure {
     async fn carry_out(&self, EraseAccount { user, messages }: EraseAccount) -> Result<rest::Erased, JobError> {
         let personal_data = self.hub.personal_data();
         personal_data.check_owns_none(user).await?;
-        // Signing out comes first, or what the account writes meanwhile would stay.
+        // Sign out first, or concurrent writes by the account would survive.
         let account = self.auth.disable(user, None).await?;
         let (deleted, bots) = Box::pin(personal_data.erase_account(account, messages)).await?;
         for bot in bots {

@@ -1,6 +1,6 @@
-//! How this node is, as it says itself when an operator asks any node: counts, what waits, what the process takes.
+//! The status that a node reports to operators: counters, queues and resource usage.
 //!
-//! Nodes tell each other this as JSON, so that a release may add to it: what an older one does not tell reads as 0.
+//! Nodes exchange it as JSON, so that a release can add fields. Fields that an older node omits read as 0.
 
 use std::{fs, sync::Arc};
 
@@ -12,19 +12,19 @@ use crate::{
     state::{App, AppState},
 };
 
-/// Steps of the clock by which Linux tells a process's time, in milliseconds; it has been 100 a second for ever.
+/// The length of a Linux clock tick (`USER_HZ` is 100).
 const TICK_MS: u64 = 10;
 
-/// What a node says of itself. Counts are since its start.
+/// A node's self-reported status. Counters start at 0 with the process.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(default)]
 #[schema(as = Standing)]
 pub struct NodeStatus {
     /// Its version.
     pub version: String,
-    /// When it said so, by its own clock.
+    /// The time of the report, by the node's clock.
     pub at: Timestamp,
-    /// For how long it has run, in milliseconds; 0 where an older release does not tell.
+    /// Uptime in milliseconds; 0 if an older release does not report it.
     pub up_ms: u64,
     /// How many shards it owns.
     pub shards: u32,
@@ -40,16 +40,16 @@ pub struct NodeStatus {
     pub delivered: u64,
     /// Appends that wait for the store.
     pub appends_waiting: u64,
-    /// Actors of it that failed.
+    /// Actor failures.
     pub actors_failed: u64,
-    /// Memory of the process in use, in bytes; 0 where the system does not tell.
+    /// Resident memory in bytes; 0 if the system does not report it.
     pub memory_bytes: u64,
-    /// Time that the process was at work on all cores, in milliseconds.
+    /// CPU time across all cores, in milliseconds.
     pub cpu_ms: u64,
 }
 
 impl NodeStatus {
-    /// That of this node, which has so many connections.
+    /// This node's status, given its number of connections.
     #[must_use]
     pub fn of(app: &AppState, connections: usize) -> Self {
         let observed = app.hub.observe();
@@ -72,7 +72,7 @@ impl NodeStatus {
         }
     }
 
-    /// Reads what a node said.
+    /// Parses another node's status.
     #[must_use]
     pub fn read(json: &[u8]) -> Option<Self> {
         serde_json::from_slice(json).ok()
@@ -89,7 +89,7 @@ pub(crate) struct Published {
 
 /// Answers other nodes' requests for this status from now on. `connections` counts the open WebSockets.
 pub fn publish(app: &App, connections: impl Fn() -> usize + Send + Sync + 'static) {
-    // The actors hold what tells, and the parts of the node hold the actors.
+    // A weak reference avoids a cycle: the app owns the actors, which own this callback.
     let parts = Arc::downgrade(app);
     app.hub.set_node_status(Box::new(move || {
         let standing = parts.upgrade().map(|app| Published {
@@ -100,15 +100,15 @@ pub fn publish(app: &App, connections: impl Fn() -> usize + Send + Sync + 'stati
     }));
 }
 
-/// Memory in use, of `/proc/PID/status`.
+/// Parses resident memory from `/proc/PID/status`.
 fn memory_bytes(status: &str) -> Option<u64> {
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
     Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? * 1_024)
 }
 
-/// Time at work, for programs and for the kernel on their behalf, of `/proc/PID/stat`.
+/// Parses user plus system CPU time from `/proc/PID/stat`.
 fn cpu_ms(stat: &str) -> Option<u64> {
-    // The name of the program stands in parentheses and may hold anything.
+    // The program name is in parentheses and may contain any character.
     let (_, fields) = stat.rsplit_once(')')?;
     let mut fields = fields.split_whitespace().skip(11);
     let (user, system): (u64, u64) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);

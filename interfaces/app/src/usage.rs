@@ -1,4 +1,4 @@
-//! Sums up who and what fills the disk.
+//! Computes disk usage by community, room and person.
 
 use std::{cmp::Reverse, collections::HashMap, hash::Hash};
 
@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 const STRETCH: u64 = 20_000;
 const ROOMS_AT_ONCE: usize = 1_000;
 
-/// What something takes.
+/// Storage used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Usage {
     /// Messages in the store, deleted ones included.
@@ -61,12 +61,12 @@ pub struct NamedUsage {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub community: Option<String>,
-    /// What it takes.
+    /// Its storage usage.
     #[serde(flatten)]
     pub usage: Usage,
 }
 
-/// Who and what fills the disk. Each list starts with the largest.
+/// Disk usage. Each list is sorted largest first.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct StorageReport {
     /// The size of the database, with indexes and free space inside it.
@@ -96,7 +96,7 @@ fn largest<K: Copy + Ord>(sums: HashMap<K, Usage>, limit: usize) -> Vec<(K, Usag
     all
 }
 
-/// What each log and each person takes.
+/// Measures the usage of each log and each person.
 async fn measure(
     store: &dyn Store,
     bits: ShardBits,

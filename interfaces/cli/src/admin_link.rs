@@ -45,9 +45,7 @@ pub enum AdminLink {
     Remote {
         /// The node's address, without a path.
         url: String,
-        /// The token.
         token: String,
-        /// Connections.
         client: Box<reqwest::Client>,
     },
 }

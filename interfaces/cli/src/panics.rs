@@ -5,7 +5,7 @@
 
 use std::{panic, process, thread};
 
-/// How sqlx begins the names of those threads.
+/// The prefix of sqlx's thread names.
 const SQLITE_THREAD: &str = "sqlx-sqlite-worker";
 
 /// From now on such a panic aborts after its message, as any other failed allocation does.

@@ -1,7 +1,7 @@
 //! Addresses of pages: `/c/COMMUNITY/ROOM` and below.
 //!
-//! A community, a room and a thread are named by their id behind whatever they are called at the moment:
-//! `general-0AXS751X00W7C`. So a link survives a new name, and leads to the address of today.
+//! Communities, rooms and threads are addressed by current name plus id: `general-0AXS751X00W7C`. After a rename, an
+//! old link redirects to the new address.
 
 use std::fmt::{Display, Write as _};
 
@@ -15,19 +15,19 @@ use super::day::Day;
 
 pub(super) const ROBOTS: &str = "/robots.txt";
 pub(super) const SITEMAP: &str = "/sitemap.xml";
-/// At the root, since a sitemap may only name what is below its own folder.
+/// At the root, since a sitemap may list only URLs below its own folder.
 pub(super) const ROOMS_SITEMAP: &str = "/sitemap-rooms.xml";
 /// Characters of a name in an address.
 const NAME_CHARS_MAX: usize = 40;
 /// Digits of a seq; an id has more.
 const SEQ_DIGITS_MAX: usize = 12;
 
-/// What is asked for.
+/// The requested page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Page {
     /// `/c`: communities with published rooms.
     Communities,
-    /// `/sitemap.xml`: where the published rooms have theirs.
+    /// `/sitemap.xml`: the sitemap index.
     Sitemap,
     /// `/sitemap-rooms.xml`: the first pages of communities and rooms.
     RoomsSitemap,
@@ -40,13 +40,13 @@ pub(super) enum Page {
 /// Which part of a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Part {
-    /// What was said last.
+    /// The latest messages.
     Newest,
     /// `…/feed.xml`
     Feed,
     /// `…/sitemap.xml`
     Sitemap,
-    /// `…/2026-11-22`, from the message after a seq on.
+    /// `…/2026-11-22`, starting after a seq.
     Day(Day, Seq),
     /// `…/THREAD`, likewise.
     Thread(RoomId, Seq),
@@ -54,13 +54,13 @@ pub(super) enum Part {
     Message(Option<RoomId>, Seq),
 }
 
-/// Whether a path is one of these, or could be.
+/// Whether a path belongs to the published pages.
 pub(super) fn is_of_pages(path: &str) -> bool {
     [ROBOTS, SITEMAP, ROOMS_SITEMAP, "/c"].contains(&path) || path.starts_with("/c/")
 }
 
 impl Page {
-    /// What an address means, if it can mean anything.
+    /// Parses an address.
     pub(super) fn at(path: &str, query: &str) -> Option<Self> {
         if path == SITEMAP {
             return Some(Self::Sitemap);
@@ -126,7 +126,7 @@ pub(super) fn of_thread(room: &str, title: &str, thread: RoomId) -> String {
     format!("{room}/{}", named(title, thread))
 }
 
-/// A name in small letters of whatever script, with a dash for all that is no letter or digit, and the id.
+/// A slug: the lower-case name in any script, with dashes for non-alphanumeric characters, followed by the id.
 fn named(name: &str, id: impl Display) -> String {
     let folded: String = names::folded(name).chars().take(NAME_CHARS_MAX).collect();
     let is_kept = |char: char| char.is_ascii_alphanumeric() || !(char.is_ascii() || char.is_whitespace());

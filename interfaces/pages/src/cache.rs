@@ -36,7 +36,7 @@ use crate::web::Asset;
 
 /// The size of the cache: about 500 pages.
 const BYTES_MAX: u64 = 32 << 20;
-/// What a page counts for at least: a redirect has no text, but has its dependencies.
+/// The minimum weight of a page: a redirect has no text, but has dependencies.
 const PAGE_BYTES_MIN: u64 = 4 << 10;
 /// How long a page may lack new activity: a busy room's pages are rendered four times a second.
 const MOMENT_MS: u64 = 250;
@@ -58,7 +58,6 @@ pub(super) struct Key {
 #[derive(Debug)]
 pub(super) struct Made {
     pub(super) asset: Asset,
-    /// Its path.
     pub(super) path: String,
     /// Whether search engines may list it.
     pub(super) is_listed: bool,

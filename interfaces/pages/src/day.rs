@@ -33,7 +33,7 @@ impl Day {
         Timestamp(self.0.saturating_mul(MS))
     }
 
-    /// So many days later.
+    /// Adds a number of days.
     pub(super) const fn plus(self, days: i64) -> Self {
         Self(self.0.saturating_add(days))
     }

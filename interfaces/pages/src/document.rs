@@ -1,4 +1,4 @@
-//! What stands around each page: its head, the way back and the way into the client.
+//! The layout of every page: its head, breadcrumb and link to the client.
 
 use std::{fmt::Write as _, sync::LazyLock};
 
@@ -9,10 +9,10 @@ use super::html::Html;
 
 pub(super) const HTML: &str = "text/html; charset=utf-8";
 
-/// The style of all pages. It comes with them, so that the first one needs nothing else.
+/// The stylesheet, inlined so that the first page needs no further request.
 const STYLE: &str = include_str!("style.css");
 
-/// Nothing but this style and the icon is loaded, and nothing is run.
+/// The content security policy, which allows the inline style and no scripts.
 static POLICY: LazyLock<String> = LazyLock::new(|| {
     let mut policy =
         "default-src 'none'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
@@ -26,19 +26,19 @@ pub(super) fn policy() -> &'static str {
     &POLICY
 }
 
-/// What is said of a page beside its content.
+/// A page's metadata.
 #[derive(Debug, Default)]
 pub(super) struct Head {
     pub(super) title: String,
-    /// A sentence or two of what is on it.
+    /// A short description.
     pub(super) about: String,
-    /// Where it is, with what tells its parts apart.
+    /// The URL, including the pagination query.
     pub(super) url: String,
-    /// Where pictures are.
+    /// The origin for image URLs.
     pub(super) origin: String,
-    /// The name and path of what it belongs to.
+    /// The parent page's name and path.
     pub(super) above: Option<(String, String)>,
-    /// Where members find the same.
+    /// The path of the same content in the web client.
     pub(super) in_client: String,
     /// The path of its feed.
     pub(super) feed: Option<String>,
@@ -87,7 +87,7 @@ pub(super) fn document(head: &Head, body: &Html) -> String {
     html.into_string()
 }
 
-/// A page that says one thing.
+/// A page with a single notice.
 pub(super) fn notice(title: &'static str, words: &'static str) -> String {
     let mut html = Html::default();
     html.markup("<!doctype html><html lang='en'><head><meta charset='utf-8'><title>").markup(title);

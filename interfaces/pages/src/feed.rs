@@ -1,4 +1,4 @@
-//! The newest messages of a room for readers of feeds (Atom, RFC 4287).
+//! The Atom feed (RFC 4287) of a room's newest messages.
 
 use hubbub_protocol::error::Refusal;
 use sha2::{Digest as _, Sha256};
@@ -48,7 +48,7 @@ impl Source<'_> {
             let mut content = Html::default();
             markup::write(&mut content, &one.blocks, &names, Medium::Feed);
             attachments::write(&mut content, &one.files);
-            // With its time, since a restored store gives a seq to another message.
+            // Includes the time, since a restored store may reuse a seq.
             let id = id_of(&format!("{feed}/{}/{}", one.seq, one.ts.0));
             xml.markup("<entry><title>").text(names.of(one.by)).markup(": ");
             xml.text(&plain(&one.blocks, &names, TITLE_CHARS_MAX)).markup("</title><id>").text(&id);

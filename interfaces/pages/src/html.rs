@@ -1,24 +1,23 @@
-//! Markup that is being written, for browsers and for readers of feeds.
+//! A builder for HTML and XML.
 //!
 //! # Invariants
 //!
-//! * Markup is part of the program: [`Html::markup`] takes what was there when it was built. All else is escaped, so that
-//!   nobody's words become markup, between tags or in the quotes of an attribute.
+//! * [`Html::markup`] takes only static strings. Everything else is escaped, so user text never becomes markup, either
+//!   between tags or in a quoted attribute.
 
 use std::fmt::Write as _;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(super) struct Html(String);
 
 impl Html {
-    /// Appends markup. Attributes stand in single quotes.
+    /// Appends markup. Attributes use single quotes.
     pub(super) fn markup(&mut self, markup: &'static str) -> &mut Self {
         self.0.push_str(markup);
         self
     }
 
-    /// Appends words.
+    /// Appends escaped text.
     pub(super) fn text(&mut self, text: &str) -> &mut Self {
         for char in text.chars() {
             match char {
@@ -28,7 +27,7 @@ impl Html {
                 '"' => self.0.push_str("&quot;"),
                 '\'' => self.0.push_str("&#39;"),
                 '\n' | '\t' => self.0.push(char),
-                // XML cannot hold them, and browsers draw nothing.
+                // These are invalid in XML and invisible in browsers.
                 _ if char.is_control() || matches!(char, '\u{fffe}' | '\u{ffff}') => {}
                 _ => self.0.push(char),
             }
@@ -49,7 +48,7 @@ impl Html {
         self
     }
 
-    /// Appends what was written before.
+    /// Appends an already built fragment.
     pub(super) fn html(&mut self, inner: &Self) -> &mut Self {
         self.0.push_str(&inner.0);
         self

@@ -1,4 +1,4 @@
-//! Messages as they stand on a page, below each other.
+//! Renders lists of messages.
 
 use hubbub_protocol::{
     attachment::Attachment,
@@ -17,7 +17,7 @@ use super::{
     titles::ThreadLink,
 };
 
-/// Messages of one author that are closer than this stand below one name, as in the client.
+/// An author's messages within this interval are grouped under one name, as in the client.
 const GROUP_MS: u64 = 7 * 60_000;
 
 /// A message that is shown.
@@ -31,7 +31,7 @@ pub(super) struct Said {
     pub(super) blocks: Vec<Block>,
     /// Bytes of its text.
     pub(super) length: usize,
-    /// Whether there is more of it on its own page.
+    /// Whether it is truncated.
     is_cut: bool,
     /// Its own page.
     pub(super) path: String,
@@ -41,13 +41,12 @@ pub(super) struct Said {
     pub(super) files: Vec<Attachment>,
     /// The answers of its poll.
     poll: Vec<String>,
-    /// Whether its text is that of somebody's other message.
     is_forwarded: bool,
-    /// The thread that grew out of it, with its number of replies.
+    /// Its thread, with the number of replies.
     thread: Option<(ThreadLink, u64)>,
 }
 
-/// The message that another one answers.
+/// The target of a reply.
 #[derive(Debug)]
 enum Answered {
     /// The path of its page.
@@ -56,8 +55,8 @@ enum Answered {
 }
 
 impl Said {
-    /// The message as it stands on a page that shows at most `length_max` bytes of each. `log` is the path of what it was
-    /// said in; `thread` what grew out of it, with the number of replies; `gone` are messages that have no page.
+    /// Prepares a message for display, truncated to `length_max` bytes. `log` is the path of its room or thread,
+    /// `thread` is its own thread with the reply count, and `gone` lists messages that have no page.
     pub(super) fn new(
         state: MessageState,
         length_max: usize,
@@ -92,21 +91,21 @@ impl Said {
         }
     }
 
-    /// Whether it goes on below `before`, without a name of its own.
+    /// Whether it is grouped with `before`, without repeating the author.
     fn continues(&self, before: &Self) -> bool {
         let is_near = self.ts.0.abs_diff(before.ts.0) < GROUP_MS && Day::of(self.ts) == Day::of(before.ts);
         self.by == before.by && is_near && self.answers.is_none()
     }
 }
 
-/// Whether a message is anything to read: deleted ones are not, nor what an archive has for somebody who joined.
+/// Whether a message is displayed. Deleted messages and imported join notices are not.
 pub(super) fn is_shown(state: &MessageState) -> bool {
     let kind = state.imported.as_ref().and_then(|from| from.kind.as_deref());
     let has_content = !state.text.trim().is_empty() || state.files.iter().any(|file| file.state.is_ready());
     !state.deleted && has_content && !matches!(kind, Some("join" | "system"))
 }
 
-/// Writes messages, with a heading for each day where `by_day` says so.
+/// Writes messages, with a heading for each day if `by_day` is set.
 pub(super) fn write<'a>(html: &mut Html, said: impl IntoIterator<Item = &'a Said>, names: &Names, by_day: bool) {
     let medium = Medium::Page { first_heading: if by_day { 3 } else { 2 } };
     let mut before: Option<&Said> = None;
@@ -173,7 +172,7 @@ fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, me
     html.markup("</article>");
 }
 
-/// The path of the message, and its time as the words of the link that has begun.
+/// Completes an open link tag with the message's path, and its time as the text.
 fn write_time(html: &mut Html, said: &Said) {
     let time = said.ts.to_string();
     html.text(&said.path).markup("'><time datetime='").text(&time).markup("'>");

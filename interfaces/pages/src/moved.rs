@@ -1,11 +1,11 @@
-//! Follows a moved message to its page. If it has none, nothing tells its old place from that of a deleted message.
+//! Follows a moved message to its page. Without one, it is indistinguishable from a deleted message.
 
 use hubbub_protocol::{error::Refusal, message::MessageState};
 use hubbub_storage::metadata::Room;
 
 use super::{facts::read, message::is_shown, source::Source};
 
-/// Moves of one message that are followed; after more, its first link leads nowhere.
+/// The longest chain of moves that is followed. Beyond it, the original link is not found.
 const MOVES_MAX: usize = 16;
 
 impl Source<'_> {

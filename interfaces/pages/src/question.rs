@@ -29,7 +29,7 @@ impl Discussion<'_> {
         };
         message::write(html, self.question, self.names, true);
         message::write_accepted(html, accepted, self.names);
-        // As the first reply, it would stand right below itself.
+        // Skip the accepted answer if it is the first reply, or it would appear twice in a row.
         message::write(html, self.replies.iter().skip_while(|reply| reply.seq == accepted.seq), self.names, true);
     }
 

@@ -1,4 +1,4 @@
-//! Takes parts out of a parsed message. Cutting its text instead would uncover a spoiler whose end is cut off.
+//! Truncates a parsed message. Truncating its source could cut off a spoiler's end marker and reveal it.
 
 use hubbub_protocol::{
     ids::ID_CHARS,
@@ -10,7 +10,7 @@ pub(super) fn shorten(blocks: &mut Vec<Block>, mut bytes: usize) {
     keep(blocks, &mut bytes, cut_block);
 }
 
-/// Keeps items while bytes are `left`. Each costs at least one, as its marks did.
+/// Keeps items while bytes are `left`. Each costs at least one byte, for its markup.
 fn keep<T>(items: &mut Vec<T>, left: &mut usize, cut: fn(&mut T, &mut usize)) {
     items.retain_mut(|item| {
         let Some(rest) = left.checked_sub(1) else { return false };

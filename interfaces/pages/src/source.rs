@@ -25,7 +25,6 @@ pub(super) const LONG_BYTES: usize = 3 * 1_024;
 /// A rendered page.
 #[derive(Debug)]
 pub(super) struct Written {
-    /// Its path.
     pub(super) path: String,
     pub(super) kind: &'static str,
     pub(super) text: String,

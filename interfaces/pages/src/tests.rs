@@ -1,4 +1,4 @@
-//! What the web is shown of rooms, and what it is not.
+//! Visibility and content of published rooms.
 
 mod answers;
 mod moved;
@@ -26,7 +26,7 @@ struct Sea {
     room: String,
 }
 
-/// What a browser is answered.
+/// An HTTP response.
 struct Shown {
     status: u16,
     headers: axum::http::HeaderMap,
@@ -70,14 +70,14 @@ impl Sea {
         Shown { status, headers: head.headers, text }
     }
 
-    /// The page at an address, wherever it has moved to.
+    /// Fetches a page, following redirects.
     async fn page(&self, path: &str) -> Shown {
         let shown = self.get(path).await;
         if shown.status == 301 { self.get(shown.header("location")).await } else { shown }
     }
 
     async fn front(&self) -> Shown {
-        // What is new may wait for a moment.
+        // New messages may appear after a short delay.
         self.world.clock.advance(Duration::from_millis(300));
         self.page(&self.path()).await
     }
@@ -190,7 +190,7 @@ async fn room_is_found_by_name_without_id() {
     for nowhere in ["/c/sea-sky/attic", &format!("{address}/nonsense"), &format!("{address}/2027-02-31")] {
         assert_eq!(sea.get(nowhere).await.status, 404, "{nowhere}");
     }
-    // There is another one of that name: nobody knows which is meant.
+    // A second community with the same name makes it ambiguous.
     let wanted = json!({"name": "Sea, Sky", "public": true});
     let other = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&wanted).await;
     let rooms = format!("/v1/communities/{}/rooms", other.text("id"));
@@ -335,7 +335,7 @@ async fn page_is_small_compressed_and_cached() {
     let again = sea.get_with(&path, &[("accept-encoding", "gzip"), ("if-none-match", &tag)]).await;
     assert_eq!((again.status, again.text.len()), (304, 0));
 
-    // From part to part, everything of the day is there once.
+    // Paging through the day yields each message once.
     let mut next = Some(format!("{path}/2027-01-15"));
     let mut seen = 0;
     while let Some(path) = next {

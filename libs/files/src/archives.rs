@@ -1,4 +1,4 @@
-//! Refuses archives that would unpack to far more than they weigh. Only headers are read; nothing is unpacked.
+//! Rejects decompression bombs. Only headers are read; nothing is unpacked.
 
 use std::{fs::File, io::BufReader, os::unix::fs::FileExt};
 
@@ -8,7 +8,7 @@ use crate::job::JobError;
 
 const ENTRIES_MAX: usize = 100_000;
 
-/// Logs shrink up to a hundredfold, and only a run of one byte a thousandfold.
+/// Logs compress up to 100 times; only a run of one byte reaches 1,000.
 const RATIO_MAX: u128 = 500;
 
 /// Up to this size any ratio is harmless.

@@ -16,7 +16,7 @@ use crate::{
     worker,
 };
 
-/// How long a job may take by the clock. It has a low priority, so this is far more than its processor time.
+/// The wall-clock limit of a job. It runs at low priority, so this far exceeds its CPU limit.
 const DONE_WITHIN: Duration = Duration::from_secs(300);
 
 const REPORT_BYTES_MAX: u64 = 16 * 1024;
@@ -72,7 +72,7 @@ async fn in_process(program: &Path, job: Job, input: File, output: File) -> Resu
     command.arg(worker::ARGUMENT).arg(serde_json::json!(job).to_string());
     // The node's environment has secrets. By default the allocator would reserve the whole memory limit at once.
     command.env_clear().env("MIMALLOC_ARENA_RESERVE", "64MiB");
-    // Tells a build for `tests/coverage` where to count.
+    // Tells a build for `tests/coverage` where to write its profile.
     command.envs(std::env::vars_os().filter(|(name, _)| name == "LLVM_PROFILE_FILE"));
     let mut child = command.stdin(input).stdout(output).stderr(Stdio::piped()).kill_on_drop(true).spawn()?;
     let mut report = Vec::new();

@@ -1,4 +1,4 @@
-//! What a node asks of the decoding process, and what it gets back.
+//! Requests to the decoding process, and their results.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,12 +11,11 @@ pub enum Variant {
     Medium,
     /// For a whole screen.
     Large,
-    /// The first frame of `Medium`, for those who want no motion.
+    /// The first frame of `Medium`, for reduced motion.
     Still,
 }
 
 impl Variant {
-    /// Every variant.
     pub const ALL: [Self; 4] = [Self::Small, Self::Medium, Self::Large, Self::Still];
 
     /// Its name in addresses and keys.

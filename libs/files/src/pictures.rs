@@ -32,7 +32,7 @@ const FRAMES_MAX: u64 = 1_000;
 /// The pixels of all frames together: half a minute of 1280 × 720 at 15 frames a second.
 const ANIMATION_PIXELS_MAX: u64 = 420_000_000;
 
-/// The quality of a lossy picture that has to be encoded again to turn it.
+/// The quality for re-encoding a lossy picture after rotating it.
 const TURNED_QUALITY: u8 = 90;
 
 /// The largest colour profile that is copied into new encodings.
@@ -87,7 +87,7 @@ impl Picture {
         self.file.frames > 1
     }
 
-    /// Browsers do not turn animations either.
+    /// Browsers do not rotate animations either.
     fn orientation(&self) -> Orientation {
         self.file.orientation.filter(|_| !self.is_animated()).unwrap_or(Orientation::NoTransforms)
     }
@@ -122,7 +122,7 @@ impl Picture {
         })
     }
 
-    /// The picture without metadata, in its own format. Its pixels are encoded again only if it must be turned.
+    /// The picture without metadata, in its own format. It is re-encoded only if it must be rotated.
     pub(crate) fn cleaned(self) -> Result<Vec<u8>, JobError> {
         if self.orientation() == Orientation::NoTransforms {
             return Ok(self.file.bytes);

@@ -27,7 +27,7 @@ pub enum Verdict {
     TooLarge,
 }
 
-/// A clamd.
+/// A client for clamd.
 #[derive(Debug)]
 pub struct Scanner {
     address: String,
@@ -63,7 +63,7 @@ impl Scanner {
         verdict(&timeout(self.within, self.ask(Some(File::open(file).await?))).await??)
     }
 
-    /// The answer to a file, or without one to a ping.
+    /// Sends a file, or a ping if there is none, and returns the response.
     async fn ask(&self, file: Option<File>) -> io::Result<String> {
         if self.address.starts_with('/') {
             exchange(UnixStream::connect(&self.address).await?, file).await
@@ -94,7 +94,7 @@ async fn exchange(stream: impl AsyncRead + AsyncWrite, file: Option<File>) -> io
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }
 
-/// Only the exact answer for a clean file counts as one.
+/// Parses a response. Only an exact match counts as clean.
 fn verdict(answer: &str) -> io::Result<Verdict> {
     let answer = answer.split('\0').next().unwrap_or_default().trim();
     match answer.strip_prefix("stream: ").map(|result| (result, result.strip_suffix(" FOUND"))) {
@@ -123,7 +123,7 @@ mod tests {
         }
     }
 
-    /// Such a file was quarantined, as if clamd were away.
+    /// Regression: such a file was quarantined as if clamd were unreachable.
     #[tokio::test]
     async fn response_is_read_when_clamd_closes_early() {
         let folder = tempfile::tempdir().expect("a folder");

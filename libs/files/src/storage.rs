@@ -1,5 +1,4 @@
-//! Where the bytes of files are kept: a folder, or a bucket that speaks S3. Both have the same keys, so a copy of one is
-//! a valid other.
+//! File storage in a folder or an S3 bucket. Both use the same keys, so one can be copied to the other.
 
 mod bucket;
 mod credentials;
@@ -42,7 +41,6 @@ pub type ByteStream = BoxStream<'static, io::Result<Bytes>>;
 /// An object in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
-    /// Its key.
     pub key: String,
     /// Its size in bytes.
     pub size: u64,
@@ -127,7 +125,7 @@ impl Storage {
         }
     }
 
-    /// The objects, one after the other, as one local file that later writes to those keys do not change.
+    /// Concatenates the objects into a local file, which later writes to those keys do not affect.
     pub async fn fetch(self: &Arc<Self>, keys: Vec<String>) -> Result<TempPath, StorageError> {
         if let (Backend::Folder(folder), [key]) = (&self.backend, &keys[..]) {
             let (from, temp_folder) = (folder.join(key), self.temp_folder.clone());

@@ -1,4 +1,4 @@
-//! Finds out whether a virus scanner would read all that an archive holds.
+//! Checks that an archive's contents are within a virus scanner's limits.
 //!
 //! clamd skips what lies beyond its limits inside an archive, and reports the file as clean. Headers may lie about
 //! sizes, so ZIP, gzip and tar archives are unpacked in memory, with the archives in them.

@@ -44,7 +44,7 @@ fn confine() -> io::Result<(File, File)> {
     let _ = setpriority_process(None, 10);
     for (resource, soft, hard) in [
         (Resource::Data, MEMORY_BYTES_MAX, MEMORY_BYTES_MAX),
-        // The soft limit has a signal of its own, which tells it from the kernel's killing for lack of memory.
+        // The soft limit raises its own signal, which distinguishes it from an OOM kill.
         (Resource::Cpu, CPU_S_MAX, CPU_S_MAX + 5),
         (Resource::Fsize, OUTPUT_BYTES_MAX, OUTPUT_BYTES_MAX),
         (Resource::Core, 0, 0),

@@ -1,4 +1,4 @@
-//! One order at the certificate authority, and its failures in words.
+//! Places an ACME order, and describes its failures.
 
 use hubbub_actors::secrets;
 use hubbub_base::config::AcmeSettings;
@@ -78,7 +78,7 @@ impl Acme {
         if let Err(Error::Api(problem)) = &ordered
             && problem.r#type.as_deref().is_some_and(|kind| kind.ends_with("accountDoesNotExist"))
         {
-            // The next attempt makes a new one.
+            // The next attempt creates a new account.
             drop(credentials.delete::<AcmeAccount>(&self.settings.directory).await);
         }
         let mut order = ordered.map_err(failed)?;

@@ -1,4 +1,4 @@
-//! The listener for plain HTTP: it answers the certificate authority, and sends everybody else to HTTPS.
+//! The plain HTTP listener: serves ACME challenges, and redirects everything else to HTTPS.
 
 use std::sync::Arc;
 

@@ -21,7 +21,7 @@ fn is_due(window: &SuggestedWindow, begin: i64, now: Timestamp) -> bool {
 }
 
 impl Acme {
-    /// Whether the authority wants the certificate in use to be renewed now. One that gives no advice does not.
+    /// Whether the authority advises renewing now; `false` if it gives no advice.
     pub(super) async fn is_asked_to_renew(&self, credentials: &Credentials, now: Timestamp) -> bool {
         let chain = self.shown.lock().clone();
         let asked = async {

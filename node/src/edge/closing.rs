@@ -1,4 +1,4 @@
-//! Closes a connection: flushes what waits, sends the close frame, and reads until the client hangs up.
+//! Closes a connection: flushes queued frames, sends the close frame, and reads until EOF.
 //!
 //! # Failure
 //!
@@ -10,7 +10,7 @@ use hubbub_protocol::error::CloseCode;
 
 use super::socket::Socket;
 
-/// How long the last frames may take to leave, and then the client to hang up.
+/// The timeout for flushing, and again for the client to disconnect.
 const CLOSE_WITHIN: Duration = Duration::from_millis(500);
 
 /// Closes with `code`, or without one because the client has gone.

@@ -1,4 +1,4 @@
-//! The upgrade: judged here, answered here, and then the socket is ours.
+//! Validates the WebSocket upgrade, responds, and takes over the socket.
 
 use std::{net::SocketAddr, sync::Arc};
 
@@ -24,7 +24,7 @@ use tungstenite::handshake::derive_accept_key;
 
 use super::{connection, shared::Edge};
 
-/// `GET /v1/ws`: answers 101 and goes on with the WebSocket, or refuses with the documented shape.
+/// `GET /v1/ws`: responds with 101 and serves the WebSocket, or returns a JSON error.
 pub async fn upgrade(State(edge): State<Arc<Edge>>, mut request: Request) -> Response {
     let (format, accept) = match check_upgrade(request.headers(), &edge.config.origins) {
         Ok(agreed) => agreed,
@@ -43,7 +43,7 @@ pub async fn upgrade(State(edge): State<Arc<Edge>>, mut request: Request) -> Res
         let edge = edge.clone();
         async move {
             let Ok(upgraded) = taken.await else { return };
-            // It is one of two; anything else is not served, and never got here.
+            // The listener produces only these two stream types.
             let (stream, early) = match upgrade::downcast::<TokioIo<TcpStream>>(upgraded) {
                 Ok(parts) => (Stream::from(parts.io.into_inner()), parts.read_buf),
                 Err(upgraded) => match upgrade::downcast::<TokioIo<TlsStream<TcpStream>>>(upgraded) {
@@ -83,8 +83,7 @@ fn has_token(value: &str, token: &str) -> bool {
     value.split(',').any(|part| part.trim().eq_ignore_ascii_case(token))
 }
 
-/// Whether the request is an upgrade to one of our subprotocols, from an origin that may ask.
-/// Returns the format and the value of `Sec-WebSocket-Accept`.
+/// Validates the upgrade's subprotocol and origin. Returns the format and the value of `Sec-WebSocket-Accept`.
 fn check_upgrade(headers: &HeaderMap, origins: &[String]) -> Result<(Format, String), (StatusCode, Refusal)> {
     let bad = |message: &str| (StatusCode::BAD_REQUEST, Refusal::new(ErrorCode::BadRequest, message));
     let upgrades = has_token(text(headers, &header::UPGRADE), "websocket")
@@ -110,8 +109,7 @@ fn check_upgrade(headers: &HeaderMap, origins: &[String]) -> Result<(Format, Str
     Ok((format, derive_accept_key(key.as_bytes())))
 }
 
-/// Browsers say where a page came from: only our own and those named may connect. Programs say
-/// nothing, and carry no cookie that could be abused.
+/// Browsers must send our own or a configured `Origin`. Other clients send none, and have no cookie to abuse.
 fn is_allowed_origin(headers: &HeaderMap, origins: &[String]) -> bool {
     let Some(origin) = headers.get(header::ORIGIN) else { return true };
     let Ok(origin) = origin.to_str() else { return false };

@@ -32,13 +32,11 @@ pub struct InFlight {
 }
 
 impl InFlight {
-    /// Nothing in flight.
     #[must_use]
     pub const fn new(meters: Arc<EdgeMeters>) -> Self {
         Self { count: AtomicUsize::new(0), pending: Mutex::new(Vec::new()), meters }
     }
 
-    /// The metrics.
     #[must_use]
     pub fn meters(&self) -> &EdgeMeters {
         &self.meters

@@ -1,13 +1,12 @@
-//! Frames that wait to be written to one connection, and what is dropped when too many wait.
+//! The outgoing frame queue of one connection, and its overflow policy.
 //!
 //! # Invariants
 //!
-//! * Frames leave in the order in which they came, and one that was written in part is finished first.
-//! * At most [`OUTBOX_FRAMES_MAX`] live events and [`OUTBOX_BYTES_MAX`] of their bytes wait, and at
-//!   most [`REPLAY_QUEUE_MAX`] replayed ones. Of replies, those to the requests in flight and
-//!   [`OUTBOX_BYTES_MAX`] beyond: while more wait, no request is read and no page of history is made.
-//! * Of the events of a room, each is written or covered by exactly one `gap`, which goes ahead of
-//!   the room's next event.
+//! * Frames are written in FIFO order, and a partly written frame is finished first.
+//! * The queue holds at most [`OUTBOX_FRAMES_MAX`] live events of [`OUTBOX_BYTES_MAX`] in total, and
+//!   [`REPLAY_QUEUE_MAX`] replayed events. Replies may take [`OUTBOX_BYTES_MAX`], plus those to requests in flight.
+//!   Above that, no request is read and no history page is built.
+//! * Each event is either written or covered by exactly one `gap`, which precedes the room's next event.
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -24,15 +23,15 @@ use hubbub_protocol::{
 };
 use smallvec::SmallVec;
 
-/// Replayed bytes that may wait: the events that may wait, at about 512 bytes each.
+/// The byte limit for queued replays, at about 512 bytes per event.
 const REPLAY_BYTES_MAX: usize = REPLAY_QUEUE_MAX * 512;
-/// Frames of one vectored write: more gain nothing, since the system call is no longer what costs.
+/// Frames per vectored write. Beyond this, the system call's overhead is negligible.
 pub const SLICES_MAX: usize = 64;
-/// Places for frames that stay with a connection that has just caught up, 40 bytes each: one that is behind again soon,
-/// as all are in a hot room, queues without allocating. More go at once, and these when it stays idle ([`Outbox::free_memory`]).
+/// Queue slots (40 bytes each) kept after catching up, so that a connection in a hot room can queue again without
+/// allocating. Extra capacity is freed at once, and the rest when idle ([`Outbox::free_memory`]).
 const IDLE_CAPACITY: usize = 64;
 
-/// Why a frame waits; decides which bound it counts against.
+/// Decides which limit a queued frame counts against.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// A reply, or a push about the connection itself: never dropped.
@@ -43,7 +42,7 @@ pub enum Kind {
     Replay,
 }
 
-/// How much waits, of one kind.
+/// The amount queued of one kind.
 #[derive(Debug, Clone, Copy, Default)]
 struct Usage {
     frames: usize,
@@ -61,7 +60,7 @@ impl Usage {
 pub struct Outbox {
     format: Format,
     waiting: VecDeque<(Bytes, Kind)>,
-    /// Whether anything has waited since the last [`Outbox::free_memory`].
+    /// Whether anything was queued since the last [`Outbox::free_memory`].
     used: bool,
     /// Whether a part of the first frame has been written.
     front_started: bool,
@@ -89,7 +88,7 @@ impl Outbox {
         }
     }
 
-    /// Whether nothing waits and nothing was dropped: a frame may be written at once.
+    /// Whether nothing is queued or dropped, so that a frame may be written directly.
     #[must_use]
     pub fn is_idle(&self) -> bool {
         self.waiting.is_empty() && self.dropped.is_empty()
@@ -143,7 +142,7 @@ impl Outbox {
         true
     }
 
-    /// Queues an ephemeral push, unless much waits already; returns whether it was queued.
+    /// Queues an ephemeral push unless the backlog is large; returns whether it was queued.
     pub fn push_ephemeral(&mut self, frame: &Frame) -> bool {
         let fits = self.has_capacity() && self.waiting.len() < 2 * OUTBOX_FRAMES_MAX;
         if fits {
@@ -157,7 +156,7 @@ impl Outbox {
         self.push_reply(frame.wire(self.format).clone());
     }
 
-    /// Queues the gaps of all rooms, once half of what may wait has been written.
+    /// Queues the gaps of all rooms, once the queue has drained to half its limit.
     fn push_gaps(&mut self) {
         if !self.dropped.is_empty() && self.has_capacity() && self.replays.frames <= REPLAY_QUEUE_MAX / 2 {
             for (room, (from, to)) in std::mem::take(&mut self.dropped) {
@@ -166,7 +165,7 @@ impl Outbox {
         }
     }
 
-    /// The first frames that wait, for one vectored write; without an allocation.
+    /// The first queued frames, for one vectored write. Does not allocate.
     #[must_use]
     pub fn io_slices(&self) -> SmallVec<[IoSlice<'_>; SLICES_MAX]> {
         self.waiting.iter().take(SLICES_MAX).map(|(bytes, _)| IoSlice::new(bytes)).collect()
@@ -211,7 +210,7 @@ impl Outbox {
         }
     }
 
-    /// Whether anything waits.
+    /// Whether any frame is queued.
     #[must_use]
     pub fn has_more(&self) -> bool {
         !self.waiting.is_empty()

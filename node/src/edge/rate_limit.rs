@@ -2,9 +2,9 @@
 
 use tokio::time::Instant;
 
-/// Requests that may come at once: a client that follows two hundred rooms when it starts.
+/// The burst size: enough for a client that subscribes to 200 rooms at startup.
 const BURST: f64 = 200.0;
-/// Requests a second after that; people need a few, programs are told to slow down.
+/// The refill rate. People need only a few requests a second; faster programs are throttled.
 const PER_SECOND: f64 = 50.0;
 
 /// The requests that a connection may still make.

@@ -1,13 +1,13 @@
 //! Reads WebSocket messages from bytes, without I/O.
 //!
-//! Headers are parsed by tungstenite; what is here is unmasking, joining fragments, and the limits.
-//! While nothing is under way the reader owns no memory.
+//! tungstenite parses headers; this module unmasks, joins fragments and enforces limits. An idle reader holds no
+//! memory.
 //!
 //! # Invariants
 //!
-//! * However the bytes are cut into reads, the same messages come out.
-//! * At most [`FRAME_BYTES_MAX`] bytes of a message and one header are ever held, and never more
-//!   memory than about twice what has come: a header that promises much reserves nothing.
+//! * The messages do not depend on how the bytes are split into reads.
+//! * At most [`FRAME_BYTES_MAX`] bytes of a message and one header are buffered, in at most about twice the memory of
+//!   the bytes received: a large declared length allocates nothing.
 
 use std::io::Cursor;
 
@@ -35,7 +35,6 @@ pub enum Incoming {
     Binary(Vec<u8>),
     /// A ping, to be answered with the same bytes.
     Ping(Vec<u8>),
-    /// A pong.
     Pong,
     /// A close frame.
     Close,
@@ -51,18 +50,18 @@ struct PartialFrame {
 /// Reads one client's bytes.
 #[derive(Debug, Default)]
 pub struct Reader {
-    /// Bytes of a header that has not come whole, and how many they are.
+    /// An incomplete header, and its length.
     pending: [u8; HEADER_BYTES_MAX],
     pending_len: usize,
     partial: Option<PartialFrame>,
-    /// The payload of the frame under way.
+    /// The payload of the current frame.
     frame: Vec<u8>,
-    /// The message under way, when it comes in fragments; `true` for text.
+    /// The fragmented message being assembled; `true` for text.
     message: Option<(bool, Vec<u8>)>,
 }
 
 impl Reader {
-    /// Takes bytes in and appends the messages that are whole now to `out`.
+    /// Consumes bytes, and appends completed messages to `out`.
     ///
     /// # Errors
     /// The code to close the connection with. Nothing can be read after it.
@@ -81,7 +80,7 @@ impl Reader {
         }
     }
 
-    /// Reads a header; says whether there was a whole one.
+    /// Reads a header; returns whether it is complete.
     fn header(&mut self, rest: &mut &[u8]) -> Result<bool, CloseCode> {
         if rest.is_empty() {
             return Ok(false);
@@ -124,7 +123,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Reads and unmasks payload; says whether the frame is whole.
+    /// Reads and unmasks payload; returns whether the frame is complete.
     fn payload(&mut self, rest: &mut &[u8]) -> bool {
         let Some(partial) = &mut self.partial else { return false };
         let taken = rest.len().min(partial.missing);
@@ -273,7 +272,7 @@ mod tests {
             (prop::sample::select(vec![0x81_u8, 0x82]), payload()).prop_map(|(first, all)| frame(first, &all));
         let control = (prop::sample::select(vec![0x89_u8, 0x8A]), prop::collection::vec(any::<u8>(), 0..=125))
             .prop_map(|(first, all)| frame(first, &all));
-        // A control frame may stand between two fragments.
+        // A control frame may come between two fragments.
         let cut = (payload(), control.clone(), payload(), payload()).prop_map(|(one, control, two, three)| {
             [frame(0x01, &one), control, frame(0x00, &two), frame(0x80, &three)].concat()
         });
@@ -325,7 +324,7 @@ mod tests {
         ) {
             let good = read(&[&messages.concat()]).expect("good frames");
             let (mut reader, mut out) = (Reader::default(), Vec::new());
-            // What the noise means does not matter; what came before it does.
+            // Only the messages before the noise are checked.
             let _ = reader.feed(&[messages.concat(), noise].concat(), &mut out);
             prop_assert_eq!(&out[..good.len()], &good[..]);
         }

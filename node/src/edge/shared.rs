@@ -1,4 +1,4 @@
-//! What every connection of a node shares.
+//! State shared by all connections of a node.
 
 use std::sync::Arc;
 
@@ -23,7 +23,6 @@ pub struct EdgeConfig {
     pub reconnect_after_ms: u64,
 }
 
-/// What every connection of this node shares.
 #[derive(Debug)]
 pub struct Edge {
     /// The actors.

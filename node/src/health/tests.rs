@@ -1,4 +1,4 @@
-//! What `/readyz` says of a node that is not all there.
+//! `/readyz` on a degraded node.
 
 use std::path::{Path, PathBuf};
 
@@ -43,7 +43,7 @@ fn superseded_node_is_not_ready() {
     assert!(reasons[0].contains("join anew") && reasons[1].contains("map"), "{reasons:?}");
 }
 
-/// That of a node with an empty configuration.
+/// The readiness of a starting node with the default configuration.
 fn starting() -> Arc<Readiness> {
     let startup = Startup::of(Path::new("/"), &NodeConfig::default());
     Readiness::starting(Disk { path: PathBuf::from("/"), space_min_bytes: 0 }, startup)

@@ -23,24 +23,23 @@ pub const SERIES_MAX: usize = 9_500;
 pub const PEERS_MAX: usize = 64;
 /// Kinds of background work that are shown.
 pub const JOB_KINDS_MAX: usize = 48;
-/// Series of one histogram: its bounds, the one without, sum and count.
+/// Series per histogram: its buckets, `+Inf`, sum and count.
 const PER_HISTOGRAM: usize = BOUNDS_US.len() + 3;
 /// Kinds of connections to a database.
 const POOLS: usize = 3;
 
-/// How a metric moves.
+/// The Prometheus metric type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// It only grows, from 0 at the start of the process.
     Counter,
     /// It goes up and down.
     Gauge,
-    /// How often something took how long.
+    /// A distribution of durations.
     Histogram,
 }
 
 impl Kind {
-    /// The name.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -54,20 +53,18 @@ impl Kind {
 /// One metric.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metric {
-    /// Its name.
     pub name: &'static str,
-    /// How it moves.
     pub kind: Kind,
     /// The names of its labels.
     pub labels: &'static [&'static str],
-    /// Most combinations of their values.
+    /// The maximum number of label combinations.
     pub rows_max: usize,
     /// What it means, and when to look.
     pub help: &'static str,
 }
 
 impl Metric {
-    /// Most series it can have.
+    /// The maximum number of series.
     #[must_use]
     pub const fn series_max(&self) -> usize {
         match self.kind {
@@ -80,9 +77,7 @@ impl Metric {
 /// Metrics of one subject.
 #[derive(Debug, Clone, Copy)]
 pub struct Section {
-    /// The subject.
     pub title: &'static str,
-    /// The metrics.
     pub metrics: &'static [Metric],
 }
 
@@ -99,7 +94,7 @@ macro_rules! catalog {
             };
         )+)+
 
-        /// All of them, in the order of the reference.
+        /// All metrics, in the order of the reference.
         pub const SECTIONS: &[Section] = &[$(Section { title: $title, metrics: &[$($name),+] }),+];
     };
     (@rows) => { 1 };
@@ -223,10 +218,9 @@ catalog! {
     }
 }
 
-/// What the operating system tells of the process, by the crate `prometheus`: `process_…`.
+/// The number of `process_…` series.
 pub const PROCESS_SERIES: usize = 7;
 
-/// Each metric.
 pub fn all() -> impl Iterator<Item = &'static Metric> {
     SECTIONS.iter().flat_map(|section| section.metrics)
 }

@@ -26,7 +26,6 @@ A row shows once there is something to count: an op or a route that nobody has a
 Both are on the public listener too; the admin listener answers while the node still starts.
 ";
 
-/// The reference.
 #[must_use]
 pub fn markdown() -> String {
     let mut text = HEAD.to_owned();

@@ -30,7 +30,7 @@ impl SignOut for HubSignOut {
     fn delivered(&self) -> BoxFuture<()> {
         let hub = self.0.get().cloned();
         Box::pin(async move {
-            // This request follows the sign-outs on the same stream: whoever answers it has received them.
+            // This request follows the sign-outs on the same stream, so a response confirms their delivery.
             if let Some(hub) = hub {
                 hub.changed(Vec::new()).await;
             }

@@ -1,4 +1,4 @@
-//! What a node says once it serves: where it listens, and the link that makes the owner while there is none.
+//! Startup announcements: the listen address, and the set-up link if there is no owner yet.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -11,10 +11,10 @@ use hubbub_storage::{Aftermath, ErrorChain};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-/// Pause between two tries to learn whether there is an owner.
+/// The delay between attempts to look up the owner.
 const AGAIN: Duration = Duration::from_secs(2);
 
-/// Says both by `say`. A store that is away for the moment ends no node that serves: the link follows when it is back.
+/// Prints both through `say`. A store outage only delays the link, and does not stop the node.
 ///
 /// # Errors
 /// When the store has to be repaired.
@@ -25,7 +25,7 @@ pub(super) async fn announce(
     say: impl Fn(&str) + Send + Sync + 'static,
 ) -> Result<(), Failure> {
     let scheme = if app.settings.tls { "https" } else { "http" };
-    // A browser cannot open the address that stands for all of a machine's, or of a container's.
+    // A browser cannot open a wildcard address.
     let here = SocketAddr::new(Ipv4Addr::LOCALHOST.into(), address.port());
     let reached = if address.ip().is_unspecified() { here } else { address };
     let origin = app.url.clone().unwrap_or_else(|| format!("{scheme}://{reached}"));

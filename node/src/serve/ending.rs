@@ -9,12 +9,12 @@ use tokio::{task::JoinHandle, time::timeout};
 use super::signals::Signals;
 use crate::node::Node;
 
-/// How long a removed node waits to learn whether that was for its absence.
+/// How long a removed node waits to learn whether it was removed for being offline.
 const EXPLAINED_WITHIN: Duration = Duration::from_secs(3);
-/// How often a node without `cluster.secret` checks whose database it has.
+/// How often a node without `cluster.secret` checks which cluster owns its database.
 const OWNER_EVERY: Duration = Duration::from_secs(2);
 
-/// What follows.
+/// Why the node stops serving.
 #[derive(Debug)]
 pub(super) enum Ending {
     /// The node was told to stop.
@@ -43,7 +43,7 @@ impl Upkeep {
         Ending::Restart(why)
     }
 
-    /// What follows a start that has failed. A node with the secret that was removed while it was off joins anew.
+    /// Handles a failed start. A node with the secret that was removed while offline rejoins.
     pub(super) fn after_failed_start(&self, startup: &Startup, failure: Failure) -> Ending {
         match failure {
             _ if startup.joins_anew.get().is_some() => Ending::Restart("it joins anew".to_owned()),

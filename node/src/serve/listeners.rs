@@ -33,7 +33,7 @@ use crate::{
     metrics::{Metrics, Parts},
 };
 
-/// Connections for plain HTTP at once. Each lasts for a redirect.
+/// The limit on concurrent plain HTTP connections, each of which serves one redirect.
 const PLAIN_CONNECTIONS_MAX: u64 = 1_024;
 
 /// The listeners of a node.
@@ -125,7 +125,7 @@ impl Listeners {
         self.startup.clone()
     }
 
-    /// What orders the certificate, if the node gets its own.
+    /// The ACME client, if enabled.
     pub(super) const fn acme(&self) -> Option<&Arc<Acme>> {
         self.acme.as_ref()
     }

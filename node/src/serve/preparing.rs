@@ -9,7 +9,7 @@ use hubbub_base::{
 };
 use hubbub_operations::{formation, membership, regions, startup::Startup, store_upgrade};
 
-/// How often a start is tried that fails for no reason of its own, and the pause between two tries.
+/// Attempts at a start that fails transiently, and the delay between them.
 const TRIES_MAX: u32 = 3;
 const PAUSE: Duration = Duration::from_secs(1);
 

@@ -1,7 +1,7 @@
 //! Restarts the node in its own process, so that it needs no supervisor and keeps its process id.
 //!
-//! After a rollback or the end of a membership, hardly anything in memory still holds. A new start is the one way of
-//! rebuilding it that every release tests.
+//! A rollback or a lost membership invalidates almost all state in memory. Restarting rebuilds it by a path that every
+//! release tests.
 
 use std::{env, net::SocketAddr, os::unix::process::CommandExt as _, path::PathBuf, process::Command};
 

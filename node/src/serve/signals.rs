@@ -14,7 +14,7 @@ pub(super) struct Signals {
 }
 
 impl Signals {
-    /// Handles them from now on: the first process of a container is not ended by a signal that it does not handle.
+    /// Installs the handlers. PID 1 in a container ignores signals that it does not handle.
     pub(super) fn listen() -> Self {
         let stop = signal(SignalKind::terminate()).and_then(|ends| Ok((ends, signal(SignalKind::interrupt())?)));
         if stop.is_err() {

@@ -1,4 +1,4 @@
-//! Imported people, the claims by which members make their history their own, and old links to their messages.
+//! Imported people, members' claims to their history, and links from the old platform.
 
 use axum::{
     Json,
@@ -95,7 +95,7 @@ pub(crate) async fn links(
     Ok(Json(links))
 }
 
-/// The people who came with an import. Only the owner sees their addresses.
+/// Lists imported people. Only the owner sees their email addresses.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/people", tag = "claims",
     params(("c" = CommunityId, Path), PeopleQuery),
@@ -115,7 +115,7 @@ async fn list_people(
     query.page(&app, &who.in_community(id)).await
 }
 
-/// The owner makes personal links, each in place of its person's earlier one.
+/// Creates personal claim links, replacing earlier ones. Owner only.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/claim-links", tag = "claims",
     params(("c" = CommunityId, Path)),
@@ -179,7 +179,7 @@ async fn undo_claim(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The owner removes the name or the messages of somebody who does not come. This cannot be undone.
+/// Removes an imported person's name or messages. Owner only. This cannot be undone.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/people/{u}/remove", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
@@ -264,7 +264,7 @@ async fn delete_claim_request(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// What a personal link leads to. The token is in the body, so that it reaches no log.
+/// Previews a personal claim link. The token is sent in the body to keep it out of logs.
 #[utoipa::path(
     post, path = "/v1/claims/preview", tag = "claims", security(()),
     request_body = rest::ClaimToken,
@@ -339,7 +339,7 @@ struct MovedQuery {
     url: String,
 }
 
-/// Where the message that an old link leads to is now, if it was imported and the caller can read it.
+/// Resolves a link from the old platform to the imported message, if the caller can read it.
 #[utoipa::path(
     get, path = "/v1/moved", tag = "claims",
     params(MovedQuery),

@@ -41,13 +41,13 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(sign_in_with_passkey))
 }
 
-/// Enforces a factor that was added, and returns the recovery codes of a first one.
+/// Enforces a new factor. Returns recovery codes if it is the account's first.
 async fn added(app: &App, user: UserId, recovery_codes: Vec<rest::Secret>) -> Json<rest::RecoveryCodes> {
     let enforcing = async {
         app.hub.roles().second_factor_changed(user).await?;
         app.oidc.end_token_sessions(user).await
     };
-    // The factor is on, so its codes must reach their owner whatever else fails.
+    // The factor is already enabled, so the recovery codes must be returned even if this fails.
     if let Err(refusal) = enforcing.await {
         tracing::warn!(user.id = %user, %refusal, "a new second factor applies only as caches expire");
     }
@@ -76,7 +76,7 @@ async fn sign_in_methods(
     }))
 }
 
-/// Confirms the password, which allows changes to the ways of signing in for ten minutes.
+/// Confirms the password, which allows changes to sign-in methods for ten minutes.
 #[utoipa::path(
     post, path = "/v1/auth/confirm", tag = "auth",
     request_body = rest::ConfirmPassword,
@@ -96,7 +96,7 @@ async fn confirm_password(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Makes a key for an authenticator app. It counts once it is confirmed.
+/// Generates a key for an authenticator app. It takes effect once confirmed.
 #[utoipa::path(
     post, path = "/v1/auth/totp/enroll", tag = "auth",
     request_body = rest::ConfirmPassword,
@@ -118,7 +118,7 @@ async fn enroll_totp(
     Ok(Json(app.auth.enroll_totp(caller.user, &site).await?))
 }
 
-/// Turns the app on with a code of it. An account's first factor signs its other devices out.
+/// Enables the authenticator app, given a valid code. An account's first factor signs its other devices out.
 #[utoipa::path(
     post, path = "/v1/auth/totp/confirm", tag = "auth",
     request_body = rest::TotpCode,
@@ -138,7 +138,7 @@ async fn confirm_totp(
     Ok(added(&app, caller.user, codes).await)
 }
 
-/// Turns the app off.
+/// Disables the authenticator app.
 #[utoipa::path(
     post, path = "/v1/auth/totp/disable", tag = "auth",
     request_body = rest::DisableTotp,

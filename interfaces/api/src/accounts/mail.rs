@@ -110,7 +110,7 @@ async fn confirm_address(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Stops an account's digests. Mail programs call this for their own button (RFC 8058).
+/// Stops an account's digests. Mail clients call this for one-click unsubscribe (RFC 8058).
 #[utoipa::path(
     post, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
@@ -124,7 +124,7 @@ async fn stop_digests(State(app): State<App>, ApiPath(token): ApiPath<String>) -
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Leads a browser to the page that asks whether to stop digests. It changes nothing, since mail scanners open links.
+/// Redirects to the unsubscribe page. It changes nothing, since mail scanners open links.
 #[utoipa::path(
     get, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
@@ -160,7 +160,7 @@ async fn send_reset_link(
     Ok(StatusCode::ACCEPTED)
 }
 
-/// Sets a new password with such a link, ends the account's sessions, and signs in.
+/// Sets a new password using a mailed reset link, ends the account's sessions, and signs in.
 #[utoipa::path(
     post, path = "/v1/auth/reset", tag = "mail", security(()),
     request_body = rest::ResetByMail,
@@ -232,7 +232,7 @@ async fn send_claim_mail(
     Ok(StatusCode::ACCEPTED)
 }
 
-/// Turns such a link into the person's claim link.
+/// Exchanges a link mailed to an imported person for their claim link.
 #[utoipa::path(
     post, path = "/v1/claims/mail/open", tag = "mail", security(()),
     request_body = rest::MailToken,

@@ -45,11 +45,11 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(provider_event))
 }
 
-/// Where a sign-in leads.
+/// The parameters of a sign-in.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct StartQuery {
-    /// The path of the web client to go on to.
+    /// The web client path to open after signing in.
     next: Option<String>,
     /// An invite, for somebody who has no account yet.
     invite: Option<String>,
@@ -59,13 +59,13 @@ struct StartQuery {
 #[derive(Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct CallbackQuery {
-    /// The code.
+    /// The authorization code.
     code: Option<String>,
     /// The state.
     state: Option<String>,
     /// Why there is no code.
     error: Option<String>,
-    /// The same in words.
+    /// A description of the error.
     error_description: Option<String>,
 }
 
@@ -158,7 +158,7 @@ async fn start_sign_in(
     }
 }
 
-/// Where a provider sends the browser back to. The session is in cookies, as for the web client.
+/// The provider's redirect callback. The session is set in cookies, as for the web client.
 #[utoipa::path(
     get, path = "/v1/auth/oidc/{provider}/callback", tag = "auth", security(()),
     params(("provider" = String, Path), CallbackQuery),
@@ -179,7 +179,7 @@ async fn provider_callback(
     ApiQuery(query): ApiQuery<CallbackQuery>,
 ) -> Response {
     if let Err(limited) = count(&app, &parts, peer, None) {
-        // A flood stays out of the security log.
+        // Rate-limited requests are kept out of the security log.
         return limited.into_response();
     }
     let (state, mut headers) = (query.state.unwrap_or_default(), HeaderMap::new());
@@ -212,7 +212,7 @@ async fn provider_callback(
     note(&parts, |notes| (notes.user, notes.action) = (Some(user), action));
     cookies::write_flow(&mut headers, &cookie_name(&state), ("", 0), is_secure(&app, &parts));
     let next: String = form_urlencoded::byte_serialize(next.as_bytes()).collect();
-    // An empty fragment too, or the browser would keep the provider's.
+    // Always set a fragment, or the browser would keep the provider's.
     (headers, Redirect::to(&format!("/signed-in?next={next}#{fragment}"))).into_response()
 }
 
@@ -281,7 +281,7 @@ async fn unlink_identity(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// A provider's back-channel logout: ends the sessions that began with the one that has ended there.
+/// A provider's back-channel logout: ends the sessions created from the provider's session.
 #[utoipa::path(
     post, path = "/v1/auth/oidc/{provider}/logout", tag = "auth", security(()),
     params(("provider" = String, Path)),
@@ -302,7 +302,7 @@ async fn provider_logout(
     Ok(StatusCode::OK)
 }
 
-/// The same for Clerk's webhooks about sessions and deleted users.
+/// Ends sessions on Clerk's webhooks about sessions and deleted users.
 #[utoipa::path(
     post, path = "/v1/auth/oidc/{provider}/events", tag = "auth", security(()),
     params(("provider" = String, Path)),

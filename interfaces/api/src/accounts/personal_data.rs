@@ -50,12 +50,12 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(admin_erase_user))
 }
 
-/// A slow reader gives up its turn after this time.
+/// A slow download loses its permit after this time.
 const EXPORT_TIME_MAX: Duration = Duration::from_secs(3_600);
-/// More than anybody can have of the lists that are read in one piece.
+/// Exceeds the size of any list that is read without paging.
 const LIST_MAX: usize = 100_000;
 
-/// A turn at reading all logs for one person.
+/// Acquires a permit to scan all logs for one person.
 pub(crate) fn turn(app: &App) -> Result<OwnedSemaphorePermit, Refusal> {
     let busy =
         |_| Refusal::new(ErrorCode::Busy, "others are fetching or erasing their data: try again in a few minutes");
@@ -99,7 +99,7 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
     }))
 }
 
-/// The line for one of a person's events, unless it has nothing that the person wrote or chose, or that is gone.
+/// The export line for an event; `None` if it has no remaining content from this person.
 async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
     let Ok(event) = Event::decode(&stored.push) else { return Ok(None) };
     let seq = event.target().unwrap_or(event.seq);

@@ -1,4 +1,4 @@
-//! What all ways of signing in share.
+//! Helpers shared by all sign-in methods.
 
 use axum::{
     Json,
@@ -48,7 +48,7 @@ pub(crate) fn count(app: &App, parts: &Parts, peer: Peer, name: Option<&str>) ->
     record_limit(parts, app.limits.anonymous(peer.0, name, app.now()))
 }
 
-/// Tells the security log whose account somebody tries. The name itself is not logged: it may be a mistyped password.
+/// Records the targeted account for the security log. The name itself is not logged: it may be a mistyped password.
 pub(crate) async fn note_account(app: &App, parts: &Parts, name: &str) -> ApiResult<()> {
     let user = app.store().user_by_name(name).await?;
     note(parts, |notes| notes.user = user.map(|user| user.id));
@@ -60,7 +60,7 @@ pub(crate) fn language(headers: &HeaderMap, asked: Option<&str>) -> Language {
     Language::of(asked.or_else(|| headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()).unwrap_or_default())
 }
 
-/// The address of the node as people reach it.
+/// The node's public origin.
 pub(crate) fn own_origin(app: &App, parts: &Parts) -> Result<String, Refusal> {
     let origin = app.origin(parts).and_then(|origin| origin.parse::<reqwest::Url>().ok());
     let unknown = || Refusal::new(ErrorCode::BadRequest, "this needs the header `Host`");

@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(begin_drill)).routes(routes!(drill_step))
 }
 
-/// How the caller is admitted.
+/// How the caller is authorised.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Admitted {
     Operator,

@@ -72,7 +72,7 @@ async fn all_files(
     Ok(Json(page))
 }
 
-/// Removes the files that nothing uses, as the nodes do every hour.
+/// Removes unused files, as the nodes do every hour.
 #[utoipa::path(
     post, path = "/v1/admin/files/remove-unused", tag = "admin", request_body = RemoveUnused,
     responses(
@@ -97,7 +97,7 @@ pub struct ScannedFile {
     pub file: Option<rest::File>,
 }
 
-/// Scans a ready file again. If it is infected, every file with its content leaves its messages.
+/// Rescans a ready file. If it is infected, every file with the same content is removed from its messages.
 #[utoipa::path(
     post, path = "/v1/admin/files/{id}/scan", tag = "admin", params(("id" = FileId, Path)),
     responses(
@@ -116,7 +116,7 @@ async fn scan_file(
     Ok(Json(ScannedFile { file: app.files.scan_again(id).await?.as_ref().map(shown) }))
 }
 
-/// Deletes a file, which then leaves all its messages.
+/// Deletes a file and removes it from all messages.
 #[utoipa::path(
     post, path = "/v1/admin/files/{id}/remove", tag = "admin", params(("id" = FileId, Path)),
     responses(

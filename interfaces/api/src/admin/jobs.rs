@@ -31,7 +31,7 @@ pub struct JobKinds {
     pub kinds: Vec<KindStatus>,
 }
 
-/// What waits and what fails, for each kind of background work.
+/// The backlog and failures of each kind of background work.
 #[utoipa::path(
     get, path = "/v1/admin/job-kinds", tag = "admin",
     responses(
@@ -70,7 +70,7 @@ async fn list_jobs(
     Ok(Json(page(jobs, query.limit()?, |job| job.id)))
 }
 
-/// Makes a job due now, also one that was given up.
+/// Makes a job due now, even if it has run out of attempts.
 #[utoipa::path(
     post, path = "/v1/admin/jobs/{id}/retry", tag = "admin", params(("id" = EntryId, Path)),
     responses(

@@ -1,4 +1,4 @@
-//! Rooms by their name, wherever they are: an operator knows that, and need not be a member.
+//! Finds rooms by name across all communities. The operator need not be a member.
 
 use std::collections::BTreeSet;
 
@@ -17,12 +17,12 @@ use crate::{
     extract::{query::ApiQuery, signed_in::Operator},
 };
 
-/// Most rooms that are told: who looks for one has chosen by then.
+/// The maximum number of matches returned.
 const ROOMS_MAX: usize = 100;
 /// Accounts whose communities are read at once.
 const ACCOUNTS: usize = 1_000;
 
-/// A room, and where people find it.
+/// A room and its community.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct NamedRoom {
     /// The room.
@@ -31,7 +31,7 @@ pub struct NamedRoom {
     pub name: String,
     /// Its community.
     pub community: CommunityId,
-    /// The name of that.
+    /// The community's name.
     pub community_name: String,
 }
 
@@ -39,12 +39,11 @@ pub struct NamedRoom {
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(super) struct NameQuery {
-    /// Their name, without regard to case.
+    /// The room name, ignoring case.
     name: String,
 }
 
-/// Every community that has a member. They are found by way of the accounts, a thousand at a time: this is for people
-/// who ask now and then.
+/// Every community that has a member. Scans all accounts in batches, so it suits only occasional requests.
 async fn communities(store: &dyn Store) -> ApiResult<BTreeSet<CommunityId>> {
     let (mut found, mut after) = (BTreeSet::new(), None);
     loop {
@@ -56,7 +55,7 @@ async fn communities(store: &dyn Store) -> ApiResult<BTreeSet<CommunityId>> {
     }
 }
 
-/// Rooms of that name in all communities, the first hundred; threads and conversations are not among them.
+/// The first 100 rooms with this name in any community, excluding threads and conversations.
 #[utoipa::path(
     get, path = "/v1/admin/rooms", tag = "admin", params(NameQuery),
     responses(

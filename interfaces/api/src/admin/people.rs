@@ -1,4 +1,4 @@
-//! Imported people for an operator, who acts in the name of their community's owner.
+//! Operator routes for imported people, acting on behalf of the community's owner.
 
 use axum::{Json, extract::State};
 use hubbub_actors::{briefs::user_brief, communities::Action};
@@ -39,7 +39,7 @@ async fn person(app: &App, id: UserId) -> ApiResult<Json<rest::User>> {
     Ok(Json(user_brief(&app.store().user(id).await?.ok_or_else(|| Refusal::not_found("user"))?)))
 }
 
-/// The people who came with an import.
+/// Lists imported people.
 #[utoipa::path(
     get, path = "/v1/admin/communities/{c}/people", tag = "admin",
     params(("c" = CommunityId, Path), PeopleQuery),
@@ -59,7 +59,7 @@ async fn admin_list_people(
     query.page(&app, &as_owner(&app, id).await?).await
 }
 
-/// Makes personal links, each in place of its person's earlier one.
+/// Creates personal claim links, replacing earlier ones.
 #[utoipa::path(
     post, path = "/v1/admin/communities/{c}/claim-links", tag = "admin",
     params(("c" = CommunityId, Path)),

@@ -1,4 +1,4 @@
-//! `/v1/admin/storage`: who and what fills the disk.
+//! `/v1/admin/storage`: disk usage by community, room and person.
 
 use axum::{Json, extract::State};
 use hubbub_app::{state::App, usage, usage::StorageReport};

@@ -1,4 +1,4 @@
-//! Invites: making, listing, revoking, looking at and accepting them.
+//! Creating, listing, revoking, previewing and accepting invites.
 
 use std::{fmt, str::FromStr};
 
@@ -22,7 +22,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke)).routes(routes!(preview, accept))
 }
 
-/// Makes an invite.
+/// Creates an invite.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path)),
     operation_id = "create_invite",
@@ -44,7 +44,7 @@ async fn create(
     Ok((StatusCode::CREATED, Json(invite)))
 }
 
-/// Invites of a community: one's own, or all for those who manage them.
+/// The caller's invites to a community, or all of them if the caller manages invites.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_invites",
@@ -67,7 +67,7 @@ async fn list(
     Ok(Json(page(invites, limit, |invite| Cursor(invite.created_at, invite.code.clone()))))
 }
 
-/// Where an invite stands in the list: when it was made, and its code.
+/// An invite's position in the list: its creation time and code.
 struct Cursor(Timestamp, String);
 
 impl fmt::Display for Cursor {
@@ -105,7 +105,7 @@ async fn revoke(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Where an invite leads.
+/// Previews an invite.
 #[utoipa::path(
     get, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(
@@ -117,7 +117,7 @@ async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiR
     Ok(Json(app.hub.members().preview_invite(&read_invite(&code)).await?))
 }
 
-/// Joins by an invite.
+/// Accepts an invite.
 #[utoipa::path(
     post, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(

@@ -29,11 +29,11 @@ pub struct WindowQuery {
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct PrefixQuery {
-    /// The beginning of a name, in any case.
+    /// A name prefix, ignoring case.
     pub q: Option<String>,
 }
 
-/// A part of the list of those who can see a room, grouped by role, with the size of every group.
+/// A window of the members who can see a room, grouped by role, with the size of every group.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/member-list", tag = "rooms",
     params(("r" = RoomId, Path), WindowQuery),

@@ -1,4 +1,4 @@
-//! JSON bodies, read so that a refusal names the field that was wrong.
+//! JSON body extractors whose errors name the invalid field.
 
 use axum::{
     body::{Body, Bytes, HttpBody as _},
@@ -10,14 +10,14 @@ use serde::de::DeserializeOwned;
 
 use crate::error::ApiError;
 
-/// Largest body of a request, in bytes: a text of 32 KiB in which JSON writes every byte with six.
+/// The maximum request body size: fits 32 KiB of text even if JSON escapes each byte as six.
 pub const BODY_BYTES_MAX: usize = 256 * 1024;
 
-/// A JSON body of the type `T`, which refuses unknown fields by itself.
+/// A JSON body. Rejecting unknown fields is up to `T`.
 #[derive(Debug)]
 pub struct ApiJson<T>(pub T);
 
-/// The same where the body may be left out.
+/// An optional JSON body.
 #[derive(Debug)]
 pub struct MaybeJson<T>(pub T);
 
@@ -33,7 +33,7 @@ impl<S: Send + Sync> FromRequest<S> for RawBody {
     }
 }
 
-/// The field a message of serde's is about, when the path leads only to its parent.
+/// Extracts the field from serde's "missing field" message, whose path ends at the parent.
 fn missing_field(message: &str) -> Option<&str> {
     message.strip_prefix("missing field `")?.split('`').next()
 }
@@ -85,7 +85,7 @@ pub async fn read_within(body: Body, bytes_max: usize) -> Result<Bytes, ApiError
 
 async fn read<S: Send + Sync>(request: Request, state: &S, bytes_max: usize) -> Result<Bytes, ApiError> {
     let too_large = || Refusal::new(ErrorCode::TooLarge, format!("a body has at most {bytes_max} bytes")).into();
-    // Before a byte is read: whoever asks first (`Expect: 100-continue`) is spared sending it.
+    // Checked before reading, so that a client using `Expect: 100-continue` need not send the body.
     if request.body().size_hint().lower() > bytes_max as u64 {
         return Err(too_large());
     }

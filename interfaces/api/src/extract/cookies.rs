@@ -1,14 +1,12 @@
 //! The web client's cookies.
 //!
-//! A request with the header `X-CSRF` comes from our own page: other sites cannot set it without
-//! our consent, and we give none. To such a request signing in answers with two cookies as well as
-//! a body: the access token for every path of `/v1`, the refresh token for `/v1/auth` alone, both
-//! `HttpOnly` and `SameSite=Strict`. The body then holds no refresh token, so that no script of the
-//! page ever holds one.
+//! A request with the header `X-CSRF` comes from our own page: other sites cannot set it without CORS. Signing in with
+//! this header sets two cookies: the access token for all of `/v1`, and the refresh token for `/v1/auth` only. Both are
+//! `HttpOnly` and `SameSite=Strict`. The body then omits the refresh token, so scripts never see it.
 
 use axum::http::{HeaderMap, HeaderValue, header};
 
-/// The header that tells our own page from others.
+/// Marks requests from our own page.
 pub const CSRF_HEADER: &str = "x-csrf";
 /// Holds the access token.
 pub const ACCESS_COOKIE: &str = "hubbub_access";
@@ -41,7 +39,7 @@ fn set(name: &str, value: &str, path: &str, age_s: u64, (same_site, secure): (&s
     Some(value)
 }
 
-/// Adds the cookies of a sign-in to an answer, or takes them away when the tokens are empty.
+/// Sets the session cookies, or clears them if the tokens are empty.
 pub fn write(headers: &mut HeaderMap, access: (&str, u64), refresh: (&str, u64), secure: bool) {
     let access = set(ACCESS_COOKIE, access.0, "/v1", access.1, ("Strict", secure));
     let refresh = set(REFRESH_COOKIE, refresh.0, "/v1/auth", refresh.1, ("Strict", secure));
@@ -50,7 +48,7 @@ pub fn write(headers: &mut HeaderMap, access: (&str, u64), refresh: (&str, u64),
     }
 }
 
-/// Adds or takes away the cookie of a sign-in at a provider. It is `Lax`, since the browser comes back from another site.
+/// Sets or clears the cookie of an OIDC flow. It is `Lax`, since the browser returns from another site.
 pub fn write_flow(headers: &mut HeaderMap, name: &str, (ticket, age_s): (&str, u64), secure: bool) {
     if let Some(cookie) = set(name, ticket, "/v1/auth/oidc", age_s, ("Lax", secure)) {
         headers.append(header::SET_COOKIE, cookie);

@@ -1,6 +1,6 @@
-//! Parts of the path: what cannot be an id or a number names nothing, so it is `not_found`.
+//! Path parameters. A malformed id or number is `not_found`.
 //!
-//! A client may escape any character, so routes are looked for by the [`plain`] form of a path.
+//! A client may percent-encode any character, so routes are matched against the [`plain`] form of a path.
 
 use std::borrow::Cow;
 
@@ -15,7 +15,7 @@ use tower::{Layer, util::MapRequestLayer};
 
 use crate::error::ApiError;
 
-/// The parts of the path as `T`: one value, or a tuple of them.
+/// The path parameters as `T`: one value, or a tuple.
 #[derive(Debug)]
 pub struct ApiPath<T>(pub T);
 
@@ -29,7 +29,7 @@ impl<S: Send + Sync, T: DeserializeOwned + Send> FromRequestParts<S> for ApiPath
     }
 }
 
-/// `routes`, found by the plain form of the path that is asked for.
+/// Normalises each request's path before routing it.
 pub fn by_plain_paths(routes: Router) -> Router {
     let plain = |mut request: Request| {
         if let Some(uri) = plain_uri(request.uri()) {
@@ -40,7 +40,7 @@ pub fn by_plain_paths(routes: Router) -> Router {
     Router::new().fallback_service(MapRequestLayer::new(plain).layer(routes))
 }
 
-/// `uri` with a plain path; `None` when that is what it has.
+/// `uri` with a normalised path; `None` if it is already normalised.
 pub fn plain_uri(uri: &Uri) -> Option<Uri> {
     let Cow::Owned(path) = plain(uri.path()) else { return None };
     let path = uri.query().map_or_else(|| path.clone(), |query| format!("{path}?{query}"));
@@ -49,8 +49,8 @@ pub fn plain_uri(uri: &Uri) -> Option<Uri> {
     Uri::from_parts(parts).ok()
 }
 
-/// A path in which nothing is escaped that may stand for itself: `/v1/users/%40me` is `/v1/users/@me` (RFC 3986, 6.2.2).
-/// What would end or divide a part of the path stays escaped.
+/// Decodes unnecessary percent-encoding: `/v1/users/%40me` becomes `/v1/users/@me` (RFC 3986, 6.2.2). Segment
+/// delimiters stay encoded.
 pub fn plain(path: &str) -> Cow<'_, str> {
     let mut pieces = path.split('%');
     let mut out = String::from(pieces.next().unwrap_or_default());

@@ -52,7 +52,7 @@ impl SignedIn {
     }
 }
 
-/// What the client is told when its token cannot be verified.
+/// The error for a token that cannot be verified.
 #[must_use]
 pub fn token_refusal(error: &VerifyError) -> Refusal {
     match error {

@@ -28,24 +28,24 @@ use crate::{
 
 const SANDBOX: &str = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-/// The bytes at an address never change.
+/// The content at a URL never changes.
 const FOR_ONE_READER: &str = "private, max-age=31536000, immutable";
 
-/// A room that is no longer published stops giving its files away within this time.
+/// Bounds how long caches serve a file after its room is unpublished.
 const FOR_ANYONE: &str = "public, max-age=60";
 
-/// The address that is redirected to is valid for at least as long.
+/// The redirect's target is valid for at least this long.
 const FOR_REDIRECTS: &str = "private, max-age=20";
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(download)).routes(routes!(download_variant)).routes(routes!(file_link))
 }
 
-/// What a signed address has instead of a token.
+/// The parameters of a signed URL, which replace a token.
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct SignedQuery {
-    /// As the address has it.
+    /// The signature from the signed URL.
     signature: Option<String>,
     /// Whose permissions the address is bound to.
     reader: Option<UserId>,
@@ -71,7 +71,7 @@ async fn download(State(app): State<App>, ApiPath(id): ApiPath<FileId>, request:
     deliver(&app, id, Rendition::Original, SignedQuery::default(), request).await
 }
 
-/// A variant of a file, which is answered like the file itself.
+/// A variant of a file, served like the file itself.
 #[utoipa::path(
     get, path = "/v1/files/{id}/{variant}", tag = "files",
     params(
@@ -131,7 +131,7 @@ async fn file_link(
     Ok(Json(app.files.link(caller.user, id, rendition).await?))
 }
 
-/// The file and who reads it. Whoever may not read it as a member may still read it as anyone.
+/// The file and its reader. Falls back to anonymous access if the caller has none as a member.
 async fn authorised(app: &App, id: FileId, request: &mut Parts) -> ApiResult<(File, Option<UserId>)> {
     let refused = match SignedIn::from_request_parts(request, app).await {
         Ok(SignedIn(caller)) => match app.files.readable(Some(caller.user), id).await {
@@ -176,7 +176,7 @@ async fn deliver(
         (file, reader, if reader.is_some() { FOR_ONE_READER } else { FOR_ANYONE }.to_owned())
     };
     let mut response = content(app, reader, &file, rendition, &request).await?;
-    // A CDN has another origin than the page, and so has a feed reader.
+    // CDNs and feed readers load the file cross-origin.
     let resource_policy =
         if query.signature.is_none() && reader.is_some() { "same-origin" } else { "cross-origin" };
     if !response.status().is_client_error() {
@@ -228,8 +228,8 @@ async fn content(
     Ok(response)
 }
 
-/// The bytes that a `Range` header asks for, which are none if they lie beyond the end. `None` for a header that is to
-/// be ignored: one that is malformed or has several ranges (RFC 9110, 14.2).
+/// Parses a `Range` header. The range is empty if it starts beyond the end. `None` if the header must be ignored
+/// because it is malformed or has several ranges (RFC 9110, 14.2).
 pub fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
     let (start, end) = match header.strip_prefix("bytes=")?.trim().split_once('-')? {
         ("", last) => (size.saturating_sub(last.parse().ok()?), size),

@@ -1,4 +1,4 @@
-//! The types of files that a community accepts, and the room that its files take.
+//! A community's allowed file types and storage usage.
 
 use axum::{Json, extract::State};
 use hubbub_app::state::App;
@@ -38,7 +38,7 @@ async fn file_rules(
     Ok(Json(app.hub.communities().file_rules(caller, id).await?))
 }
 
-/// Replaces those rules, for the messages that are sent from now on.
+/// Replaces the community's file rules. They apply only to new messages.
 #[utoipa::path(
     put, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path), ReasonQuery),
     request_body = FileRules,
@@ -61,7 +61,7 @@ async fn set_file_rules(
     Ok(Json(app.hub.communities().set_file_rules(&query.action(caller, id)?, &wanted).await?))
 }
 
-/// How much room the files in the community's messages take.
+/// The storage used by files in the community's messages.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/file-usage", tag = "files", params(("c" = CommunityId, Path)),
     responses(

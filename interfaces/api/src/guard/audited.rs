@@ -10,7 +10,7 @@ use hubbub_app::state::App;
 use hubbub_protocol::{ids::UserId, rest::SecurityEvent};
 use parking_lot::Mutex;
 
-/// Ways to prove who one is. These are limited by address, so refused attempts are logged as well.
+/// Authentication routes. They are rate-limited by address, so refused attempts are logged too.
 const PROOFS: [(&str, &str); 10] = [
     ("POST /v1/auth/login", "sign_in.password"),
     ("POST /v1/auth/register", "sign_in.registered"),
@@ -74,13 +74,13 @@ const CHANGES: &[(&str, &str)] = &[
     ("POST /v1/communities/{c}/bots/{u}/token", "token.created"),
 ];
 
-/// The routes of both lists.
+/// All audited routes.
 #[cfg(feature = "testing")]
 pub fn routes() -> impl Iterator<Item = &'static str> {
     PROOFS.iter().chain(CHANGES).map(|(route, _)| *route)
 }
 
-/// What a request has turned out to be, as its extractors and its handler learn it.
+/// Audit details that extractors and the handler fill in.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Notes {
     /// The account that it concerns.
@@ -104,11 +104,11 @@ pub(crate) fn note(parts: &Parts, change: impl FnOnce(&mut Notes)) {
     }
 }
 
-/// A request as the log sees it.
+/// The audit state of one request.
 #[derive(Debug)]
 pub(crate) struct Audit {
     notes: NoteSlot,
-    /// Its name, and whether it is a proof.
+    /// The action's name, and whether the route is in [`PROOFS`].
     listed: Option<(&'static str, bool)>,
     method: Method,
     uri: Uri,

@@ -1,5 +1,5 @@
-//! Slows down an address that floods the node without an account. Its responses come late, so it asks less often, and
-//! people who are signed in at the same address notice nothing.
+//! Delays responses to an address that floods the node with unauthenticated requests. Signed-in users at the same
+//! address are unaffected.
 
 use std::{
     net::{IpAddr, SocketAddr},
@@ -17,7 +17,7 @@ use axum::{
 use hubbub_app::state::App;
 use hubbub_base::limits::is_own_machine;
 
-/// It varies, or all connections of a flood would ask again at the same moment.
+/// Jittered, so that the connections of a flood do not retry in step.
 const DELAY_MS: Range<u64> = 1_000..3_000;
 
 /// Marks the response to a request with a valid token.

@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(run_command))
 }
 
-/// Ends a bot's tokens, and gives it a new one for a year.
+/// Revokes a bot's tokens, and issues a new one valid for a year.
 async fn with_token(app: &App, (bot, secret): (rest::Bot, String)) -> ApiResult<Json<rest::MadeBot>> {
     let user = app.store().user(bot.user.id).await?.ok_or_else(|| Refusal::not_found("bot"))?;
     app.auth.end_all(user.id, None, true).await?;
@@ -83,7 +83,7 @@ async fn create_bot(
     Ok((StatusCode::CREATED, with_token(&app, made).await?))
 }
 
-/// Gives a bot a new token and a new key, and ends the old ones.
+/// Issues a new token and key for a bot, and revokes the old ones.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/bots/{u}/token", tag = "bots",
     params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),

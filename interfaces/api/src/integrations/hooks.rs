@@ -1,4 +1,4 @@
-//! The addresses that programs post to without signing in: incoming webhooks, and answers to slash commands.
+//! Endpoints that need no sign-in: incoming webhooks, and responses to slash commands.
 
 use axum::{
     Json,
@@ -28,7 +28,7 @@ use crate::{
     guard::record_limit,
 };
 
-/// The size of a body of which little is shown: a form with files, or an event of GitHub's.
+/// The limit for bodies that are mostly discarded: forms with files, and GitHub events.
 const LARGE_BODY_BYTES_MAX: usize = 10 << 20;
 
 pub(super) fn routes() -> OpenApiRouter<App> {
@@ -39,7 +39,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(answer_command))
 }
 
-/// Where a message goes, and what the response has.
+/// The query of an incoming webhook.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct HookQuery {
@@ -112,7 +112,7 @@ async fn post_to_webhook(
     receive(&app, address, query, &parts, body, None).await
 }
 
-/// The same, for scripts that send Slack's bodies to Discord.
+/// The incoming webhook at Discord's Slack-compatible path.
 #[utoipa::path(
     post, path = "/v1/hooks/{id}/{secret}/slack", tag = "webhooks", security(()),
     params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
@@ -136,7 +136,7 @@ async fn post_to_webhook_as_slack(
     receive(&app, address, query, &parts, body, None).await
 }
 
-/// Shows an event of a GitHub repository, which notifies nobody. Events that are not shown are accepted too.
+/// Posts a GitHub repository event without notifying anybody. Unsupported events are accepted and ignored.
 #[utoipa::path(
     post, path = "/v1/hooks/{id}/{secret}/github", tag = "webhooks", security(()),
     params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),

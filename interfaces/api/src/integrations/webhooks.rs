@@ -68,7 +68,7 @@ async fn create_webhook(
     ApiJson(wanted): ApiJson<rest::CreateWebhook>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeWebhook>)> {
     let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
-    // Only those who manage webhooks can make the node look up a name.
+    // Check the permission before triggering a DNS lookup.
     integrations.webhooks(&action).await?;
     app.webhooks.check_url(wanted.url.as_deref()).await?;
     Ok((StatusCode::CREATED, Json(integrations.create_webhook(&action, wanted).await?)))

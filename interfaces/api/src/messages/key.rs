@@ -1,4 +1,4 @@
-//! The key that makes a repeated request send one message.
+//! The idempotency key of a message.
 
 use axum::http::HeaderMap;
 use hubbub_protocol::{error::Refusal, ids::MessageKey, time::Timestamp};

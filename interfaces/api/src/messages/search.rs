@@ -1,4 +1,4 @@
-//! Searching: `GET /v1/search`, and what may follow while somebody types.
+//! Message search and query suggestions.
 
 use axum::{Json, extract::State};
 use hubbub_app::state::App;
@@ -14,7 +14,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(search)).routes(routes!(suggest))
 }
 
-/// Messages that match, among all that the caller may read.
+/// Searches the messages that the caller may read.
 #[utoipa::path(
     get, path = "/v1/search", tag = "search", params(SearchQuestion),
     responses(
@@ -34,7 +34,7 @@ async fn search(
     Ok(Json(app.search.answer(caller, &asked).await?))
 }
 
-/// What may stand where somebody types a search.
+/// Suggests completions for a partial search query.
 #[utoipa::path(
     get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
     responses(

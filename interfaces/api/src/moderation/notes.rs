@@ -74,7 +74,7 @@ async fn add_note(
     Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &wanted.text, false).await?)))
 }
 
-/// Warns a member, who is not told by whom.
+/// Warns a member without revealing the moderator.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/members/{user}/warnings", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),

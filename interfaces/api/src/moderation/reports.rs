@@ -114,7 +114,7 @@ async fn resolve_report(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Who did what and why, newest first.
+/// The audit log, newest first.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/audit-log", tag = "moderation",
     params(("c" = CommunityId, Path), AuditQuery),

@@ -115,7 +115,7 @@ async fn lift_ban(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Lets a member only read, for a time.
+/// Times a member out, leaving only read access.
 #[utoipa::path(
     put, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),

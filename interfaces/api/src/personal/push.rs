@@ -1,4 +1,4 @@
-//! Web Push for the device that asks.
+//! Web Push for the calling device.
 
 use axum::{
     Json,

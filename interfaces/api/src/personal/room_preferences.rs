@@ -103,7 +103,7 @@ async fn mark_unread(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Removes that mark.
+/// Removes a room's unread mark.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/unread", tag = "rooms",
     params(("r" = RoomId, Path)),

@@ -23,7 +23,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(scheduled_messages)).routes(routes!(schedule_message, unschedule_message))
 }
 
-/// The messages that wait for their time or could not be sent, earliest first.
+/// Pending and failed scheduled messages, earliest first.
 #[utoipa::path(
     get, path = "/v1/users/@me/scheduled", tag = "users",
     params(PageQuery),

@@ -1,4 +1,4 @@
-//! What these tests log, and the secrets they plant, kept for `tests/planted-secrets` while `$HUBBUB_TEST_LOGS` names a folder.
+//! Records logs and planted secrets for `tests/planted-secrets`, if `$HUBBUB_TEST_LOGS` names a folder.
 
 use std::{
     fs::{File, OpenOptions},

@@ -1,11 +1,10 @@
-//! What was stored is answered as done, though nothing can be read any more: who is told otherwise does it again, and has
-//! it twice.
+//! A committed write is acknowledged even if later reads fail. Otherwise the client would retry and duplicate it.
 
 use axum::http::StatusCode;
 use hubbub_api::testing::{Answer, World};
 use serde_json::{Value, json};
 
-/// What is answered when the store cannot be read from the moment on at which it is about to write.
+/// Runs a request, failing all store reads from just before its write.
 async fn unread(world: &World, asked: impl Future<Output = Answer>) -> Answer {
     let faults = world.store.faults();
     faults.hold_appends();

@@ -1,4 +1,4 @@
-//! Automod rules at work, and on trial.
+//! Enforcing automod rules, and trial runs.
 
 use std::time::Duration;
 

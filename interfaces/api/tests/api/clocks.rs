@@ -1,4 +1,4 @@
-//! A clock that was wrong for a while.
+//! Recovery from a temporarily wrong clock.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use hubbub_api::testing::{PASSWORD, World};
 use serde_json::{Value, json};
 
-/// Whoever had asked for anything meanwhile was refused until the clock was there again, and nobody could sign in.
+/// Regression: clients seen while the clock was ahead were locked out until real time caught up.
 #[tokio::test]
 async fn corrected_clock_skew_causes_no_lockout() {
     let world = World::new().await;

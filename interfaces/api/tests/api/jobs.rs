@@ -9,12 +9,12 @@ use serde_json::{Value, Value::Null, json};
 use super::rooms::{Lab, id_of};
 
 impl Lab {
-    /// Makes a request whose first attempt hangs at its first message, and returns the node that starts after it.
+    /// Makes a request whose job hangs on its first message, and returns the restarted node.
     async fn interrupt(&self, by: &Value, request: &str, body: Value) -> World {
         self.world.store.faults().hold_messages(true);
         let hanging = tokio::time::timeout(Duration::from_secs(1), self.ask(by, request, body)).await;
         assert!(hanging.is_err(), "{hanging:?}");
-        // The lease is renewed no more, and the attempt that hangs is dropped when it finds that out.
+        // Take the lease away. The hung attempt is dropped when its renewal fails.
         let jobs = self.world.app.store().jobs(None, None, 9).await.expect("a read");
         let [job] = &jobs[..] else { panic!("one job is stored: {jobs:?}") };
         let orphan = Job { version: job.version + 1, ..job.clone() };

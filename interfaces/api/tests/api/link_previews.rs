@@ -1,4 +1,4 @@
-//! Previews of pages on a server of the tests' own.
+//! Link previews, against a local test server.
 
 use std::{
     convert::Infallible,
@@ -26,7 +26,7 @@ use serde_json::{
 
 use super::rooms::{Lab, id_of};
 
-/// A room with previews, a site, and how often that was asked. `/away` leads to `away`.
+/// A room with previews, a site, and the site's request counter. `/away` redirects to `away`.
 pub(super) async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
     let (listener, asked) = (
         tokio::net::TcpListener::bind(("127.0.0.1", free_port())).await.expect("a port"),

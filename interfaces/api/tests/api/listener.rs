@@ -1,4 +1,4 @@
-//! What clients meet on the wire before any route of ours matters.
+//! How the HTTP listener handles unread and oversized bodies.
 
 use std::{
     io,
@@ -48,7 +48,7 @@ fn head(path: &str, more: &str) -> String {
     format!("POST {path} HTTP/1.1\r\nHost: here\r\nContent-Type: application/json\r\n{more}\r\n\r\n")
 }
 
-/// Sends all of it, then reads all there is: the status of the answer.
+/// Sends the whole request, reads to EOF, and returns the status.
 async fn status_after(head: String, body: Vec<u8>) -> String {
     let (mut stream, _stopping) = connect().await;
     stream.write_all(head.as_bytes()).await.expect("it is listened to");
@@ -72,13 +72,13 @@ async fn client_refused_during_upload_can_read_response() {
         assert_eq!(status_after(length, vec![b' '; BODY]).await, status, "{path}, its length told");
         let chunked = head(path, "Transfer-Encoding: chunked");
         assert_eq!(status_after(chunked, chunks.clone()).await, status, "{path}, in chunks");
-        // It asks whether it may send, and does not wait for the answer.
+        // The client sends its body without waiting for `100 Continue`.
         let hasty = head(path, &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
         assert_eq!(status_after(hasty, vec![b' '; BODY]).await, status, "{path}, asked first");
     }
 }
 
-/// Some clients take a request that is reset while they send for one that failed, and never look at the answer.
+/// Some clients treat a stream reset during upload as a failure, and never read the response.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn http2_refusal_does_not_reset_upload() {
     for (path, status) in [("/json", 413), ("/unread", 401), ("/nowhere", 404)] {

@@ -1,4 +1,4 @@
-//! Mail: what the server's refusals lead to, and which mentions digests quote.
+//! Handling of SMTP errors, and the mentions that digests quote.
 
 use std::{sync::Arc, time::Duration};
 

@@ -109,7 +109,7 @@ async fn warning_is_shown_anonymously_until_acknowledged() {
 async fn ban_closes_only_reports_about_banned_user() {
     let lab = Lab::new().await;
     let (eve, cleo) = (lab.member("eve").await, lab.member("cleo").await);
-    // More than one transaction takes.
+    // More than fit in one transaction.
     for by in [&lab.ada, &eve, &cleo] {
         for _ in 0..18 {
             report(&lab, by, &lab.bob).await;

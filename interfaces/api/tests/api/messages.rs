@@ -177,7 +177,7 @@ async fn reactions_are_added_removed_and_listed() {
     assert_eq!(lab.of(&lab.bob, "PUT", "/messages/9/reactions/%F0%9F%91%8D").await.code(), "not_found");
 }
 
-/// A bot that wrote the name of an emoji had a reaction of its own beside everybody's.
+/// Regression: reacting with an emoji's name created a separate reaction.
 #[tokio::test]
 async fn emoji_and_its_name_are_one_reaction() {
     let lab = Lab::new().await;

@@ -1,4 +1,4 @@
-//! A mail server on loopback that keeps what it gets, and refuses what a test tells it to.
+//! A mock SMTP server on loopback that records mail and returns scripted errors.
 
 use std::{collections::VecDeque, io, sync::Arc};
 
@@ -29,7 +29,7 @@ impl Mailbox {
         Self { tls: Some(authority.server().into()), ..Self::default() }
     }
 
-    /// Starts it, and names it in `config`.
+    /// Starts the server and points `config` at it.
     pub(super) async fn start(self, config: &mut NodeConfig) -> Arc<Self> {
         let (port, mailbox) = (free_port(), Arc::new(self));
         let (listener, shared) = (TcpListener::bind(("127.0.0.1", port)).await.expect("a port"), mailbox.clone());

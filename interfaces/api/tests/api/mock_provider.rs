@@ -1,4 +1,4 @@
-//! A provider that says and signs whatever a test tells it to. The journey `providers` uses a real one.
+//! A scripted mock OIDC provider. The journey `providers` uses a real one.
 
 use std::{
     collections::HashMap,
@@ -32,9 +32,9 @@ pub(super) struct Said {
     /// How far its clock is ahead, in seconds.
     pub(super) ahead_s: i64,
     pub(super) key_fetches: usize,
-    /// The answer of its token endpoint.
+    /// The token endpoint's response.
     pub(super) tokens: Value,
-    /// The answer of its userinfo endpoint, which fails without one.
+    /// The userinfo endpoint's response. The endpoint fails if this is unset.
     pub(super) userinfo: Option<Value>,
     clock: Option<Arc<ManualClock>>,
 }
@@ -89,7 +89,7 @@ fn parameters(begun: &Answer) -> HashMap<String, String> {
 }
 
 impl Mock {
-    /// Starts it, and a node that knows it as `id` with these further settings.
+    /// Starts the provider, and a node that has it configured as `id` with these extra settings.
     pub(super) async fn start(change: impl FnOnce(&mut ProviderSettings)) -> Self {
         Self::start_with(NodeConfig::default(), change).await
     }
@@ -136,7 +136,7 @@ impl Mock {
         self.world.request("GET", "/v1/users/@me").header("authorization", &format!("Bearer {token}")).send().await
     }
 
-    /// Comes back from the flow that `begun` has started, with an ID token that has these claims.
+    /// Completes the flow `begun` with an ID token that has these claims.
     pub(super) async fn come_back(&self, begun: &Answer, mut claims: Value) -> Answer {
         let sent = parameters(begun);
         for (name, usual) in [("nonce", &*sent["nonce"]), ("aud", "client")] {
@@ -147,7 +147,7 @@ impl Mock {
         self.call_back(begun, "code=c").send().await
     }
 
-    /// The request with which a browser brings `query` back from the flow that `begun` has started.
+    /// The browser's callback request for the flow `begun`, with `query`.
     pub(super) fn call_back(&self, begun: &Answer, query: &str) -> TestRequest<'_> {
         let cookie = begun.header("set-cookie").split(';').next().expect("a cookie");
         let path = format!("/v1/auth/oidc/id/callback?{query}&state={}", parameters(begun)["state"]);

@@ -1,4 +1,4 @@
-//! Passwords that are reset, and registrations whose answer was lost.
+//! Password resets, and registration retries after a lost response.
 
 use std::time::Duration;
 

@@ -34,7 +34,7 @@ async fn several_accounts_are_read_at_once() {
     }
 }
 
-/// A database that stood still for five seconds made the command fail that makes the owner.
+/// Regression: a five-second database stall made the command that creates the owner fail.
 #[tokio::test]
 async fn account_creation_survives_brief_store_outage() {
     let world = World::new().await;
@@ -51,7 +51,7 @@ async fn account_creation_survives_brief_store_outage() {
     assert_eq!((made.status, made.text("name")), (StatusCode::CREATED, "ada"), "{made:?}");
 }
 
-/// Some HTTP clients escape the `@`, as they may; the answer was `not_found`.
+/// Regression: some HTTP clients percent-encode `@`, which returned `not_found`.
 #[tokio::test]
 async fn percent_encoded_path_matches_same_route() {
     let world = World::new().await;

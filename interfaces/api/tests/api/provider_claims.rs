@@ -1,4 +1,4 @@
-//! What follows from the claims and the errors of real providers: roles, addresses, and whose account it is.
+//! How provider claims and errors affect roles, email addresses and account identity.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! A provider's access tokens, its keys and clock, and its notices that somebody has signed out.
+//! Provider access tokens, key rotation, clock skew and logout notices.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Every route of roles, moderation, threads and notifications refuses those who may not use it, and changes nothing then.
+//! Role, moderation, thread and notification routes refuse unauthorised callers without side effects.
 
 use hubbub_protocol::permissions::Permissions as P;
 use serde_json::{Value, Value::Null, json};
@@ -8,7 +8,7 @@ use super::{
     rooms::{Lab, id_of},
 };
 
-/// The requests that need a right, about a member, a role, a rule and a report.
+/// The requests that need a permission, for a member, a role, a rule and a report.
 fn requests(room: &str, [user, role, rule, report]: [&str; 4]) -> Vec<(String, Value)> {
     let (settings, overwrite) = (json!({"name": "n", "links": true}), json!({"deny": P::SEND}));
     let without_body = [

@@ -1,4 +1,4 @@
-//! What a ban, an erasure and a deletion take with them.
+//! The cascading effects of bans, erasures and deletions.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Keys that change, and renewals whose answer is lost.
+//! Key rotation, and refresh retries after a lost response.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What the security log records, and which changes to it are found.
+//! Security log entries and tamper detection.
 
 use std::{sync::Arc, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Roles that members take themselves, and that give no power by any route.
+//! Self-assignable roles cannot escalate privileges.
 
 use hubbub_protocol::permissions::Permissions as P;
 use serde_json::{Value, Value::Null, json};

@@ -16,7 +16,7 @@ async fn me(world: &World, signed_in: &Value) -> Answer {
     world.request("GET", "/v1/users/@me").by(signed_in).send().await
 }
 
-/// The id of the session that asks.
+/// The id of the caller's session.
 async fn current(world: &World, signed_in: &Value) -> String {
     let answer = world.request("GET", "/v1/auth/sessions").by(signed_in).send().await;
     let sessions = answer.body["items"].as_array().expect("a list").clone();

@@ -41,7 +41,7 @@ async fn reply_or_mention_follows_thread_and_unread_state_clears() {
     lab.read(&eve, &thread).await;
     assert_eq!(unread(&eve).await, json!([false]));
 
-    // The choice stands although the reply before it is decided later.
+    // The explicit choice wins, even though the earlier reply is processed after it.
     let follow = format!("/v1/rooms/{thread}/follow");
     lab.message(&lab.bob, &thread, json!("bye")).await;
     lab.done(&lab.bob, &format!("DELETE {follow}"), Null).await;
@@ -84,7 +84,7 @@ async fn reply_copied_to_room_follows_edit_and_deletion() {
     assert_eq!(lab.column(&lab.ada, &messages, "/forwarded/room").await, json!([null, thread]));
     lab.done(&lab.bob, &format!("PATCH {reply}"), json!({"text": "at one"})).await;
     assert_eq!(lab.column(&lab.ada, &messages, "/text").await, json!(["tides", "at one"]));
-    // This node has stored no position since, so it decides the edit again.
+    // This node has stored no position since, so it processes the edit again.
     lab.world.restarted().await.app.hub.notifications().catch_up().await.expect("the store answers");
     assert_eq!(lab.list(&lab.ada, &lab.room("/events")).await.len(), 4);
 }

@@ -1,4 +1,4 @@
-//! What arrives of the bodies that scripts post to incoming webhooks, and whom they notify.
+//! How incoming webhook payloads become messages and mentions.
 
 use serde_json::{Value, json};
 

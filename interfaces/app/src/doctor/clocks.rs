@@ -10,7 +10,7 @@ use hubbub_protocol::{ids::NodeId, ports::Clock, time::Timestamp};
 use super::facts::ClockFacts;
 use crate::node_status::NodeStatus;
 
-/// How far a clock that said `theirs` is ahead of ours, which said `before` and `after` around the question.
+/// The offset of the remote time `theirs`, given our time `before` and `after` the request.
 pub(super) fn ahead(before: Timestamp, theirs: Timestamp, after: Timestamp) -> ClockFacts {
     let unsure_ms = after.ms_since(before).div_ceil(2);
     let middle = before.0.saturating_add(i64::try_from(unsure_ms).unwrap_or(i64::MAX));

@@ -25,13 +25,11 @@ pub struct Facts {
     pub now: Timestamp,
     /// The disk of the data directory; `None` if no information is available.
     pub disk: Option<DiskFacts>,
-    /// Open files.
     pub files: FileFacts,
     /// Socket buffers; `None` if the node is not a cluster member or the system does not report them.
     pub sockets: Option<SocketFacts>,
     /// The address behind which clients cannot be told apart, if there is one.
     pub shared_address: Option<SharedAddress>,
-    /// The store.
     pub store: StoreFacts,
     /// The last time that the store went back in time, for a running node.
     pub rollback: Option<Rollback>,
@@ -62,7 +60,6 @@ pub struct DiskFacts {
     pub space_min_bytes: u64,
 }
 
-/// Open files.
 #[derive(Debug, Clone, Copy)]
 pub struct FileFacts {
     /// The open-file limit; `None` if unlimited.
@@ -82,7 +79,6 @@ pub struct SocketFacts {
     pub wanted_bytes: u64,
 }
 
-/// The store.
 #[derive(Debug, Clone)]
 pub enum StoreFacts {
     /// It was never opened, because the node has not served yet.
@@ -115,7 +111,6 @@ pub struct ClockFacts {
     pub unsure_ms: u64,
 }
 
-/// The cache.
 #[derive(Debug, Clone)]
 pub struct CacheFacts {
     /// Where it is, without a password.
@@ -124,7 +119,6 @@ pub struct CacheFacts {
     pub answer: Result<Duration, String>,
 }
 
-/// Certificates.
 #[derive(Debug, Clone)]
 pub struct IdentityFacts {
     /// The node's certificate on disk; `None` if it cannot be read.
@@ -155,7 +149,6 @@ pub struct ClusterFacts {
     pub superseded: bool,
     /// Why the cluster cannot make decisions, and which nodes would help.
     pub problem: Option<String>,
-    /// The leader.
     pub leader: Option<NodeId>,
     /// No leader has confirmed this node for longer than its lease.
     pub coasting: bool,
@@ -177,14 +170,11 @@ pub struct ClusterFacts {
     pub hanging: usize,
 }
 
-/// A member.
 #[derive(Debug, Clone)]
 pub struct MemberFacts {
     /// Its number.
     pub node: NodeId,
-    /// Its name.
     pub name: String,
-    /// Its state.
     pub state: MemberState,
     /// Whether it has been asked to hand everything over.
     pub leaving: bool,
@@ -213,7 +203,7 @@ pub struct UploadFacts {
     pub url: String,
     /// What reading from the storage has found, or why it cannot be read.
     pub health: Result<hubbub_media::files::health::StorageHealth, String>,
-    /// Why the storage takes no write.
+    /// Why writes to the storage fail.
     pub failure: Option<String>,
     /// The scanner's address, and why it does not answer.
     pub scanner: Option<(String, Option<String>)>,

@@ -17,11 +17,10 @@ use hubbub_protocol::{
 
 use super::facts::{ClusterFacts, MemberFacts};
 
-/// How long a heartbeat counts: ten of them come in that time.
+/// How long a heartbeat stays valid: ten heartbeat intervals.
 const BEAT_GOOD_FOR: Duration = Duration::from_secs(5);
-/// How long shards that move are watched: the leader ends a move after 5 s, and looks four times a second.
+/// How long moving shards are watched: the leader ends a move after 5 s, and checks four times a second.
 const MOVES_WITHIN: Duration = Duration::from_secs(7);
-/// How often they are looked at.
 const MOVES_EVERY: Duration = Duration::from_millis(250);
 
 /// Collects the state of the cluster, for up to [`MOVES_WITHIN`] while shards move.
@@ -35,7 +34,7 @@ fn moving(map: &Map) -> BTreeSet<(ShardId, Epoch)> {
     moving.map(|(shard, place)| (shard, place.epoch)).collect()
 }
 
-/// How many moves take longer than one may.
+/// The number of overdue moves.
 async fn hanging(member: &Member) -> usize {
     let begun = Instant::now();
     let mut still = moving(&member.cluster.map());

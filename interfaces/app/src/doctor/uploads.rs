@@ -1,4 +1,4 @@
-//! Tries the file storage and the virus scanner.
+//! Probes the file storage and the virus scanner.
 
 use hubbub_media::files::Files;
 

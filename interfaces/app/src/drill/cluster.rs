@@ -1,4 +1,4 @@
-//! What a drill learns of the cluster, and what it does to it.
+//! Cluster queries and operations for drills.
 
 use std::time::Duration;
 

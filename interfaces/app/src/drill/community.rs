@@ -44,7 +44,7 @@ async fn sign_in(app: &App, id: UserId) -> Result<DrillAccount, Refusal> {
     Ok(DrillAccount { user: id, token: signed.access_token })
 }
 
-/// Makes all that `running` names. No node has anything cached under these ids.
+/// Creates everything listed in `running`. No node has anything cached under these ids.
 pub(super) async fn create(
     app: &App,
     running: &Running,
@@ -79,7 +79,7 @@ pub(super) async fn create(
     Ok(Drill { id, key, owner, guest, talkers, rooms, private_room, has_search: app.drills.has_search, nodes })
 }
 
-/// Removes whatever is left of what `running` names.
+/// Removes the remaining resources listed in `running`.
 pub(super) async fn remove(app: &App, running: &Running) -> Result<(), Refusal> {
     let (store, users) = (app.store(), running.users());
     for user in &users {

@@ -9,7 +9,7 @@ use hubbub_storage::{OrUnavailable as _, Store};
 use serde::{Deserialize, Serialize};
 
 const NAME: &str = "drill";
-/// Attempts at a change while others change the record too; then the caller gets `busy`.
+/// Compare-and-swap attempts before the caller gets `busy`.
 const ATTEMPTS_MAX: usize = 8;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -30,7 +30,7 @@ pub(super) struct Running {
     pub(super) private_room: RoomId,
     pub(super) may_disrupt: bool,
     pub(super) drained: Option<NodeId>,
-    /// Grows by one when a step begins, but not while it is carried out: that goes on after the drill is killed.
+    /// Incremented only when a step begins, since a step may keep running after its drill is killed.
     pub(super) version: u64,
     pub(super) is_ending: bool,
 }

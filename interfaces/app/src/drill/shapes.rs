@@ -1,4 +1,4 @@
-//! What `hubbub drill` and a node tell each other.
+//! Requests and responses between `hubbub drill` and a node.
 
 use std::{fmt, time::Duration};
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::drill_state::ClientListener;
 
-/// The longest that a drill talks. Its ledger then has about 100,000 messages, in 50 MB.
+/// The maximum duration of a drill. Its ledger then has about 100,000 messages, in 50 MB.
 pub const DURATION_MAX: Duration = Duration::from_hours(1);
 
 /// `POST /v1/admin/drills`.
@@ -82,7 +82,7 @@ pub struct DrillNode {
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(tag = "step", rename_all = "snake_case")]
 pub enum DrillStep {
-    /// Only shows that the drill is not abandoned.
+    /// Keeps the drill alive.
     Renew,
     /// Moves a room's shard to the next node that is up.
     Move {

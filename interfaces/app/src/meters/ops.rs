@@ -41,7 +41,6 @@ impl OpRow {
 }
 
 impl OpRow {
-    /// Its name.
     #[must_use]
     pub fn name(self) -> &'static str {
         OpKind::ALL.get(usize::from(self.0)).map_or(INVALID, |kind| kind.as_str())

@@ -31,7 +31,6 @@ pub const CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
 pub struct RouteMeter {
     /// Its path template.
     pub path: String,
-    /// Its method.
     pub method: String,
     /// Response times.
     pub duration: Histogram,
@@ -95,7 +94,6 @@ impl Routes {
         Self { times, rows, by_path }
     }
 
-    /// The rows.
     #[must_use]
     pub fn rows(&self) -> &[RouteMeter] {
         &self.rows

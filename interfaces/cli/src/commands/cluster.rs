@@ -121,10 +121,6 @@ async fn request_change(
 }
 
 impl At<NodeCommand> {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (command, link) = self.connect(data_dir).await?;
         let (options, verb, what) = match command {
@@ -151,10 +147,6 @@ impl At<NodeCommand> {
 }
 
 impl At<ShardCommand> {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (command, link) = self.connect(data_dir).await?;
         match command {
@@ -183,10 +175,6 @@ impl At<ShardCommand> {
 }
 
 impl At<UpgradeCommand> {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (command, link) = self.connect(data_dir).await?;
         let view = view(&link).await?;

@@ -55,10 +55,6 @@ pub struct HandOver {
 }
 
 impl Community {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let access = if matches!(self.command, CommunityCommand::List(_)) { Access::Read } else { Access::Change };
         let link = self.reach.link_for(access, data_dir, config).await?;

@@ -1,7 +1,7 @@
-//! `hubbub drill`: talks through every node as members do, and compares the result with a ledger.
+//! `hubbub drill`: sends messages through every node, and compares the result with a ledger.
 //!
-//! The node makes and removes the drill's community (`hubbub_app::drill`), so nothing depends on this process ending
-//! in good order. `script.rs` has the order of the checks.
+//! The node creates and removes the drill's community (`hubbub_app::drill`), so cleanup does not depend on this
+//! process. `script.rs` has the order of the checks.
 
 mod access;
 mod endpoint;
@@ -204,7 +204,7 @@ async fn end(run: &Run<'_>, link: &AdminLink, passed: bool) -> Result<(), String
     }
     match patiently(|| run.step(step)).await {
         Err(error) if !error.is_denial() => Err(error.to_string()),
-        // Its key ends with a drill, so an earlier attempt or the nodes have removed it.
+        // The key expires with the drill, so an earlier attempt or the nodes have already removed it.
         _ => Ok(()),
     }
 }

@@ -36,10 +36,6 @@ pub struct Export {
 }
 
 impl Export {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         if let Some(command) = self.command {
             return command.run(data_dir, config).await;

@@ -94,10 +94,6 @@ fn seconds(text: &str) -> Result<u32, &'static str> {
 }
 
 impl Files {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let access = if matches!(self.command, FileCommand::List { .. }) { Access::Read } else { Access::Change };
         let node = self.reach.link_for(access, data_dir, config).await?;

@@ -68,10 +68,6 @@ pub struct Import {
 }
 
 impl Import {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         match self.command {
             Some(command) => command.run(data_dir, config).await,

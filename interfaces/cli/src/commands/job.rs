@@ -84,10 +84,6 @@ fn name_of(variant: &impl Serialize) -> String {
 }
 
 impl Jobs {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let only_reads = matches!(self.command, JobCommand::Kinds | JobCommand::List(_));
         let node =
@@ -164,7 +160,7 @@ async fn change(
 ) -> Result<(), Failure> {
     let (is_by_id, mut ids, mut changed) = (!selection.ids.is_empty(), selection.ids, Vec::<JobInfo>::new());
     if !is_by_id {
-        // Periodic jobs are meant only if their kind is named.
+        // Periodic jobs are selected only if their kind is named.
         let jobs = matching(link, &selection.filter).await?.into_iter();
         ids.extend(jobs.filter(|job| !job.periodic || selection.filter.kind.is_some()).map(|job| job.id));
     }

@@ -19,7 +19,6 @@ use crate::admin_link::AdminLink;
 /// A link to a node's operator interface, and the node itself when this process runs it for one command.
 #[derive(Debug)]
 pub struct NodeLink {
-    /// The link.
     pub link: AdminLink,
     pub(super) local_node: Option<Node>,
     /// The upgraded copy that the local node runs on, and the lock on its directory.

@@ -93,10 +93,6 @@ async fn find_person(link: &AdminLink, base: &str, name: &str) -> Result<UserId,
 }
 
 impl People {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let community = self
             .community

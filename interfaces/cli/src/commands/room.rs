@@ -86,10 +86,6 @@ async fn explain(link: &AdminLink, options: &Explain) -> Result<(), Failure> {
 }
 
 impl At<RoomCommand> {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path) -> Result<(), Failure> {
         let (command, link) = self.connect(data_dir).await?;
         let (room, json) = match command {

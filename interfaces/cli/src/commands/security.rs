@@ -157,10 +157,6 @@ pub enum KeysCommand {
 }
 
 impl Keys {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let KeysCommand::Rotate { revoke, json } = self.command;
         let link = self.reach.link_for(Access::Change, data_dir, config).await?;

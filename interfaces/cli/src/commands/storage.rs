@@ -1,4 +1,4 @@
-//! `hubbub storage`: who and what fills the disk.
+//! `hubbub storage`: disk usage by community, room and person.
 
 use std::path::Path;
 
@@ -44,10 +44,6 @@ pub enum By {
 }
 
 impl Storage {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let node = self.reach.link_for(Access::Read, data_dir, config).await?;
         let report = node.link.get::<StorageReport>(&format!("/v1/admin/storage?limit={}", self.limit)).await;

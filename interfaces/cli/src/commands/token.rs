@@ -119,10 +119,6 @@ pub struct Revoke {
 }
 
 impl TokenCommand {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let Self { reach, command, account } = self;
         if let Some(command) = &command

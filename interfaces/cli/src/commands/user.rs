@@ -36,10 +36,6 @@ pub struct User {
 }
 
 impl User {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let access = match self.command {
             // This lets the first account be created before the first start.

@@ -1,4 +1,4 @@
-//! That what people write is drawn, and never more than that.
+//! Rendering and escaping of user text.
 
 use hubbub_protocol::markdown::parse;
 use proptest::prelude::*;
@@ -107,7 +107,7 @@ const KNOWN_WITH_ATTRIBUTES: [&str; 17] = [
     "h3 dir=' class='",
 ];
 
-/// Texts that try to be markup.
+/// Texts that attempt markup injection.
 fn hostile() -> impl Strategy<Value = String> {
     let parts = [
         "<script>alert(1)</script>",

@@ -1,4 +1,4 @@
-//! One file of a page, in every form that it is kept in.
+//! A static file with its compressed encodings.
 
 use std::io::Write as _;
 
@@ -11,15 +11,15 @@ use bytes::Bytes;
 use flate2::{Compression, write::GzEncoder};
 use sha2::{Digest, Sha256};
 
-/// For files whose names change with their content. A year is the longest time that caches take seriously.
+/// For content-hashed file names. A year is the longest lifetime that caches honour.
 const KEEP: &str = "public, max-age=31536000, immutable";
-/// For all others: kept, but asked for each time, which costs a 304.
+/// For other files: cached, but revalidated on each use.
 const ASK_AGAIN: &str = "no-cache";
 
-/// Codings in which files may be kept beside themselves, the smallest first, with the endings of their names.
+/// Precompressed encodings and their file extensions, smallest first.
 pub(crate) const CODINGS: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
 
-/// The bytes that are sent, and what tells them from others.
+/// One encoding's bytes and ETag.
 #[derive(Debug)]
 struct Form {
     coding: Option<&'static str>,
@@ -38,14 +38,13 @@ pub(crate) struct Asset {
 }
 
 impl Asset {
-    /// The file `name`, with its compressed forms in the order of [`CODINGS`]. A page or script of it may do what `policy`
-    /// says.
+    /// The file `name`, with its compressed forms in the order of [`CODINGS`] and its content security `policy`.
     pub(crate) fn new(name: &str, policy: &'static str, bytes: Bytes, compressed: [Option<Bytes>; 2]) -> Self {
         let cache = if name.starts_with("assets/") { KEEP } else { ASK_AGAIN };
         Self::made(kind_of(name), cache, policy, bytes, compressed)
     }
 
-    /// What was made while the node runs: its kind, and how caches may keep it.
+    /// An asset generated at run time, with its media type and cache policy.
     pub(crate) fn made(
         kind: &'static str,
         cache: &'static str,
@@ -65,30 +64,30 @@ impl Asset {
         Self { kind, cache, policy, compressed: compressed.collect(), plain: form(None, bytes) }
     }
 
-    /// A text in the compressed forms that are worth making for each of its changes.
+    /// Compresses a text in the encodings that are cheap enough to redo on every change.
     pub(crate) fn packed(text: &str) -> [Option<Bytes>; 2] {
         let mut packed = GzEncoder::new(Vec::new(), Compression::default());
         let written = packed.write_all(text.as_bytes()).and_then(|()| packed.finish());
         [None, written.ok().map(Bytes::from)]
     }
 
-    /// What it takes in memory.
+    /// Its size in memory.
     pub(crate) fn size(&self) -> usize {
         self.plain.bytes.len() + self.compressed.iter().map(|form| form.bytes.len()).sum::<usize>()
     }
 
-    /// Whether browsers show it, rather than load it for what they show.
+    /// Whether it is a document rather than a subresource.
     pub(crate) fn is_page(&self) -> bool {
         self.kind.starts_with("text/html")
     }
 
-    /// The same page with more at the end of its head, if it has one.
+    /// A copy of the page with markup appended to its head, if it has one.
     pub(crate) fn with_head(&self, more: &str) -> Option<Self> {
         let (head, body) = str::from_utf8(&self.plain.bytes).ok()?.split_once("</head>")?;
         Some(Self::new("index.html", self.policy, format!("{head}{more}</head>{body}").into(), [None, None]))
     }
 
-    /// The answer to a request for it.
+    /// Builds the response to a request.
     pub(crate) fn answer(&self, method: &Method, asked: &HeaderMap) -> Response {
         let accepts = |form: &&Form| form.coding.is_some_and(|coding| accepts(asked, coding));
         let form = self.compressed.iter().find(accepts).unwrap_or(&self.plain);
@@ -134,13 +133,13 @@ fn kind_of(name: &str) -> &'static str {
     }
 }
 
-/// What the header `name` lists, over all its lines.
+/// The comma-separated values of all headers called `name`.
 fn listed(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &str> {
     let lines = headers.get_all(name).into_iter().filter_map(|line| line.to_str().ok());
     lines.flat_map(|line| line.split(',')).map(str::trim)
 }
 
-/// Whether `coding` is among those that are asked for, and not with the weight 0.
+/// Whether `Accept-Encoding` lists `coding` with a non-zero weight.
 fn accepts(asked: &HeaderMap, coding: &str) -> bool {
     listed(asked, header::ACCEPT_ENCODING).any(|item| {
         let (name, weight) = item.split_once(';').unwrap_or((item, ""));
@@ -149,7 +148,7 @@ fn accepts(asked: &HeaderMap, coding: &str) -> bool {
     })
 }
 
-/// Whether the browser has it already. A proxy that compresses makes tags weak; they still name the same file.
+/// Whether `If-None-Match` matches. Weak ETags count, since compressing proxies weaken them.
 fn has_tag(asked: &HeaderMap, tag: &HeaderValue) -> bool {
     listed(asked, header::IF_NONE_MATCH)
         .any(|known| known == "*" || known.strip_prefix("W/").unwrap_or(known).as_bytes() == tag.as_bytes())

@@ -11,16 +11,16 @@ use bytes::Bytes;
 
 use super::asset::{Asset, CODINGS};
 
-/// What the client may do: load from here, connect to here, and nothing else. No text becomes markup or the address of a
-/// script, but where the page's own policy, `default`, lets it.
+/// The client's content security policy: same-origin loads and connections only. Markup and script URLs must pass the
+/// page's Trusted Types policy, `default`.
 const POLICY: &str = "default-src 'self'; img-src 'self' blob: data:; media-src 'self' blob:; object-src 'none'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'; \
                       require-trusted-types-for 'script'; trusted-types default";
 const PAGE: &str = "index.html";
-/// First parts of paths below which there is no address of the client: what is not there, is `not_found`.
+/// Path prefixes without client routes: a missing file there is `not_found`.
 const NO_PAGES: [&str; 6] = ["assets", "c", "first", "js", "metrics", "v1"];
 
-/// Files by name, with `/` between the parts: `EMBEDDED`, which is empty when this build has no client.
+/// Defines `EMBEDDED`, the files by path. It is empty if this build has no client.
 mod embedded {
     include!(concat!(env!("OUT_DIR"), "/client.rs"));
 }
@@ -28,14 +28,14 @@ mod embedded {
 /// Where the client's files are.
 #[derive(Debug)]
 pub(super) enum Client {
-    /// In the program.
+    /// In the binary.
     Embedded(HashMap<&'static str, Arc<Asset>>),
-    /// In a folder that may be built again at any time, or not be there.
+    /// In a folder that may be missing or rebuilt at any time.
     Folder(PathBuf),
 }
 
 impl Client {
-    /// What this build shows.
+    /// The client that this build serves.
     pub(super) fn of_this_build() -> Self {
         if embedded::EMBEDDED.is_empty() && cfg!(debug_assertions) {
             let built = || concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/dist").into();
@@ -52,7 +52,7 @@ impl Client {
         Self::Embedded(whole.filter_map(|name| Some((*name, Arc::new(asset(name, form)?)))).collect())
     }
 
-    /// What is at `path`: a file, or the page itself for whatever may be one of its addresses.
+    /// The file at `path`, or the index page if `path` may be a client route.
     pub(super) fn asset_at(&self, path: &str) -> Option<Arc<Asset>> {
         let name = path.strip_prefix('/')?;
         self.file(name).or_else(|| if is_address(name) { self.file(PAGE) } else { None })
@@ -70,13 +70,13 @@ impl Client {
     }
 }
 
-/// The file `name` with its compressed forms, which stand beside it.
+/// Loads the file `name` and its precompressed siblings.
 fn asset(name: &str, read: impl Fn(&str) -> Option<Bytes>) -> Option<Asset> {
     let compressed = CODINGS.map(|(_, ending)| read(&format!("{name}{ending}")));
     Some(Asset::new(name, POLICY, read(name)?, compressed))
 }
 
-/// Whether the client may have a view there: it has none whose name ends as those of files do.
+/// Whether the path may be a client route. Routes never have a file extension.
 pub(super) fn is_address(name: &str) -> bool {
     let mut parts = name.split('/');
     let is_file = name.rsplit('/').next().is_some_and(|last| last.contains('.'));

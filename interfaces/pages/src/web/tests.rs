@@ -1,4 +1,4 @@
-//! What browsers get, at which address, and with which headers.
+//! Routing and headers of the web client's files.
 
 use axum::{
     Router,

@@ -34,7 +34,7 @@ pub(super) fn encode(frames: impl Iterator<Item = ImageResult<Frame>>, side: u32
     Ok(webp_file::animated(previous.ok_or_else(JobError::damaged)?.dimensions(), &chunks))
 }
 
-/// Left, top, width and height of what differs; one pixel if nothing does. The format wants an even left and top.
+/// The bounding box of the changes (left, top, width, height), at least one pixel. WebP requires even offsets.
 fn changed_area(previous: &RgbaImage, current: &RgbaImage) -> [u32; 4] {
     let changed = current.enumerate_pixels().zip(previous.pixels()).filter(|((_, _, now), before)| now != before);
     let corners = changed.map(|((x, y, _), _)| [x, y, x, y]);

@@ -22,7 +22,7 @@ pub(super) fn fit(image: DynamicImage, side: u32) -> Result<RgbaImage, JobError>
         let bytes = resize::<U8x4>(&image.into_rgba8(), from, (width, height));
         bytes.and_then(|bytes| RgbaImage::from_raw(width, height, bytes))
     } else {
-        // A photo gets its fourth channel only once it is small.
+        // Add the alpha channel only after downscaling.
         let bytes = resize::<U8x3>(&image.into_rgb8(), from, (width, height));
         bytes
             .and_then(|bytes| RgbImage::from_raw(width, height, bytes))

@@ -26,7 +26,7 @@ pub(super) fn riff(chunks: &[u8]) -> Vec<u8> {
     [b"RIFF", &(chunks.len() as u32 + 4).to_le_bytes()[..], b"WEBP", chunks].concat()
 }
 
-/// Numbers of three bytes each.
+/// Encodes 24-bit integers.
 pub(super) fn numbers(numbers: &[u32]) -> Vec<u8> {
     numbers.iter().flat_map(|number| number.to_le_bytes().into_iter().take(3)).collect()
 }

@@ -1,4 +1,4 @@
-//! A bucket that speaks S3, and the signed requests with which clients reach it themselves.
+//! An S3 bucket, and presigned requests for direct access by clients.
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -21,19 +21,16 @@ const PART_BYTES: usize = 8 << 20;
 /// How to reach a bucket.
 #[derive(Debug, Clone)]
 pub struct BucketSettings {
-    /// Its name.
     pub name: String,
-    /// What all keys begin with; may be empty.
+    /// The key prefix; may be empty.
     pub prefix: String,
     /// The server's address; empty for Amazon's.
     pub endpoint: String,
-    /// Its region.
     pub region: String,
     /// Where its keys come from.
     pub credentials: Credentials,
 }
 
-/// A bucket.
 pub struct Bucket {
     s3: AmazonS3,
     prefix: String,
@@ -43,7 +40,7 @@ pub struct Bucket {
     region: String,
 }
 
-/// The library's own output has the keys.
+/// The library's `Debug` output would reveal the credentials.
 impl std::fmt::Debug for Bucket {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Bucket").field("path", &self.path).finish_non_exhaustive()
@@ -55,7 +52,7 @@ impl Bucket {
         // Fails if the program has installed it already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let BucketSettings { name, prefix, endpoint, region, credentials } = settings;
-        // A download takes as long as its reader does, so only silence is limited.
+        // A download lasts as long as its reader needs, so there is only an idle timeout.
         let client = ClientOptions::new().with_allow_http(true).with_timeout_disabled();
         let client = client.with_read_timeout(Duration::from_secs(60));
         let retry =
@@ -95,7 +92,7 @@ impl Bucket {
 
     /// The object gets safe headers of its own, because some servers and CDNs ignore those of a signed address.
     pub(super) async fn put(&self, key: &str, file: &Path, media_type: &str) -> Result<(), StorageError> {
-        // Within a write, this failure would look like one of the bucket.
+        // Fetch credentials first, so that their failure is not mistaken for the bucket's.
         self.keys().await?;
         let disposition = if media_type::is_inline(media_type) { "inline" } else { "attachment" };
         let attributes = Attributes::from_iter([
@@ -117,7 +114,7 @@ impl Bucket {
     /// An address that takes one `PUT` of exactly this size and type.
     ///
     /// # Errors
-    /// The role gives no keys.
+    /// The role's credentials cannot be fetched.
     pub async fn sign_put(
         &self,
         key: &str,
@@ -135,7 +132,7 @@ impl Bucket {
     /// An address at which the object is served with this `Content-Disposition`.
     ///
     /// # Errors
-    /// The role gives no keys.
+    /// The role's credentials cannot be fetched.
     pub async fn sign_get(
         &self,
         key: &str,

@@ -2,12 +2,12 @@
 //!
 //! # Invariants
 //!
-//! * Only a service that a variable names is asked. Left to itself, `object_store` would fall back on the instance
-//!   metadata address, so every source gives it all that it needs.
+//! * Only a service named by a variable is contacted. Every source is fully configured, because `object_store` would
+//!   otherwise fall back on the instance metadata address.
 
 use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey as Key};
 
-/// The sources in the order of AWS's SDKs: the variables that select one, and those that it may have too.
+/// The sources in the order of AWS's SDKs, each with its required and optional variables.
 type Variables = &'static [(&'static str, Key)];
 const SOURCES: [(Variables, Variables); 5] = [
     (

@@ -14,7 +14,7 @@ const NO_BUCKET: &str =
 const READ_ONLY: &str = "the server may not write to the folder for files: ask the operator to allow it";
 const AWAY: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
 
-/// What S3 servers say, by the sentence for it. A wrong clock comes first, because it is also a refusal.
+/// Maps S3 errors to our messages. Clock skew comes first, because it also matches a refusal.
 const CAUSES: [(&str, &[&str]); 4] = [
     (CLOCK, &["RequestTimeTooSkewed", "RequestExpired", "Request has expired", "not yet valid", "not valid yet"]),
     (FULL, &["507 Insufficient", "QuotaExceeded", "StorageFull", "cap exceeded", "no space left"]),
@@ -40,7 +40,7 @@ pub struct StorageError {
 }
 
 impl StorageError {
-    /// The failure for a disk that has less room than is needed.
+    /// The error for a full disk.
     #[must_use]
     pub fn full() -> Self {
         io::Error::from(io::ErrorKind::StorageFull).into()
@@ -50,7 +50,7 @@ impl StorageError {
         Self { sentence: ROLE, source: error.into() }
     }
 
-    /// What is wrong, with the beginning of the cause and without asking for an operator.
+    /// The message for operators: includes the start of the cause, and omits the advice to contact an operator.
     #[must_use]
     pub fn for_operators(&self) -> String {
         let what = self.sentence.split(':').next().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! What a folder does better than a bucket: storing by a link, and reading in large chunks.
+//! Fast paths for folder storage: hard links, and large reads.
 
 use std::{
     fs::{self, DirBuilder, File},
@@ -29,7 +29,7 @@ pub(super) fn resolved(folder: &Path) -> io::Result<PathBuf> {
     Ok(found.unwrap_or(folder).components().collect())
 }
 
-/// Creates a folder and those above it, durably.
+/// Creates a folder and its parents, durably.
 fn create(folder: &Path) -> io::Result<()> {
     let Some(parent) = folder.parent().filter(|_| !folder.is_dir()) else { return Ok(()) };
     create(parent)?;
@@ -42,7 +42,7 @@ pub(super) fn temp_file(temp_folder: &Path) -> io::Result<NamedTempFile> {
     NamedTempFile::new_in(temp_folder)
 }
 
-/// A temporary second name for a file, or a copy where the file system has no links.
+/// A temporary hard link to a file, or a copy if the file system has no links.
 pub(super) fn link(file: &Path, temp_folder: &Path) -> io::Result<TempPath> {
     create(temp_folder)?;
     if let Ok(linked) = tempfile::Builder::new().make_in(temp_folder, |name| fs::hard_link(file, name)) {
@@ -52,7 +52,7 @@ pub(super) fn link(file: &Path, temp_folder: &Path) -> io::Result<TempPath> {
     fs::copy(file, &copy).map(|_| copy)
 }
 
-/// Gives `from` the name `to` as well, atomically and durably.
+/// Links `from` to `to`, atomically and durably.
 pub(super) fn put(from: &Path, to: &Path, temp_folder: &Path) -> io::Result<()> {
     let (linked, folder) = (link(from, temp_folder)?, to.parent().unwrap_or(to));
     File::open(&linked)?.sync_data()?;

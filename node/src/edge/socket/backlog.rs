@@ -1,4 +1,4 @@
-//! How much waits for a socket, as its connection's task asks before it waits itself.
+//! A socket's backlog, which the connection's task checks before it sleeps.
 
 use tokio::time::Instant;
 
@@ -7,9 +7,9 @@ use super::Socket;
 /// What the connection's task has to wait for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Backlog {
-    /// Something waits to be written.
+    /// Data is queued for writing.
     pub has_more: bool,
-    /// Too many replies wait: read no further request.
+    /// Too many replies are queued: stop reading requests.
     pub replies_full: bool,
     /// When the client counts as too slow, if it reads nothing.
     pub stuck_at: Option<Instant>,
@@ -21,7 +21,6 @@ impl Socket {
         self.writing.lock().outbox.free_memory();
     }
 
-    /// How much waits.
     #[must_use]
     pub fn backlog(&self) -> Backlog {
         let writing = self.writing.lock();

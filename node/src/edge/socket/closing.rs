@@ -1,4 +1,4 @@
-//! The end of a socket: what is still written, and what is not.
+//! Closing a socket, and flushing or dropping its queue.
 
 use std::net::Shutdown;
 
@@ -7,7 +7,7 @@ use hubbub_protocol::error::CloseCode;
 use super::{Outbox, Socket};
 
 impl Socket {
-    /// Queues nothing more. What waits may still be flushed, but for events to a client that is too slow for them.
+    /// Stops queuing. Queued frames may still be flushed, except events for a client that is too slow.
     pub fn begin_closing(&self, code: CloseCode) {
         let mut writing = self.writing.lock();
         writing.closing = Some(code);
@@ -17,7 +17,7 @@ impl Socket {
         }
     }
 
-    /// Tries to send the close frame, unless a frame was written in part: the client would read it as a part of that.
+    /// Tries to send the close frame, unless it would land inside a partly written frame.
     pub fn send_close_frame(&self, code: CloseCode) {
         let mut writing = self.writing.lock();
         writing.outbox.clear();
@@ -26,16 +26,16 @@ impl Socket {
             wire.extend(code.code().to_be_bytes());
             wire.extend(code.reason().as_bytes());
             wire[1] = u8::try_from(wire.len() - 2).unwrap_or(0);
-            // The client may read nothing any more.
+            // The client may have stopped reading.
             let _ = self.stream.try_write(&wire);
         }
         writing.broken = true;
         self.drained.notify_waiters();
-        // The client sees the end now, though actors may still hold this socket.
+        // Send EOF now, since actors may still hold this socket.
         self.stream.shutdown(Shutdown::Write);
     }
 
-    /// Drops what waits: the client has gone.
+    /// Drops queued frames after the client has disconnected.
     pub fn abort(&self) {
         let mut writing = self.writing.lock();
         writing.broken = true;

@@ -1,4 +1,4 @@
-//! Runs of events over a real socket: whole, and in parts.
+//! Event batches over a real socket, with full and partial writes.
 
 use hubbub_protocol::push::Push;
 use tokio::{
@@ -21,7 +21,7 @@ async fn pair() -> (Arc<Socket>, TcpStream) {
 
 fn run(seqs: std::ops::Range<u64>) -> Vec<(Seq, Arc<Frame>)> {
     let frame = |seq| {
-        // Long enough that the socket takes a run in parts, short enough for the outbox.
+        // Large enough to force partial writes, small enough to fit in the outbox.
         let users = vec![hubbub_protocol::ids::UserId::from_raw(seq); 200];
         Arc::new(Frame::of(&Push::Typing { room: ROOM, users, more: seq }))
     };

@@ -1,4 +1,4 @@
-//! An import in steps, as a browser makes it: upload in pieces, preview, import. All of them must reach one node.
+//! Browser imports: chunked upload, preview, then import. All steps must reach the same node.
 
 use axum::{Json, body::Body, extract::State, http::StatusCode};
 use hubbub_app::state::App;
@@ -70,7 +70,7 @@ async fn discard_import_upload(State(app): State<App>, _: Operator) -> ApiResult
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Where a piece begins.
+/// The position of a chunk.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct OffsetQuery {
@@ -78,7 +78,7 @@ struct OffsetQuery {
     offset: u64,
 }
 
-/// Adds a piece of the file.
+/// Appends a chunk to the upload.
 #[utoipa::path(
     put, path = "/v1/admin/import/upload/content", tag = "admin",
     params(OffsetQuery),

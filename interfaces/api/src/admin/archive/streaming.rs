@@ -1,4 +1,4 @@
-//! What the routes for archives and backups share: their query, and streamed responses.
+//! The query and the streamed responses shared by archive and backup routes.
 
 use axum::{
     body::{Body, Bytes},

@@ -1,4 +1,4 @@
-//! Reads the rest of a refused upload, so that its sender gets to see why it was refused.
+//! Drains the body of a refused upload, so that the client can read the error.
 //!
 //! A connection that is closed with unread bytes is reset. The client then fails in the middle of writing and loses the
 //! answer, or never gets as far as reading it.
@@ -23,12 +23,12 @@ use axum::{
 use futures_util::{Stream, StreamExt};
 use tokio::time::{Instant, timeout};
 
-/// How long the rest is read for anybody, and the longest pause between two chunks.
+/// The drain timeout for any caller, and the longest pause between two chunks.
 const FOR_ANYBODY: Duration = Duration::from_secs(5);
-/// How long it is read for an operator: gigabytes over a slow line.
+/// The drain timeout for operators, who may send gigabytes over a slow link.
 const FOR_OPERATORS: Duration = Duration::from_secs(3_600);
 
-/// A request's body that reads itself to the end when it is dropped early.
+/// A request body that is drained if dropped early.
 struct Upload {
     rest: Option<BodyDataStream>,
     is_operator: Arc<AtomicBool>,
@@ -39,7 +39,7 @@ pub(super) async fn read_to_end(request: Request, next: Next) -> Response {
     let is_operator = Arc::new(AtomicBool::new(false));
     let upload = |body: Body| Upload { rest: Some(body.into_data_stream()), is_operator: is_operator.clone() };
     let response = next.run(request.map(|body| Body::from_stream(upload(body)))).await;
-    // These routes give neither answer before they have checked who asks.
+    // These routes return these statuses only after authenticating the caller.
     let status = response.status();
     is_operator.store(status.is_success() || status == StatusCode::BAD_REQUEST, Ordering::Relaxed);
     response

@@ -102,7 +102,7 @@ async fn write_export(
     exporter
         .run_into(&bundle, &*app.files.for_archives(), scratch::folder(&[&app.doctor_settings.data_dir]))
         .await?;
-    // Both tell of private rooms and of moderation.
+    // Both reveal private rooms and moderation.
     if !open_only {
         let settings =
             settings(app.store(), &community, &rooms, app.now()).await.map_err(|error| store_refusal(&error))?;

@@ -1,4 +1,4 @@
-//! Who gets a file, and with which headers.
+//! Download permissions and headers.
 
 use std::time::Duration;
 

@@ -25,14 +25,14 @@ use super::{Scene, typed};
 
 const NODES: u64 = 3;
 
-/// What connects the nodes: who is there, and who is down.
+/// The simulated network: all nodes, and those that are down.
 #[derive(Debug, Default)]
 struct Wires {
     services: OnceLock<Vec<Weak<SearchService>>>,
     down: Mutex<BTreeSet<NodeId>>,
 }
 
-/// A node among the others.
+/// One node's view of the network.
 #[derive(Debug, Clone)]
 struct OneOf {
     me: NodeId,
@@ -103,7 +103,7 @@ async fn found(service: &SearchService, caller: Caller) -> SearchAnswer {
     service.answer(caller, &question).await.expect("somebody answers")
 }
 
-/// The messages that threads grew out of may be searched on other nodes than the threads.
+/// A thread and its parent message may be indexed on different nodes.
 async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, services: &[Arc<SearchService>]) {
     let caller = caller(by);
     let all_find = async |word: &str| {
@@ -122,7 +122,7 @@ async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, servic
     for thread in &threads {
         scene.ask(by, "PATCH", &format!("/v1/rooms/{thread}"), json!({"name": "Harbour"})).await;
         let room: RoomId = thread.parse().expect("an id");
-        // The hub of the test tells another service.
+        // The test's hub notifies a different service.
         services.iter().for_each(|service| service.room_changed(room));
     }
     all_find("harbour").await;

@@ -1,5 +1,5 @@
-//! Nothing is found, counted or suggested that the reader may not read: random people, rooms and changes, held against what
-//! the history of each room shows to each of them.
+//! Search never finds, counts or suggests unreadable content. After random changes, each user's results are compared
+//! with the history that they can read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 use super::{Scene, typed};
 
 const PEOPLE: usize = 4;
-/// Changes between two looks, and looks.
+/// Changes per round, and the number of rounds.
 const CHANGES: usize = 12;
 const LOOKS: usize = 6;
-/// Words of others that each reader tries at each look.
+/// Other users' words that each reader searches for per round.
 const WORDS_TRIED: usize = 4;
 
 /// A word for each number, without parts, stems or vowels.
@@ -24,7 +24,7 @@ fn word(number: u32) -> String {
     "zz".chars().chain(letters).collect()
 }
 
-/// People, and what they have made so far.
+/// The test's users and their content.
 struct Town {
     scene: Scene,
     people: Vec<Value>,
@@ -34,7 +34,7 @@ struct Town {
     dice: StdRng,
 }
 
-/// What somebody is shown in the rooms.
+/// The content that one user can read.
 #[derive(Default)]
 struct Readable {
     /// Texts, each with the room that it counts for.
@@ -69,7 +69,7 @@ impl Town {
         &things[dice.random_range(0..things.len())]
     }
 
-    /// Somebody tries something. What is refused changes nothing.
+    /// Attempts a random action as a random user. It may be refused.
     async fn change(&mut self) {
         let (by, other) = (Self::one_of(&mut self.dice, &self.people), Self::one_of(&mut self.dice, &self.people));
         let (community, room) =
@@ -153,7 +153,7 @@ impl Town {
             assert!(readable.has(item["text"].as_str().expect("a text")), "{context}: {suggested}");
         }
 
-        // A word that somebody else has said is as unknown as one that nobody has.
+        // A word in an unreadable message must behave like one that was never sent.
         let words = (1..=self.said).rev().map(word);
         for word in words.filter(|word| !readable.has(word)).take(WORDS_TRIED) {
             let found = self.scene.search(reader, &typed(&format!("\"{word}\""))).await.body;

@@ -1,4 +1,4 @@
-//! What the store has lost, and what a disaster would cost.
+//! Checks for store rollbacks and replication lag between regions.
 
 use hubbub_operations::{continuity::Rollback, regions::Lag};
 use hubbub_protocol::time::Timestamp;

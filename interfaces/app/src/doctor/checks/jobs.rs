@@ -1,4 +1,4 @@
-//! Background work: what fails, what is late, and what was given up.
+//! Checks for failing, late and abandoned jobs.
 
 use std::time::Duration;
 

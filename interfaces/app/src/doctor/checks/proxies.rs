@@ -1,4 +1,4 @@
-//! Whether clients can be told apart, or hide behind a proxy that is not believed or says nothing.
+//! Checks whether an untrusted or misconfigured proxy hides client addresses.
 
 use hubbub_base::net::proxies::SharedAddress;
 

@@ -86,7 +86,7 @@ async fn read_files(
     files::read(file, backup, &*opening::storage(data_dir, &config.files)?, purpose).await
 }
 
-/// What is to be said of files that are missing, if any are.
+/// A description of the missing files, if any.
 pub(super) fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
     (*missing > 0).then(|| format!(
 "{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: use the \

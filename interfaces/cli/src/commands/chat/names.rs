@@ -8,7 +8,6 @@ use hubbub_protocol::{ids::UserId, rest::User};
 /// Maximum number of cached names; the cache is cleared when it is exceeded.
 const KNOWN_MAX: usize = 10_000;
 
-/// The cache.
 #[derive(Debug, Default)]
 pub(super) struct Names(HashMap<UserId, String>);
 

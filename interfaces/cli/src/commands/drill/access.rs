@@ -85,7 +85,7 @@ async fn try_reading_on(run: &Run<'_>, node: &Endpoint) {
     }
 }
 
-/// Tries to read what is closed, once the guest is removed.
+/// Attempts forbidden reads after the guest is removed.
 pub(super) async fn try_reading(run: &Run<'_>, nodes: &[&Endpoint]) {
     join_all(nodes.iter().map(|node| try_reading_on(run, node))).await;
 }

@@ -1,11 +1,11 @@
-//! Why a call to a node failed, and for how long it is repeated.
+//! Errors and retries of calls to a node.
 
 use std::{error::Error, fmt, time::Duration};
 
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use tokio::time::{Instant, sleep};
 
-/// How long the drill waits for anything that should happen: several times as long as a failover takes.
+/// The timeout for any expected outcome: several times as long as a failover takes.
 pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 /// The pause between two attempts. It keeps them within every rate limit.
 pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
@@ -65,7 +65,7 @@ where
     retry_for(PATIENCE, attempt).await
 }
 
-/// The same for another length of time.
+/// Retries with a custom timeout.
 pub(super) async fn retry_for<T, F>(time: Duration, attempt: impl Fn() -> F) -> Result<T, CallError>
 where
     F: Future<Output = Result<T, CallError>>,

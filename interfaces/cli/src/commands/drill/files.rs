@@ -18,7 +18,7 @@ use super::{
     run::Run,
 };
 
-/// Short, because a node reports missing content as a failure that may pass.
+/// Short, because a node reports missing content as a retryable error.
 const DOWNLOAD_RETRIED_FOR: Duration = Duration::from_secs(3);
 
 pub(super) struct File {

@@ -36,7 +36,7 @@ struct Data {
 
 #[derive(Debug, Default)]
 pub(super) struct Ledger {
-    /// Every message from before its first attempt, with its seq once that is known.
+    /// Every message, recorded before its first attempt, with its seq once known.
     sent: HashMap<MessageKey, (Message, Option<u64>)>,
     /// What was acknowledged or delivered, and so must be in the log.
     committed: BTreeMap<(RoomId, u64), MessageKey>,

@@ -39,7 +39,7 @@ pub(super) async fn read_back(run: &Run<'_>, mut written: mpsc::Receiver<Written
     let read = |Written { room, seq, through }| async move {
         let node = &run.nodes[run.next_up(through + 1)];
         let request = node.request(Method::GET, &format!("/v1/rooms/{room}/events?after={}&limit=1", seq - 1));
-        // A node that does not answer is the probes' concern.
+        // The probes report unresponsive nodes.
         if let Ok(Page { items }) = fetch(request.bearer_auth(&run.drill.owner.token).timeout(REACH_WITHIN)).await
             && items.first().is_none_or(|event| event.seq != seq)
         {
@@ -52,7 +52,7 @@ pub(super) async fn read_back(run: &Run<'_>, mut written: mpsc::Receiver<Written
 }
 
 async fn read_log(run: &Run<'_>, node: &Endpoint, room: RoomId) -> Result<Vec<Event>, CallError> {
-    // Whatever is more than a page beyond the ledger is wrong already.
+    // Read at most one page past the ledger: more is already a violation.
     let (mut log, pages) = (Vec::<Event>::new(), run.ledger.lock().len() / PAGE + 2);
     for _ in 0..pages {
         let path = format!("/v1/rooms/{room}/events?after={}&limit={PAGE}", log.last().map_or(0, |last| last.seq));

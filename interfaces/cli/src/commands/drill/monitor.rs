@@ -1,4 +1,4 @@
-//! What runs beside the checks: probes of every node, and the signs of life that keep the drill from being removed.
+//! Background tasks of a drill: probing every node, and renewing the drill.
 
 use std::{sync::atomic::Ordering, time::Duration};
 

@@ -14,9 +14,9 @@ use super::{
 
 /// How long each state lasts, so that messages pass through it.
 const HOLD: Duration = Duration::from_millis(500);
-/// Moves of each room at most. Each takes along the other rooms of its shard.
+/// The maximum number of moves per room. Each moves the room's whole shard.
 const ROUNDS_MAX: usize = 3;
-/// How many times the usual patience a drain gets: the leader moves only a few shards at a time.
+/// A drain gets this multiple of the usual timeout: the leader moves only a few shards at a time.
 const DRAIN_ATTEMPTS: usize = 10;
 
 /// Runs the checks that need a cluster.

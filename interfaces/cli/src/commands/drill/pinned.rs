@@ -1,6 +1,6 @@
 //! TLS to a node that is addressed directly, and so not by the name in its certificate.
 //!
-//! The node has told the hash of its certificate over the operator's link, and has to prove that it has the key.
+//! The certificate is pinned to the hash that the node reported over the operator's link.
 
 use std::sync::Arc;
 

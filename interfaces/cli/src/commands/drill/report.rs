@@ -6,7 +6,7 @@ use hubbub_base::{clock::millis, output};
 use parking_lot::Mutex;
 use serde::Serialize;
 
-/// Waits from this length on are listed, so there are at most 3,600 in an hour.
+/// The shortest wait that is listed, so there are at most 3,600 in an hour.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 /// Findings that are kept for one check; the others are counted.
 const FINDINGS_MAX: usize = 3;
@@ -164,7 +164,7 @@ impl Findings {
         *self.longest_wait.lock()
     }
 
-    /// Notes a wait that has just ended. Waits that overlap are one pause; returns its length if that is news.
+    /// Records a finished wait. Overlapping waits merge into one pause; returns its length if it is worth reporting.
     pub(super) fn waited(&self, from: Duration, length: Duration) -> Option<Duration> {
         let mut longest = self.longest_wait.lock();
         *longest = (*longest).max(Some(length));

@@ -1,4 +1,4 @@
-//! What all parts of a running drill share.
+//! The shared state of a running drill.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 

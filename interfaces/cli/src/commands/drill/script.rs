@@ -1,4 +1,4 @@
-//! The order of a drill: the talkers talk throughout, the other steps run beside them, and then all is compared.
+//! The sequence of a drill: talkers send throughout, other checks run concurrently, and logs are compared last.
 
 use std::{
     sync::atomic::{AtomicBool, Ordering},

@@ -1,4 +1,4 @@
-//! Sends a new word to an open and to the private room, and checks on every node who finds which.
+//! Sends a unique word to an open and a private room, and checks search permissions on every node.
 
 use futures_util::future::join_all;
 use hubbub_app::drill::shapes::DrillAccount;
@@ -33,7 +33,7 @@ pub(super) async fn check(run: &Run<'_>, nodes: &[&Endpoint], outsider: Option<&
             return run.findings.fail(Check::Search, format!("a message to search for was not sent: {error}"));
         }
     }
-    // The owner comes first: that the others do not find a message means something only once it is indexed.
+    // Search as the owner first: an empty result for others proves nothing until the message is indexed.
     let mut readers = vec![(&run.drill.owner, &rooms[..]), (&run.drill.talkers[0], &rooms[..1])];
     readers.extend(outsider.map(|outsider| (outsider, &rooms[..0])));
     join_all(nodes.iter().map(|node| search_on(run, node, &word, &readers))).await;

@@ -19,7 +19,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
 pub(super) struct Socket {
     stream: Box<WebSocketStream<Upgraded>>,
-    /// What the node calls itself in `hello`.
+    /// The node's name from `hello`.
     pub(super) node: String,
     last_id: u32,
     heartbeat_every: Duration,

@@ -85,7 +85,7 @@ impl Inbox<'_> {
         self.cursors.insert(room, cursor.max(to));
     }
 
-    /// Takes what `subscribe` or `resume` says about a room: after a gap, events go on from its head.
+    /// Applies a room's state from `subscribe` or `resume`. After a gap, events continue from its head.
     fn follow(&mut self, room: RoomId, state: &Value) {
         if let Some(head) = state["head"].as_u64().filter(|_| state["gap"] == true) {
             self.cursors.insert(room, head);
@@ -161,7 +161,7 @@ impl<'a> Talker<'a> {
         self.run.acknowledged(message, &response)
     }
 
-    /// Sends until the message is acknowledged. Gives up only after `quiet`, since the operator may be at work.
+    /// Retries until the message is acknowledged. Gives up only after `quiet`, since an outage may be deliberate.
     async fn send(
         &mut self,
         message: &Message,
@@ -203,14 +203,14 @@ impl<'a> Talker<'a> {
     ) -> Result<(), CallError> {
         let (run, mut previous) = (self.run, None);
         let interval = SEND_EVERY * u32::try_from(run.drill.talkers.len()).unwrap_or(u32::MAX);
-        // Signing in is no pause. After a failure, the first message tries again.
+        // Connect first, so that signing in is not counted as a pause. On failure, the first message retries.
         self.socket = self.connection().await.ok();
         for number in (1..).take_while(|number| *number <= ROUND + 1 || !quiet.is_cancelled()) {
             let message = run.draft(self.account, run.drill.rooms[number % 2], format!("drill message {number}"));
             let hops = number % ROUND == 0;
             if hops {
                 if let Some(socket) = &mut self.socket {
-                    // Whether it arrives is meant to be unknown.
+                    // Delivery is deliberately left uncertain.
                     let _ = socket.write(send_request(&message, false)).await;
                 }
                 self.move_on();

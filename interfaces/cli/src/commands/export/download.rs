@@ -1,4 +1,4 @@
-//! Saves what a node sends. Nothing appears under the wanted name until it is whole.
+//! Saves a node's response. The output appears only once it is complete.
 
 use std::{future::Future, io, path::Path};
 

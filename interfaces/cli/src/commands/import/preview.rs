@@ -1,4 +1,4 @@
-//! A preview in words.
+//! Formats an import preview.
 
 use hubbub_archive::convert::preview::{Preview, RoomPreview};
 use hubbub_base::config::units;

@@ -37,7 +37,7 @@ impl Appearance {
         self.advertise.is_some() || !config.advertise.is_empty() || config.listen != PeerListen::Auto
     }
 
-    /// Its key and its data directory are filled in. `others` is what it shares a network with, as HOST:PORT.
+    /// Fills in the node's key and data directory. `others` is a HOST:PORT on the same network.
     pub(super) async fn of(
         self,
         config: &ClusterSettings,

@@ -14,7 +14,6 @@ const NAMED_MAX: usize = 20;
 /// A room that a command has named.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Room {
-    /// Its id.
     pub(super) id: RoomId,
     name: Option<String>,
 }

@@ -12,7 +12,6 @@ pub(super) enum Step {
     Draw,
     /// Sample immediately: the view needs different data.
     Sample,
-    /// Quit.
     Quit,
 }
 

@@ -1,4 +1,4 @@
-//! Whatever happens to an outbox, held against a plain list of what its client is owed.
+//! A property test that compares the outbox with a simple model.
 
 use proptest::prelude::*;
 
@@ -6,7 +6,7 @@ use super::super::*;
 
 const ROOMS: usize = 3;
 
-/// What may happen.
+/// An operation on the outbox.
 #[derive(Debug, Clone)]
 enum Step {
     Event {
@@ -16,16 +16,16 @@ enum Step {
     },
     Answer(usize),
     Typing,
-    /// The system has room for so many bytes.
+    /// The socket accepts this many bytes.
     Written(usize),
-    /// It has room for the rest of the first frame.
+    /// The socket accepts the rest of the first frame.
     Finished,
-    /// The connection is to end, and then another one begins.
+    /// The connection closes, and a new one opens.
     Goodbye,
 }
 
-/// Small frames reach the bound on their number, large ones that on their bytes; replays have bounds of their own. One
-/// who reads slowly, at 1, is behind all the time; one who reads fast, at 5, catches up.
+/// Small frames hit the count limit and large ones the byte limit; replays have their own limits. A slow reader (1)
+/// always lags, and a fast one (5) catches up.
 fn any_steps() -> impl Strategy<Value = Vec<Step>> {
     let (bytes, replays) = (vec![60_usize, 9_000, 30_000], vec![0.1, 0.9]);
     (prop::sample::select(bytes), prop::sample::select(replays), 1_u32..6)
@@ -45,24 +45,24 @@ fn any_step(bytes_max: usize, replays: f64, reads: u32) -> impl Strategy<Value =
     ]
 }
 
-/// A frame that was taken.
+/// A frame that the outbox accepted.
 struct TakenFrame {
     name: String,
     kind: Kind,
     bytes: usize,
 }
 
-/// An outbox, its client, and what the client is owed.
+/// An outbox, its client, and the expected frames.
 struct Trial {
     outbox: Outbox,
     taken: Vec<TakenFrame>,
-    /// How many of these have come whole.
+    /// How many have been fully received.
     come: usize,
-    /// Frames that have not, and their bytes, by kind.
+    /// Outstanding frames and their bytes, by kind.
     waiting: [(usize, usize); 3],
-    /// Bytes of a frame that has come in part.
+    /// The bytes of a partly received frame.
     part: Vec<u8>,
-    /// The newest seq that was offered, and the newest that the client was told of, by room.
+    /// The newest seq offered and the newest received, by room.
     newest: [u64; ROOMS],
     covered: [u64; ROOMS],
 }
@@ -72,8 +72,7 @@ impl Trial {
         self.waiting[kind as usize]
     }
 
-    /// Gives the outbox a frame as the socket does, which writes at once what it can while nothing waits; says whether
-    /// it was taken.
+    /// Offers a frame as the socket does, writing directly if the queue is empty. Returns whether it was accepted.
     fn offer(
         &mut self,
         name: String,
@@ -111,7 +110,7 @@ impl Trial {
         let id = RoomId::from_raw(room as u64 + 1);
         let queue = |outbox: &mut Outbox, frame: &Frame| outbox.push_event(id, seq, frame, kind);
         if self.offer(format!("{room}/{}", seq.0), kind, bytes, queue) {
-            // Of the first one a part may have been written.
+            // The first frame may be partly written.
             let first = self.taken[self.come].bytes;
             let (fits, bytes_fit) = (waiting < frames_max, waiting_bytes < bytes_max + first);
             assert!(fits && bytes_fit, "taken beside {waiting} of {waiting_bytes} bytes");
@@ -131,7 +130,7 @@ impl Trial {
         assert!(!is_taken || waiting <= OUTBOX_FRAMES_MAX / 2, "taken beside {waiting}");
     }
 
-    /// The system takes at most so many bytes.
+    /// Writes up to this many bytes.
     fn write(&mut self, most: usize) {
         let mut ready = Vec::new();
         for slice in &self.outbox.io_slices() {
@@ -147,13 +146,13 @@ impl Trial {
         assert!(!has_room || self.outbox.dropped.is_empty(), "what was left out is told once there is room");
     }
 
-    /// The system takes the rest of the first frame.
+    /// Writes the rest of the first frame.
     fn finish(&mut self) {
         let first = self.outbox.waiting.front().map_or(0, |(bytes, _)| bytes.len());
         self.write(first);
     }
 
-    /// Nothing more is written, but for the rest of a frame that was begun.
+    /// Closes the connection, finishing only a partly written frame.
     fn goodbye(&mut self) {
         let last = self.come + usize::from(!self.part.is_empty());
         self.outbox.clear();
@@ -166,7 +165,7 @@ impl Trial {
         (self.waiting, self.covered) = ([(0, 0); 3], self.newest);
     }
 
-    /// The client gets bytes: each frame is the next one that it is owed, or a gap that leads up to what follows.
+    /// Receives bytes, and checks that each frame is the expected one or a gap up to the next.
     fn hear(&mut self, bytes: &[u8]) {
         self.part.extend_from_slice(bytes);
         while let Some(payload) = next_frame(&mut self.part) {
@@ -196,7 +195,7 @@ impl Trial {
     }
 }
 
-/// Takes a whole frame off the front, and gives what it says without the spaces that fill it.
+/// Pops a complete frame, and returns its payload without padding.
 fn next_frame(bytes: &mut Vec<u8>) -> Option<String> {
     let (header, length) = match *bytes.get(1)? {
         126 => (4, usize::from(u16::from_be_bytes([*bytes.get(2)?, *bytes.get(3)?]))),

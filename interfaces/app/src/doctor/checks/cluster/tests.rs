@@ -1,4 +1,4 @@
-//! What is said of clusters that something is wrong with.
+//! Findings for unhealthy clusters.
 
 use hubbub_cluster::control::VersionRange;
 
@@ -8,7 +8,7 @@ use super::{
 };
 use crate::doctor::State;
 
-/// A cluster that `spoil` has been at.
+/// A healthy cluster, modified by `spoil`.
 fn with(spoil: impl FnOnce(&mut ClusterFacts)) -> Vec<Finding> {
     let mut facts = cluster();
     spoil(&mut facts);
