@@ -39,7 +39,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder for a core dump");
         let exit_code = |thread: &str| {
             let mut child = Command::new(env::current_exe().expect("the test's binary"));
-            child.arg("only_a_panic_of_a_sqlite_connection").env(PANICKING, thread).current_dir(&folder);
+            child.arg("only_sqlite_thread_panic_aborts_process").env(PANICKING, thread).current_dir(&folder);
             child.output().expect("it starts").status.code()
         };
         assert_eq!(exit_code("tokio-rt-worker"), Some(0));

@@ -104,7 +104,7 @@ async fn new_message_is_found_by_sender_but_not_strangers() {
 }
 
 #[tokio::test]
-async fn search_finds_replies_and_ignores_accents_and_apostrophes() {
+async fn search_finds_poll_answers_and_ignores_accents_and_apostrophes() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, _) = scene.community(&ada, "Lab").await;
