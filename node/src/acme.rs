@@ -30,14 +30,14 @@ use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde::{Deserialize, Serialize};
 
 /// The poll interval while a certificate is missing or due for renewal.
-const SOON: Duration = Duration::from_secs(2);
+const RECHECK_DELAY: Duration = Duration::from_secs(2);
 /// How long an order may take.
-const ORDER_WITHIN: Duration = Duration::from_secs(120);
+const ORDER_TIMEOUT: Duration = Duration::from_secs(120);
 /// How often the authority is asked whether to renew early.
-const ADVICE_EVERY: Duration = Duration::from_secs(6 * 3_600);
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const ADVICE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
+const POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// The initial backoff. Doubling puts the sixth attempt after an hour: Let's Encrypt allows five failures per hour.
-const PAUSE_FIRST: Duration = Duration::from_secs(150);
+const INITIAL_BACKOFF: Duration = Duration::from_secs(150);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// A certificate with its key, in PEM.
@@ -118,7 +118,7 @@ impl Acme {
     pub fn register_jobs(self: &Arc<Self>, credentials: &Credentials, clock: Arc<dyn Clock>, runner: &mut Runner) {
         let credentials = self.credentials.get_or_init(|| credentials.clone()).clone();
         let name = format!("{} {}", self.domain, self.settings.directory);
-        let backoff = Backoff { first: PAUSE_FIRST, max: PAUSE_MAX };
+        let backoff = Backoff { first: INITIAL_BACKOFF, max: PAUSE_MAX };
         let schedule = Periodic {
             key: name.clone(),
             first: Duration::ZERO,
@@ -128,7 +128,7 @@ impl Acme {
         let renewal = Arc::new(Renewal { acme: self.clone(), credentials, clock, name });
         runner.periodic(schedule, &renewal, Renewal::order_if_due);
         runner.repeat("load_certificate", &renewal, |renewal| async move {
-            Ok(renewal.time_left().await?.map_or(SOON, |left| left.min(LOOK_EVERY)))
+            Ok(renewal.time_left().await?.map_or(RECHECK_DELAY, |left| left.min(POLL_INTERVAL)))
         });
     }
 }
@@ -153,17 +153,17 @@ impl Renewal {
         if let Some(left) = self.time_left().await?
             && !Box::pin(self.acme.is_asked_to_renew(&self.credentials, self.clock.now())).await
         {
-            return Ok(Some(left.min(ADVICE_EVERY)));
+            return Ok(Some(left.min(ADVICE_INTERVAL)));
         }
         let problem = Box::pin(self.order()).await.err();
         let problem = problem.map(|why| format!("there is no new certificate for {}: {why}", self.acme.domain));
         self.acme.problem.lock().clone_from(&problem);
         self.time_left().await?;
-        problem.map_or(Ok(Some(SOON)), |problem| Err(JobError::transient(problem)))
+        problem.map_or(Ok(Some(RECHECK_DELAY)), |problem| Err(JobError::transient(problem)))
     }
 
     async fn order(&self) -> Result<(), String> {
-        let ordered = tokio::time::timeout(ORDER_WITHIN, self.acme.order(&self.credentials)).await;
+        let ordered = tokio::time::timeout(ORDER_TIMEOUT, self.acme.order(&self.credentials)).await;
         let issued = ordered.map_err(|_| format!("{} does not answer", self.acme.settings.directory))??;
         self.credentials.put(&self.name, None, &issued, None).await.map_err(|refusal| refusal.message)?;
         // Otherwise it would be ordered again at once.

@@ -36,9 +36,9 @@ use tokio::sync::watch;
 use crate::metrics::Metrics;
 
 /// The timeout for checking the disk and the store, so that a response takes under a second.
-const CHECK_WITHIN: Duration = Duration::from_millis(800);
+const CHECK_TIMEOUT: Duration = Duration::from_millis(800);
 /// How often a node that has started checks whether it has settled.
-const SETTLE_EVERY: Duration = Duration::from_millis(100);
+const SETTLE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The state behind the health and metrics routes.
 #[derive(Debug)]
@@ -139,18 +139,18 @@ impl Readiness {
     pub async fn settle(self: Arc<Self>) {
         let Some(member) = self.up.get().and_then(|(app, _)| app.member.get()) else { return };
         while self.unsettled(&member.cluster.status()).is_some() {
-            tokio::time::sleep(SETTLE_EVERY).await;
+            tokio::time::sleep(SETTLE_INTERVAL).await;
         }
     }
 
     /// The result of checking the disk and the store, or a timeout finding.
     async fn latest_check(&self, up: Option<&App>) -> Findings {
         let mut check = self.current_check(up);
-        let told = tokio::time::timeout(CHECK_WITHIN, check.wait_for(Option::is_some)).await;
+        let told = tokio::time::timeout(CHECK_TIMEOUT, check.wait_for(Option::is_some)).await;
         let told = told.ok().and_then(Result::ok).and_then(|told| told.clone());
         told.unwrap_or_else(|| {
             let what = if up.is_some() { "the store, or the disk of the data directory," } else { "the disk" };
-            let reason = format!("{what} has not answered for {} ms", CHECK_WITHIN.as_millis());
+            let reason = format!("{what} has not answered for {} ms", CHECK_TIMEOUT.as_millis());
             let reasons = [reason].into_iter().chain(self.last.lock().iter().cloned()).collect();
             Findings { reasons, ..Findings::default() }
         })

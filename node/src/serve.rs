@@ -23,9 +23,9 @@ use self::{
 use crate::{edge::shared::Edge, node::Node};
 
 /// How long a stopping node waits for its connections to end.
-const CONNECTIONS_END_WITHIN: Duration = Duration::from_secs(20);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a node that restarts waits for its parts to close. Its store may not answer.
-const RESTART_WITHIN: Duration = Duration::from_secs(2);
+const RESTART_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Runs a node until it is told to stop, its cluster no longer accepts it, or it has to restart.
 ///
@@ -86,8 +86,8 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     stopping.cancel();
     let connections = async {
         let ended = async { tokio::join!(background, edge.ended(), listeners.ended()) };
-        if tokio::time::timeout(CONNECTIONS_END_WITHIN, ended).await.is_err() {
-            tracing::warn!("some connections did not end in {CONNECTIONS_END_WITHIN:?} and are cut");
+        if tokio::time::timeout(DRAIN_TIMEOUT, ended).await.is_err() {
+            tracing::warn!("some connections did not end in {DRAIN_TIMEOUT:?} and are cut");
         }
     };
     let continuity = node.continuity.clone();
@@ -98,7 +98,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
         return outcome;
     }
     let stop = tokio::select! {
-        _ = tokio::time::timeout(RESTART_WITHIN, close) => false,
+        _ = tokio::time::timeout(RESTART_TIMEOUT, close) => false,
         () = signals.stop() => true,
     };
     continuity.end();

@@ -27,7 +27,7 @@ use opentelemetry_sdk::{
 };
 
 /// How long a stopping node waits for the collector to take its last spans.
-const FLUSH_WITHIN: Duration = Duration::from_secs(2);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The export of this process's spans.
 #[derive(Debug)]
@@ -96,7 +96,7 @@ impl Traces {
     pub async fn flush(self) {
         if let Some(provider) = self.0 {
             // An unreachable collector has already been logged.
-            drop(tokio::task::spawn_blocking(move || provider.shutdown_with_timeout(FLUSH_WITHIN)).await);
+            drop(tokio::task::spawn_blocking(move || provider.shutdown_with_timeout(FLUSH_TIMEOUT)).await);
         }
     }
 }

@@ -6,7 +6,7 @@
 //!
 //! # Failure
 //!
-//! A failed backup is logged and retried after [`AGAIN_AFTER`]; `doctor` and the metrics report a missed one.
+//! A failed backup is logged and retried after [`RETRY_DELAY`]; `doctor` and the metrics report a missed one.
 //! Nothing here blocks the node.
 
 use std::{path::PathBuf, time::Duration};
@@ -26,22 +26,22 @@ use tokio::{sync::mpsc, task::spawn_blocking};
 use crate::state::App;
 
 /// How often to check whether a backup is due; another node may have created one in the meantime.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// Delay before the next check after a backup, or while another is running.
-const SOON: Duration = Duration::from_secs(1);
+const RECHECK_DELAY: Duration = Duration::from_secs(1);
 /// How often a waiting command checks whether the previous backup has finished.
-const TURN_LOOKED_FOR_EVERY: Duration = Duration::from_millis(100);
+const TURN_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Delay before a failed backup is retried.
-const AGAIN_AFTER: Duration = Duration::from_secs(600);
+const RETRY_DELAY: Duration = Duration::from_secs(600);
 /// How long other nodes leave a due backup to the node that made the last one, which has the earlier files.
-const LEFT_TO_LAST_NODE_MS: u64 = 60_000;
+const TAKEOVER_DELAY_MS: u64 = 60_000;
 
 /// Registers the backups that owners request, and with `backup.folder` the scheduled ones.
 pub fn register_jobs(app: &App, runner: &mut Runner) {
     runner.repeat("requested_backup", app, back_up_on_request);
     if !app.backups.settings().folder.is_empty() {
-        let backoff = Backoff { first: AGAIN_AFTER, max: AGAIN_AFTER };
-        let schedule = Periodic { first: Duration::ZERO, backoff, ..Periodic::new("backup", LOOK_EVERY) };
+        let backoff = Backoff { first: RETRY_DELAY, max: RETRY_DELAY };
+        let schedule = Periodic { first: Duration::ZERO, backoff, ..Periodic::new("backup", POLL_INTERVAL) };
         runner.periodic(schedule, app, back_up_if_due);
     }
 }
@@ -49,7 +49,7 @@ pub fn register_jobs(app: &App, runner: &mut Runner) {
 /// Waits for a request, and meanwhile learns of the backups of other nodes.
 async fn back_up_on_request(app: App) -> Result<Duration, JobError> {
     app.backups.load_last(app.store()).await?;
-    if tokio::time::timeout(LOOK_EVERY, app.backups.requested()).await.is_ok() {
+    if tokio::time::timeout(POLL_INTERVAL, app.backups.requested()).await.is_ok() {
         let _turn = Turn(&app.backups);
         // Do not prune: repeated requests must not push out backups from earlier days.
         app.backups.set_failure(logged(&make(&app, usize::MAX, None).await));
@@ -68,15 +68,15 @@ async fn back_up_if_due(app: App) -> Result<Option<Duration>, JobError> {
     if due > now {
         return Ok(Some(Duration::from_millis(due.ms_since(now))));
     }
-    let is_left = now.ms_since(due) < LEFT_TO_LAST_NODE_MS
+    let is_left = now.ms_since(due) < TAKEOVER_DELAY_MS
         && last.is_some_and(|last| app.placement.live_peers().contains(&last.node));
     if is_left || !backups.begin(now) {
-        return Ok(Some(SOON));
+        return Ok(Some(RECHECK_DELAY));
     }
     let _turn = Turn(backups);
     let failure = logged(&make(&app, routine::keep(backups.settings()), None).await);
     backups.set_failure(failure.clone());
-    failure.map_or(Ok(Some(SOON)), |failure| Err(JobError::transient(failure)))
+    failure.map_or(Ok(Some(RECHECK_DELAY)), |failure| Err(JobError::transient(failure)))
 }
 
 /// Logs and returns the reason a backup failed.
@@ -104,7 +104,7 @@ pub async fn make_now(app: &App, passphrase: Option<Passphrase>) -> Result<Finis
     let backups = &app.backups;
     let making = async {
         while !backups.begin(app.now()) {
-            tokio::time::sleep(TURN_LOOKED_FOR_EVERY).await;
+            tokio::time::sleep(TURN_POLL_INTERVAL).await;
         }
         let _turn = Turn(backups);
         let made = make(app, routine::keep(backups.settings()), passphrase).await;

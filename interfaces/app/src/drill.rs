@@ -32,7 +32,7 @@ use self::{
 use crate::state::App;
 
 /// How often a node reads the record, and after how many equal reads it removes the drill: 30 s.
-const WATCH_EVERY: Duration = Duration::from_secs(5);
+const WATCH_INTERVAL: Duration = Duration::from_secs(5);
 const ABANDONED_AFTER_READS: u32 = 6;
 /// Seconds that a new drill waits for a renewal by the previous one, which renews every second.
 const TAKE_OVER_AFTER_S: u32 = 10;
@@ -174,5 +174,5 @@ async fn watch((app, seen): (App, Seen)) -> Result<Duration, JobError> {
         Some(running) if reads >= ABANDONED_AFTER_READS => remove_abandoned(&app, &running).await?,
         running => *seen = (running, reads),
     }
-    Ok(WATCH_EVERY)
+    Ok(WATCH_INTERVAL)
 }

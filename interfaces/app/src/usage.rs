@@ -11,7 +11,7 @@ use hubbub_storage::{Store, StoreError, feed, metadata::Room, retention::Amount}
 use serde::{Deserialize, Serialize};
 
 /// Events that one query sums up: well under a second's work.
-const STRETCH: u64 = 20_000;
+const EVENTS_PER_QUERY: u64 = 20_000;
 const ROOMS_AT_ONCE: usize = 1_000;
 
 /// Storage used.
@@ -104,8 +104,10 @@ async fn measure(
     let (mut logs, mut people) = (HashMap::new(), HashMap::new());
     let shards: Vec<ShardId> = (0..bits.count()).map(ShardId).collect();
     for (shard, head) in feed::heads(store, &shards).await? {
-        for after in (0..head.0.div_ceil(STRETCH)).map(|stretch| stretch * STRETCH) {
-            for (room, by, amount) in store.log_usage(shard, ShardSeq(after), ShardSeq(after + STRETCH)).await? {
+        for after in (0..head.0.div_ceil(EVENTS_PER_QUERY)).map(|stretch| stretch * EVENTS_PER_QUERY) {
+            for (room, by, amount) in
+                store.log_usage(shard, ShardSeq(after), ShardSeq(after + EVENTS_PER_QUERY)).await?
+            {
                 add(&mut logs, room, Usage::of_messages(amount));
                 add(&mut people, by, Usage::of_messages(amount));
             }

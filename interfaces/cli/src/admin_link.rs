@@ -30,9 +30,9 @@ use tower::ServiceExt;
 pub(crate) use self::{expired_token::explain_expiry, waiting::with_notice};
 
 /// Maximum response size, in bytes: a page of 100 accounts is about 40 KB.
-const ANSWER_BYTES_MAX: usize = 16 * 1024 * 1024;
+const RESPONSE_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// How long a call waits for rate limits: longer than any of them needs.
-const PATIENCE: Duration = Duration::from_secs(60);
+const RATE_LIMIT_WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// A connection to a node's operator interface.
 #[derive(Debug)]
@@ -151,7 +151,7 @@ impl AdminLink {
         if response.status().is_success() {
             return Ok(response.into_body());
         }
-        let bytes = to_bytes(response.into_body(), ANSWER_BYTES_MAX).await.map_err(failed)?;
+        let bytes = to_bytes(response.into_body(), RESPONSE_BYTES_MAX).await.map_err(failed)?;
         let refused: ErrorBody = self.read(&bytes)?;
         Err(self.failure(refused.error))
     }
@@ -181,7 +181,7 @@ impl AdminLink {
     ) -> Result<(StatusCode, Bytes), Failure> {
         let response = self.send(request(method, path, Body::from(body.unwrap_or_default()))?).await?;
         let status = response.status();
-        let bytes = to_bytes(response.into_body(), ANSWER_BYTES_MAX).await;
+        let bytes = to_bytes(response.into_body(), RESPONSE_BYTES_MAX).await;
         Ok((status, bytes.map_err(failed)?))
     }
 
@@ -199,7 +199,7 @@ impl AdminLink {
             }
             let ErrorBody { error: refusal } = self.read(&bytes)?;
             match refusal.retry_after_ms.map(Duration::from_millis) {
-                Some(pause) if refusal.code == ErrorCode::RateLimited && waited + pause <= PATIENCE => {
+                Some(pause) if refusal.code == ErrorCode::RateLimited && waited + pause <= RATE_LIMIT_WAIT_MAX => {
                     tokio::time::sleep(pause).await;
                     waited += pause;
                 }
@@ -235,7 +235,7 @@ impl AdminLink {
         body: &impl Serialize,
     ) -> Result<T, Failure> {
         let answer = self.stream(Method::POST, path, serde_json::to_vec(body).map_err(failed)?.into()).await?;
-        self.read(&to_bytes(answer, ANSWER_BYTES_MAX).await.map_err(failed)?)
+        self.read(&to_bytes(answer, RESPONSE_BYTES_MAX).await.map_err(failed)?)
     }
 
     /// Puts `body` at `path`.

@@ -39,13 +39,13 @@ const BYTES_MAX: u64 = 32 << 20;
 /// The minimum weight of a page: a redirect has no text, but has dependencies.
 const PAGE_BYTES_MIN: u64 = 4 << 10;
 /// How long a page may lack new activity: a busy room's pages are rendered four times a second.
-const MOMENT_MS: u64 = 250;
+const STALE_MAX_MS: u64 = 250;
 /// The maximum age of a page, after which its counts, such as thread replies, are refreshed.
 const AGE_MAX_MS: u64 = 60_000;
 /// Pages rendered concurrently.
-const MAKERS: usize = 4;
+const RENDERS_MAX: usize = 4;
 /// Rendering locks: two pages that hash to the same one wait for each other.
-const TURNS: usize = 64;
+const RENDER_LOCKS: usize = 64;
 
 /// A page's cache key. It includes the request's origin, because the page's links start with it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -86,9 +86,9 @@ impl Default for Cache {
             made: BoundedCache::weighted(BYTES_MAX, size),
             shared: Shared::default(),
             trails: Trails::default(),
-            turns: (0..TURNS).map(|_| Mutex::default()).collect(),
+            turns: (0..RENDER_LOCKS).map(|_| Mutex::default()).collect(),
             hasher: RandomState::new(),
-            makers: Semaphore::new(MAKERS),
+            makers: Semaphore::new(RENDERS_MAX),
         }
     }
 }
@@ -108,7 +108,7 @@ impl Cache {
         if let Some(decision) = app.limits.page(client, app.now()) {
             decision.allowed()?;
         }
-        let turn = usize::try_from(self.hasher.hash_one(&key)).unwrap_or_default() % TURNS;
+        let turn = usize::try_from(self.hasher.hash_one(&key)).unwrap_or_default() % RENDER_LOCKS;
         let _turn = self.turns[turn].lock().await;
         // The previous holder of the lock may have rendered it.
         if let Some(made) = self.current(app, &key).await? {
@@ -134,7 +134,7 @@ impl Cache {
         for log in &made.logs {
             match self.trails.missed_by(app, log).await? {
                 Missed::Nothing => {}
-                Missed::News if age_ms < MOMENT_MS => {}
+                Missed::News if age_ms < STALE_MAX_MS => {}
                 Missed::News | Missed::Changes => return Ok(None),
             }
         }

@@ -28,7 +28,7 @@ const THREADS_MAX: usize = 8;
 /// How many later messages are shown on a message's own page.
 const FOLLOWING_MAX: usize = 11;
 /// The fewest bytes of text that make a page worth indexing.
-const WORTH_BYTES: usize = 200;
+const INDEXED_BYTES_MIN: usize = 200;
 const ABOUT_CHARS_MAX: usize = 160;
 
 /// A link to a day: its label and the day.
@@ -304,7 +304,7 @@ impl Source<'_> {
 }
 
 fn is_worth_finding(said: &[Said]) -> bool {
-    said.iter().map(|one| one.length).sum::<usize>() >= WORTH_BYTES
+    said.iter().map(|one| one.length).sum::<usize>() >= INDEXED_BYTES_MIN
 }
 
 /// A page's description: the beginning of its text.

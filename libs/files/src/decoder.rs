@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The wall-clock limit of a job. It runs at low priority, so this far exceeds its CPU limit.
-const DONE_WITHIN: Duration = Duration::from_secs(300);
+const JOB_TIMEOUT: Duration = Duration::from_secs(300);
 
 const REPORT_BYTES_MAX: u64 = 16 * 1024;
 
@@ -62,7 +62,7 @@ impl Decoder {
             let done = tokio::task::spawn_blocking(move || worker::run(job, &input, &output)).await;
             return done.unwrap_or_else(|_| Err(JobError::damaged()));
         };
-        let done = timeout(DONE_WITHIN, in_process(program, job, input, output)).await;
+        let done = timeout(JOB_TIMEOUT, in_process(program, job, input, output)).await;
         done.unwrap_or_else(|_| Err(JobError::Failed("the machine is too busy".to_owned())))
     }
 }

@@ -33,7 +33,7 @@ const FRAMES_MAX: u64 = 1_000;
 const ANIMATION_PIXELS_MAX: u64 = 420_000_000;
 
 /// The quality for re-encoding a lossy picture after rotating it.
-const TURNED_QUALITY: u8 = 90;
+const ROTATED_QUALITY: u8 = 90;
 
 /// The largest colour profile that is copied into new encodings.
 const PROFILE_BYTES_MAX: usize = 64 * 1024;
@@ -131,9 +131,9 @@ impl Picture {
         image.apply_orientation(self.orientation());
         let mut out = Vec::new();
         match self.format {
-            ImageFormat::Jpeg => encode(&image, profile, JpegEncoder::new_with_quality(&mut out, TURNED_QUALITY))?,
+            ImageFormat::Jpeg => encode(&image, profile, JpegEncoder::new_with_quality(&mut out, ROTATED_QUALITY))?,
             ImageFormat::Png => encode(&image, profile, PngEncoder::new(&mut out))?,
-            _ => return webp_file::still(&image.into_rgba8(), TURNED_QUALITY, profile.as_deref()),
+            _ => return webp_file::still(&image.into_rgba8(), ROTATED_QUALITY, profile.as_deref()),
         }
         // Cleaning the result must change nothing, so that an export and an import keep its hash.
         Ok(metadata::strip(self.format, &out).ok_or_else(JobError::damaged)?.bytes)

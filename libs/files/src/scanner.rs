@@ -14,7 +14,7 @@ use tokio::{
 
 const CHUNK_BYTES: usize = 256 * 1024;
 const ANSWER_BYTES_MAX: u64 = 4 * 1024;
-const PING_WITHIN: Duration = Duration::from_secs(3);
+const PING_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// What clamd has found.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,7 +47,7 @@ impl Scanner {
     /// # Errors
     /// It cannot be reached, or is something else.
     pub async fn ping(&self) -> io::Result<()> {
-        if timeout(PING_WITHIN, self.ask(None)).await?? == "PONG\0" {
+        if timeout(PING_TIMEOUT, self.ask(None)).await?? == "PONG\0" {
             Ok(())
         } else {
             Err(io::Error::other("what answers there is not clamd"))

@@ -12,7 +12,7 @@ use zip::{CompressionMethod, ZipArchive};
 const ENTRIES_MAX: u64 = 10_000;
 const DEPTH_MAX: usize = 8;
 /// clamd's `MaxScanSize` is by default four times its `MaxFileSize`.
-const TOTAL_TIMES: u64 = 4;
+const TOTAL_FACTOR: u64 = 4;
 const TAR_BLOCK: usize = 512;
 
 /// A limit is exceeded.
@@ -28,7 +28,7 @@ struct Budget {
 /// Whether a file holds an entry of more than `entry_bytes`, or too much in all. A damaged archive counts as far as it
 /// can be read.
 pub(crate) fn exceeds(file: impl BufRead + Seek, size: u64, entry_bytes: u64) -> bool {
-    let total_bytes = entry_bytes.saturating_mul(TOTAL_TIMES).saturating_sub(size);
+    let total_bytes = entry_bytes.saturating_mul(TOTAL_FACTOR).saturating_sub(size);
     Budget { entry_bytes, total_bytes, entries: ENTRIES_MAX }.archive(file, 0).is_err()
 }
 

@@ -10,7 +10,7 @@ use instant_acme::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Acme, Challenge, Issued, ORDER_WITHIN};
+use super::{Acme, Challenge, Issued, ORDER_TIMEOUT};
 
 /// The account at an authority.
 #[derive(Serialize, Deserialize)]
@@ -89,11 +89,11 @@ impl Acme {
                 pending.challenge(ChallengeType::Http01).ok_or("the authority offers no challenge by HTTP")?;
             let answer = Challenge(challenge.key_authorization().as_str().to_owned());
             let name = secrets::hash(&challenge.token);
-            credentials.put(&name, None, &answer, Some(ORDER_WITHIN)).await.map_err(|refusal| refusal.message)?;
+            credentials.put(&name, None, &answer, Some(ORDER_TIMEOUT)).await.map_err(|refusal| refusal.message)?;
             challenge.set_ready().await.map_err(failed)?;
         }
-        let patiently = RetryPolicy::default().timeout(ORDER_WITHIN / 2);
-        let status = order.poll_ready(&patiently).await;
+        let retry_policy = RetryPolicy::default().timeout(ORDER_TIMEOUT / 2);
+        let status = order.poll_ready(&retry_policy).await;
         if !matches!(status, Ok(OrderStatus::Ready)) {
             // The reason is in the challenge.
             if let Some(Ok(mut authorization)) = order.authorizations().next().await
@@ -105,6 +105,6 @@ impl Acme {
             return Err(status.map_or_else(failed, |status| format!("the authority has left the order {status:?}")));
         }
         let key = order.finalize().await.map_err(failed)?;
-        Ok(Issued { chain: order.poll_certificate(&patiently).await.map_err(failed)?, key })
+        Ok(Issued { chain: order.poll_certificate(&retry_policy).await.map_err(failed)?, key })
     }
 }

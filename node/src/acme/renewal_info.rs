@@ -10,7 +10,7 @@ use rustls::pki_types::{CertificateDer, pem::PemObject};
 
 use super::Acme;
 
-const ANSWER_WITHIN: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Advice about a younger certificate is ignored, so that wrong advice cannot cause an order every few seconds.
 const AGE_MIN_S: i64 = 3 * 3_600;
 
@@ -30,7 +30,7 @@ impl Acme {
             let (advice, _) = self.account(credentials).await.ok()?.renewal_info(&id).await.ok()?;
             Some(is_due(&advice.suggested_window, begin.unix_timestamp(), now))
         };
-        tokio::time::timeout(ANSWER_WITHIN, asked).await == Ok(Some(true))
+        tokio::time::timeout(RESPONSE_TIMEOUT, asked).await == Ok(Some(true))
     }
 }
 

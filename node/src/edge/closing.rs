@@ -2,7 +2,7 @@
 //!
 //! # Failure
 //!
-//! A client that does not read, or does not stop writing, is waited for at most twice [`CLOSE_WITHIN`].
+//! A client that does not read, or does not stop writing, is waited for at most twice [`CLOSE_TIMEOUT`].
 
 use std::{io, time::Duration};
 
@@ -11,7 +11,7 @@ use hubbub_protocol::error::CloseCode;
 use super::socket::Socket;
 
 /// The timeout for flushing, and again for the client to disconnect.
-const CLOSE_WITHIN: Duration = Duration::from_millis(500);
+const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Closes with `code`, or without one because the client has gone.
 pub async fn close(socket: &Socket, code: Option<CloseCode>) {
@@ -21,10 +21,10 @@ pub async fn close(socket: &Socket, code: Option<CloseCode>) {
     };
     socket.begin_closing(code);
     // A client that does not read is not waited for.
-    let _ = tokio::time::timeout(CLOSE_WITHIN, flush(socket)).await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, flush(socket)).await;
     socket.send_close_frame(code);
     // The system resets a connection that is dropped with unread bytes, and the client may lose our last frames.
-    let _ = tokio::time::timeout(CLOSE_WITHIN, discard_input(socket)).await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, discard_input(socket)).await;
 }
 
 async fn flush(socket: &Socket) {

@@ -34,7 +34,7 @@ use super::{
 };
 
 /// How long a client has to supply a new token after its token expires.
-const REAUTH_WITHIN_MS: i64 = 60_000;
+const REAUTH_TIMEOUT_MS: i64 = 60_000;
 /// Size of the read buffer, which lives on the stack.
 const READ_BYTES: usize = 16 * 1024;
 
@@ -313,7 +313,7 @@ impl ClientConnection {
 
     fn token_left(&self, now: Timestamp) -> Option<Duration> {
         let session = self.session.as_ref()?;
-        let until = session.verified.expires_at.plus_ms(REAUTH_WITHIN_MS);
+        let until = session.verified.expires_at.plus_ms(REAUTH_TIMEOUT_MS);
         Some(Duration::from_millis(until.ms_since(now)))
     }
 

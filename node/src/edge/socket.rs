@@ -41,7 +41,7 @@ use super::{
 };
 
 /// How long the outbox may stay full, or replies may stall in it, before the connection is closed as too slow.
-const STUCK: Duration = Duration::from_millis(OUTBOX_STUCK_MS);
+const STALL_TIMEOUT: Duration = Duration::from_millis(OUTBOX_STUCK_MS);
 
 #[derive(Debug)]
 struct WriteState {
@@ -82,7 +82,7 @@ impl WriteState {
     }
 
     fn stuck_at(&self) -> Option<Instant> {
-        self.full_since.into_iter().chain(self.replies_full_since).min().map(|since| since + STUCK)
+        self.full_since.into_iter().chain(self.replies_full_since).min().map(|since| since + STALL_TIMEOUT)
     }
 }
 

@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 /// The delay between attempts to look up the owner.
-const AGAIN: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 
 /// Prints both through `say`. A store outage only delays the link, and does not stop the node.
 ///
@@ -44,7 +44,7 @@ pub(super) async fn announce(
             let app = app.clone();
             tokio::spawn(stopping.clone().run_until_cancelled_owned(async move {
                 let token = loop {
-                    sleep(AGAIN).await;
+                    sleep(RETRY_DELAY).await;
                     if let Ok(token) = app.auth.setup_token().await {
                         break token;
                     }
@@ -75,10 +75,10 @@ mod tests {
         let address = SocketAddr::from(([0, 0, 0, 0], 21_040));
         announce(&world.app, address, &stopping, say).await.expect("it serves");
         assert_eq!(*said.lock(), ["listening on http://0.0.0.0:21040"]);
-        sleep(AGAIN * 3).await;
+        sleep(RETRY_DELAY * 3).await;
         assert_eq!(said.lock().len(), 1, "nothing is known yet");
         world.store.faults().fail_reads(false);
-        sleep(AGAIN * 2).await;
+        sleep(RETRY_DELAY * 2).await;
         let said = said.lock();
         assert!(said[1].starts_with("make the owner account at http://127.0.0.1:21040/setup#"), "{said:?}");
         assert_eq!(said.len(), 2);

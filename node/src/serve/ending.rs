@@ -10,9 +10,9 @@ use super::signals::Signals;
 use crate::node::Node;
 
 /// How long a removed node waits to learn whether it was removed for being offline.
-const EXPLAINED_WITHIN: Duration = Duration::from_secs(3);
+const REASON_TIMEOUT: Duration = Duration::from_secs(3);
 /// How often a node without `cluster.secret` checks which cluster owns its database.
-const OWNER_EVERY: Duration = Duration::from_secs(2);
+const OWNER_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Why the node stops serving.
 #[derive(Debug)]
@@ -74,7 +74,7 @@ pub(super) async fn of_serving(
     let disowned = async {
         let membership = app.member.get().map(|member| &member.membership);
         while config.store.url != EMBEDDED && config.cluster.secret.0.is_empty() {
-            tokio::time::sleep(OWNER_EVERY).await;
+            tokio::time::sleep(OWNER_POLL_INTERVAL).await;
             // A store without an owner is being restored or claimed, or cannot be read.
             if let Ok(Some(_)) = store_cluster::of(app.store()).await
                 && let Err(conflict @ Failure::Conflict(_)) =
@@ -94,7 +94,7 @@ pub(super) async fn of_serving(
         failure = disowned => failure,
     };
     if upkeep.0.is_some()
-        && let Ok(ending) = timeout(EXPLAINED_WITHIN, upkeep.ended()).await
+        && let Ok(ending) = timeout(REASON_TIMEOUT, upkeep.ended()).await
     {
         return ending;
     }

@@ -1,7 +1,7 @@
 //! Answers requests while a node starts.
 //!
 //! The listeners accept connections from the first moment. A request that arrives while the store is opened, or while a member
-//! waits for its cluster, is held for up to [`PATIENCE`]; after that it is refused with the reason for the wait. Operators can
+//! waits for its cluster, is held for up to [`HOLD_TIMEOUT`]; after that it is refused with the reason for the wait. Operators can
 //! see the cluster and the doctor's findings meanwhile.
 
 use std::{sync::Arc, time::Duration};
@@ -26,7 +26,7 @@ use tokio::sync::SetOnce;
 use tower::ServiceExt;
 
 /// How long a request waits for the node to be up: most starts take less.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(1);
+pub(crate) const HOLD_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How long a client is told to wait before retrying.
 const RETRY_MS: u64 = 1_000;
@@ -96,7 +96,7 @@ impl StartupRouter {
     }
 
     async fn wait(&self, request: Request) -> Response {
-        match tokio::time::timeout(PATIENCE, self.open.wait()).await {
+        match tokio::time::timeout(HOLD_TIMEOUT, self.open.wait()).await {
             Ok(routes) => routes.clone().oneshot(request).await.into_response(),
             Err(_) => {
                 let page = web::waiting_page(&request).filter(|_| self.startup.is_waiting());
@@ -138,11 +138,11 @@ mod tests {
         assert_eq!(asked(&routes, "/healthz").await, (StatusCode::OK, "runs".to_owned()));
         let begun = tokio::time::Instant::now();
         let (status, body) = asked(&routes, "/v1/me").await;
-        assert_eq!((status, begun.elapsed()), (StatusCode::SERVICE_UNAVAILABLE, PATIENCE));
+        assert_eq!((status, begun.elapsed()), (StatusCode::SERVICE_UNAVAILABLE, HOLD_TIMEOUT));
         assert!(body.contains("it opens its store") && body.contains("unavailable"), "{body}");
         let up = Router::new().route("/v1/me", get(async || "ada")).route("/healthz", get(async || "serves"));
         let (early, ()) = tokio::join!(asked(&routes, "/v1/me"), async {
-            tokio::time::sleep(PATIENCE / 2).await;
+            tokio::time::sleep(HOLD_TIMEOUT / 2).await;
             router.open(up);
         });
         assert_eq!(early, (StatusCode::OK, "ada".to_owned()), "it was up in time");

@@ -41,7 +41,7 @@ use crate::{
 };
 
 /// Reports buffered for a slow reader; the import pauses when the buffer is full.
-const REPORTS_AHEAD: usize = 16;
+const REPORTS_BUFFERED: usize = 16;
 /// Maximum names of each kind per lookup. 2,000 names of 30 bytes take 60 KB, a quarter of the body limit.
 pub const NAMES_MAX: usize = 1_000;
 
@@ -122,7 +122,7 @@ async fn import(
             }
         }
     });
-    let (reports, answer) = mpsc::channel(REPORTS_AHEAD);
+    let (reports, answer) = mpsc::channel(REPORTS_BUFFERED);
     tokio::spawn(async move {
         // The import continues even if the client stops reading its reports.
         let done = Importer::import_with_files(

@@ -134,7 +134,7 @@ pub struct HotRooms {
 /// rates.
 const PERIOD_MIN: Duration = Duration::from_secs(1);
 /// Total time allowed for reading room names; a hung store would take seconds for each.
-const NAMES_WITHIN: Duration = Duration::from_millis(500);
+const NAMES_TIMEOUT: Duration = Duration::from_millis(500);
 
 fn rounded(number: f64) -> f64 {
     (number * 1e3).round() / 1e3
@@ -219,7 +219,7 @@ async fn hot(
     }
     let period = reports.iter().map(|(_, report)| report.period).max().unwrap_or_default();
     let (total, dearest) = combine(by, &reports);
-    let (mut rooms, named_until) = (Vec::with_capacity(limit), Instant::now() + NAMES_WITHIN);
+    let (mut rooms, named_until) = (Vec::with_capacity(limit), Instant::now() + NAMES_TIMEOUT);
     for (room, CombinedRoom { rates, unsure_per_s, nodes }) in dearest.into_iter().take(limit) {
         // An unreadable name must not fail the report. After the deadline, only cached names are included.
         let facts = timeout_at(named_until, app.hub.metadata_cache().room(room)).await;

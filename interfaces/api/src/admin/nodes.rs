@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// How long one request waits for an operation: less than the timeout of any proxy between the caller and the node.
-const WITHIN: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
@@ -248,7 +248,7 @@ async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterV
     )
 )]
 async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
-    wish_view(member_with_quorum(&app)?.cluster.drain(node, WITHIN).await)
+    wish_view(member_with_quorum(&app)?.cluster.drain(node, TIMEOUT).await)
 }
 
 /// Cancels a drain.
@@ -278,7 +278,7 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
     )
 )]
 async fn remove(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
-    wish_view(member_with_quorum(&app)?.cluster.remove(node, WITHIN).await)
+    wish_view(member_with_quorum(&app)?.cluster.remove(node, TIMEOUT).await)
 }
 
 /// If a member in `state` cannot take shards, the reason and the remedy.
@@ -311,7 +311,7 @@ async fn move_shard(
     ApiJson(body): ApiJson<MoveShard>,
 ) -> ApiResult<Json<WishView>> {
     let member = member_with_quorum(&app)?;
-    let moved = member.cluster.move_shard(ShardId(shard), body.to, WITHIN).await;
+    let moved = member.cluster.move_shard(ShardId(shard), body.to, TIMEOUT).await;
     if matches!(moved, Err(OperationError::Refused(Rule::NotMoving)))
         && let Some(taker) = member.cluster.map().members.get(&body.to)
         && let Some(why) = takes_no_shards(taker.state)

@@ -29,13 +29,13 @@ use crate::{
 const SANDBOX: &str = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
 /// The content at a URL never changes.
-const FOR_ONE_READER: &str = "private, max-age=31536000, immutable";
+const CACHE_PRIVATE: &str = "private, max-age=31536000, immutable";
 
 /// Bounds how long caches serve a file after its room is unpublished.
-const FOR_ANYONE: &str = "public, max-age=60";
+const CACHE_PUBLIC: &str = "public, max-age=60";
 
 /// The redirect's target is valid for at least this long.
-const FOR_REDIRECTS: &str = "private, max-age=20";
+const CACHE_REDIRECT: &str = "private, max-age=20";
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(download)).routes(routes!(download_variant)).routes(routes!(file_link))
@@ -171,9 +171,9 @@ async fn deliver(
         let is_player = rendition.is_played(&file)
             && ["range", "sec-fetch-dest"].into_iter().any(|name| request.headers.contains_key(name));
         if !is_player && let Some(link) = app.files.redirect_url(&file, rendition).await? {
-            return Ok(([(header::CACHE_CONTROL, FOR_REDIRECTS)], Redirect::temporary(&link.url)).into_response());
+            return Ok(([(header::CACHE_CONTROL, CACHE_REDIRECT)], Redirect::temporary(&link.url)).into_response());
         }
-        (file, reader, if reader.is_some() { FOR_ONE_READER } else { FOR_ANYONE }.to_owned())
+        (file, reader, if reader.is_some() { CACHE_PRIVATE } else { CACHE_PUBLIC }.to_owned())
     };
     let mut response = content(app, reader, &file, rendition, &request).await?;
     // CDNs and feed readers load the file cross-origin.

@@ -11,7 +11,7 @@ use hubbub_protocol::{ids::UserId, rest::SecurityEvent};
 use parking_lot::Mutex;
 
 /// Authentication routes. They are rate-limited by address, so refused attempts are logged too.
-const PROOFS: [(&str, &str); 10] = [
+const AUTHENTICATIONS: [(&str, &str); 10] = [
     ("POST /v1/auth/login", "sign_in.password"),
     ("POST /v1/auth/register", "sign_in.registered"),
     ("POST /v1/claims/register", "sign_in.registered"),
@@ -77,7 +77,7 @@ const CHANGES: &[(&str, &str)] = &[
 /// All audited routes.
 #[cfg(feature = "testing")]
 pub fn routes() -> impl Iterator<Item = &'static str> {
-    PROOFS.iter().chain(CHANGES).map(|(route, _)| *route)
+    AUTHENTICATIONS.iter().chain(CHANGES).map(|(route, _)| *route)
 }
 
 /// Audit details that extractors and the handler fill in.
@@ -108,7 +108,7 @@ pub(crate) fn note(parts: &Parts, change: impl FnOnce(&mut Notes)) {
 #[derive(Debug)]
 pub(crate) struct Audit {
     notes: NoteSlot,
-    /// The action's name, and whether the route is in [`PROOFS`].
+    /// The action's name, and whether the route is in [`AUTHENTICATIONS`].
     listed: Option<(&'static str, bool)>,
     method: Method,
     uri: Uri,
@@ -122,7 +122,7 @@ impl Audit {
         let is_it = |(known, _): &&(&str, &str)| {
             known.strip_suffix(route).and_then(|rest| rest.strip_suffix(' ')) == Some(method.as_str())
         };
-        let listed = PROOFS
+        let listed = AUTHENTICATIONS
             .iter()
             .find(is_it)
             .map(|one| (one.1, true))
@@ -139,8 +139,11 @@ impl Audit {
     pub(crate) async fn end(self, app: &App, status: StatusCode) -> bool {
         let notes = *self.notes.0.lock();
         let refused = notes.is_refused || matches!(status.as_u16(), 401 | 403 | 404);
-        let is_logged =
-            if refused { self.listed.is_some_and(|(_, is_proof)| is_proof) } else { status.as_u16() < 400 };
+        let is_logged = if refused {
+            self.listed.is_some_and(|(_, is_authentication)| is_authentication)
+        } else {
+            status.as_u16() < 400
+        };
         if let Some(action) = notes.action.or(self.listed.map(|(action, _)| action)).filter(|_| is_logged) {
             let event = app.auth.log().event(action, notes.user, &format!("{} {}", self.method, self.uri.path()));
             let address = self.address.map(|address| address.to_canonical().to_string());

@@ -87,9 +87,9 @@ const ALL: [(PagedList, &str, &str); 34] = [
 ];
 
 /// Lists whose entries are never added or removed while a node runs.
-const STANDING: [&str; 1] = ["/v1/admin/shards"];
+const STATIC_LISTS: [&str; 1] = ["/v1/admin/shards"];
 /// Lists whose entries need an import, a bot, a receiver or a sign-in. Their own tests read them with `Lab::one_by_one`.
-const WITH_THEIR_FEATURES: [&str; 14] = [
+const TESTED_ELSEWHERE: [&str; 14] = [
     "/v1/users/@me/warnings",
     "/v1/communities/{c}/members/{user}/history",
     "/v1/communities/{c}/role-counts",
@@ -373,6 +373,6 @@ fn every_paged_list_is_covered() {
     let paged: BTreeSet<&str> =
         paths.iter().filter(|(_, methods)| has_pages(methods)).map(|(path, _)| path.as_str()).collect();
     let tried: BTreeSet<&str> =
-        ALL.iter().map(|(_, path, _)| *path).chain(STANDING).chain(WITH_THEIR_FEATURES).chain([SEARCH]).collect();
+        ALL.iter().map(|(_, path, _)| *path).chain(STATIC_LISTS).chain(TESTED_ELSEWHERE).chain([SEARCH]).collect();
     assert_eq!(paged, tried);
 }

@@ -37,7 +37,7 @@ use super::{
 use crate::state::{AppState, DoctorSettings};
 
 /// Timeout for one store query, matching the server's own statement timeout.
-const STORE_WITHIN: Duration = Duration::from_secs(5);
+const STORE_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl DoctorSettings {
     fn disk(&self) -> Option<DiskFacts> {
@@ -67,7 +67,7 @@ pub async fn running(app: &AppState) -> Facts {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
     let (jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
-        tokio::time::timeout(STORE_WITHIN, app.hub.jobs().read_status()),
+        tokio::time::timeout(STORE_TIMEOUT, app.hub.jobs().read_status()),
         uploads::probe(&app.files),
         probe_store(app.store(), &MachineClock),
         probe_cache(&here.redis, &**app.hub.cache()),
@@ -210,7 +210,7 @@ async fn wrong_store(
 
 /// The conflict that `check` finds. A store that cannot be read is reported by another check.
 async fn conflict(check: impl Future<Output = Result<(), Failure>>) -> Option<String> {
-    match tokio::time::timeout(STORE_WITHIN, Box::pin(check)).await {
+    match tokio::time::timeout(STORE_TIMEOUT, Box::pin(check)).await {
         Ok(Err(Failure::Conflict(sentence))) => Some(sentence),
         _ => None,
     }
@@ -246,10 +246,10 @@ async fn timed<T, E: std::error::Error + 'static>(
     answer: impl Future<Output = Result<T, E>>,
 ) -> Result<(T, Duration), String> {
     let started = Instant::now();
-    match tokio::time::timeout(STORE_WITHIN, answer).await {
+    match tokio::time::timeout(STORE_TIMEOUT, answer).await {
         Ok(Ok(answer)) => Ok((answer, started.elapsed())),
         Ok(Err(error)) => Err(ErrorChain(&error).to_string()),
-        Err(_) => Err(format!("no answer within {} s", STORE_WITHIN.as_secs())),
+        Err(_) => Err(format!("no answer within {} s", STORE_TIMEOUT.as_secs())),
     }
 }
 

@@ -18,12 +18,12 @@ use hubbub_protocol::{
 use super::facts::{ClusterFacts, MemberFacts};
 
 /// How long a heartbeat stays valid: ten heartbeat intervals.
-const BEAT_GOOD_FOR: Duration = Duration::from_secs(5);
+const HEARTBEAT_TTL: Duration = Duration::from_secs(5);
 /// How long moving shards are watched: the leader ends a move after 5 s, and checks four times a second.
-const MOVES_WITHIN: Duration = Duration::from_secs(7);
-const MOVES_EVERY: Duration = Duration::from_millis(250);
+const MOVES_TIMEOUT: Duration = Duration::from_secs(7);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Collects the state of the cluster, for up to [`MOVES_WITHIN`] while shards move.
+/// Collects the state of the cluster, for up to [`MOVES_TIMEOUT`] while shards move.
 pub(super) async fn collect_facts(member: &Member) -> ClusterFacts {
     let hanging = hanging(member).await;
     ClusterFacts { hanging, ..cluster_facts(member) }
@@ -38,8 +38,8 @@ fn moving(map: &Map) -> BTreeSet<(ShardId, Epoch)> {
 async fn hanging(member: &Member) -> usize {
     let begun = Instant::now();
     let mut still = moving(&member.cluster.map());
-    while !still.is_empty() && begun.elapsed() < MOVES_WITHIN {
-        tokio::time::sleep(MOVES_EVERY).await;
+    while !still.is_empty() && begun.elapsed() < MOVES_TIMEOUT {
+        tokio::time::sleep(POLL_INTERVAL).await;
         let now = moving(&member.cluster.map());
         still.retain(|shard| now.contains(shard));
     }
@@ -71,7 +71,7 @@ pub(super) fn cluster_facts(member: &Member) -> ClusterFacts {
             storage_ok: known
                 .heartbeat
                 .as_ref()
-                .filter(|heartbeat| heartbeat.age < BEAT_GOOD_FOR)
+                .filter(|heartbeat| heartbeat.age < HEARTBEAT_TTL)
                 .map(|heartbeat| heartbeat.storage_ok),
             versions: known.member.about.versions,
             clock: None,

@@ -18,7 +18,7 @@ use super::{
 use crate::{node_status::Published, state::App};
 
 /// How long one request waits for a move or a drain. After that it is refused as `unavailable`, and is repeated.
-const WITHIN: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) fn of(app: &App) -> Result<&Cluster, Refusal> {
     let alone = || Refusal::new(ErrorCode::Conflict, "this node is not part of a cluster");
@@ -60,7 +60,7 @@ pub(super) async fn move_room(app: &App, room: RoomId) -> Result<(), Refusal> {
     let owner = app.placement.ownership(shard).owner;
     let next = view(app).up.into_iter().filter(|node| *node != owner).min_by_key(|node| (*node < owner, *node));
     let next = next.ok_or_else(|| Refusal::new(ErrorCode::Unavailable, "no other node is up"))?;
-    cluster.move_shard(shard, next, WITHIN).await.map_err(|error| unavailable(&error))
+    cluster.move_shard(shard, next, TIMEOUT).await.map_err(|error| unavailable(&error))
 }
 
 pub(super) async fn drain(app: &App, running: &Running, node: NodeId) -> Result<(), Refusal> {
@@ -73,7 +73,7 @@ pub(super) async fn drain(app: &App, running: &Running, node: NodeId) -> Result<
         }
         Running::change(app.store(), running.community, |running| running.drained = Some(node)).await?;
     }
-    let drained = cluster.drain(node, WITHIN).await.map_err(|error| unavailable(&error));
+    let drained = cluster.drain(node, TIMEOUT).await.map_err(|error| unavailable(&error));
     // After Ctrl-C, the drill's end may have overtaken this step.
     match Running::change(app.store(), running.community, |_| {}).await {
         Ok(now) if !now.is_ending => drained,

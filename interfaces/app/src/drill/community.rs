@@ -29,9 +29,9 @@ use crate::state::App;
 const NAME: &str = "hubbub drill";
 /// Time for search indexes to get past the events that are deleted, or they would read those shards again: twice
 /// their longest interval.
-const FOLLOWERS_WITHIN: Duration = Duration::from_secs(4);
+const FOLLOWER_GRACE_PERIOD: Duration = Duration::from_secs(4);
 /// Events that are deleted in one transaction, and the pause that lets appends in between.
-const REMOVED_AT_ONCE: usize = 500;
+const DELETE_BATCH: usize = 500;
 const REMOVE_PAUSE: Duration = Duration::from_millis(20);
 
 fn user(app: &App, id: UserId) -> User {
@@ -100,9 +100,9 @@ pub(super) async fn remove(app: &App, running: &Running) -> Result<(), Refusal> 
     }
     logs.push(running.community.log());
     let heads = store.heads(&logs).await.or_unavailable()?;
-    sleep(FOLLOWERS_WITHIN).await;
+    sleep(FOLLOWER_GRACE_PERIOD).await;
     for (log, head) in logs.into_iter().zip(heads) {
-        while head.0 > 1 && !store.remove_events(log, Seq(head.0 - 1), REMOVED_AT_ONCE).await.or_unavailable()? {
+        while head.0 > 1 && !store.remove_events(log, Seq(head.0 - 1), DELETE_BATCH).await.or_unavailable()? {
             sleep(REMOVE_PAUSE).await;
         }
     }

@@ -9,9 +9,9 @@ use tokio::time::timeout;
 /// Delay before telling the user what the command is waiting for.
 const NOTICE_AFTER: Duration = Duration::from_secs(5);
 /// Response timeout: `doctor` takes 20 s when a store hangs, and 7 s while shards move.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Waits up to [`ANSWERS_WITHIN`] for a response from `node`.
+/// Waits up to [`RESPONSE_TIMEOUT`] for a response from `node`.
 ///
 /// # Errors
 /// [`Failure::NotRunning`] on timeout, or the response's own error.
@@ -19,12 +19,12 @@ pub(super) async fn answer<T>(
     node: impl fmt::Display,
     answer: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {
-    let answered = timeout(ANSWERS_WITHIN, with_notice(&node, answer)).await;
+    let answered = timeout(RESPONSE_TIMEOUT, with_notice(&node, answer)).await;
     answered.unwrap_or_else(|_| {
         Err(Failure::NotRunning(format!(
             "{node} accepts connections but has not answered for {} s: check its log, and whether its process is \
              stopped or its machine overloaded",
-            ANSWERS_WITHIN.as_secs()
+            RESPONSE_TIMEOUT.as_secs()
         )))
     })
 }
@@ -53,14 +53,14 @@ mod tests {
         let begun = Instant::now();
         let failure = answer("the node in ./data", std::future::pending::<Result<(), Failure>>()).await;
         let failure = failure.expect_err("it never answers");
-        assert_eq!((failure.exit_code(), begun.elapsed()), (3, ANSWERS_WITHIN));
+        assert_eq!((failure.exit_code(), begun.elapsed()), (3, RESPONSE_TIMEOUT));
         assert!(failure.to_string().starts_with("the node in ./data accepts connections"), "{failure}");
     }
 
     #[tokio::test(start_paused = true)]
     async fn slow_node_is_awaited() {
         let late = async {
-            sleep(ANSWERS_WITHIN - Duration::from_secs(1)).await;
+            sleep(RESPONSE_TIMEOUT - Duration::from_secs(1)).await;
             Ok("well")
         };
         assert!(matches!(answer("it", late).await, Ok("well")));

@@ -10,7 +10,7 @@ use hubbub_base::output;
 use indicatif::{HumanDuration, ProgressBar, ProgressStyle};
 
 /// Interval between lines when there is no terminal.
-const LINE_EVERY: Duration = Duration::from_secs(5);
+const LINE_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Shows the progress of an import on standard error.
 #[derive(Debug)]
@@ -51,7 +51,7 @@ impl Bar {
             bar.set_length(total);
             bar.set_position(done);
             bar.set_message(format!("{rate} {what}/s"));
-        } else if self.last_shown.elapsed() >= LINE_EVERY {
+        } else if self.last_shown.elapsed() >= LINE_INTERVAL {
             self.last_shown = Instant::now();
             let percent = done.saturating_mul(100) / total.max(1);
             let left = self.remaining(done, total).unwrap_or_default();
@@ -93,7 +93,7 @@ impl Bar {
             bar.set_message(format!("{} lines, {rate}/s", progress.lines));
             return;
         }
-        if self.last_shown.elapsed() < LINE_EVERY {
+        if self.last_shown.elapsed() < LINE_INTERVAL {
             return;
         }
         self.last_shown = Instant::now();

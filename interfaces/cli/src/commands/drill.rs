@@ -35,7 +35,7 @@ use hubbub_base::{
 use tokio_util::sync::CancellationToken;
 
 use self::{
-    error::patiently,
+    error::with_retries,
     report::{Check, Findings},
     run::Run,
     script::Script,
@@ -202,7 +202,7 @@ async fn end(run: &Run<'_>, link: &AdminLink, passed: bool) -> Result<(), String
         let ended = link.post::<DrillCluster>(&run.steps_path(), &step).await;
         return ended.map(drop).map_err(|failure| failure.to_string());
     }
-    match patiently(|| run.step(step)).await {
+    match with_retries(|| run.step(step)).await {
         Err(error) if !error.is_denial() => Err(error.to_string()),
         // The key expires with the drill, so an earlier attempt or the nodes have already removed it.
         _ => Ok(()),

@@ -117,7 +117,7 @@ async fn files(link: &AdminLink, state: Option<FileState>, missing: bool) -> Res
 }
 
 /// Posts a request that may take longer than the link waits for others.
-async fn post_patiently<T: DeserializeOwned>(
+async fn post_without_timeout<T: DeserializeOwned>(
     link: &AdminLink,
     path: &str,
     body: &impl Serialize,
@@ -146,7 +146,7 @@ async fn list(link: &AdminLink, state: Option<FileState>, missing: bool, json: b
 }
 
 async fn remove_unused(link: &AdminLink, wanted: RemoveUnused, json: bool) -> Result<(), Failure> {
-    let removed: RemovedFiles = post_patiently(link, &format!("{PATH}/remove-unused"), &wanted).await?;
+    let removed: RemovedFiles = post_without_timeout(link, &format!("{PATH}/remove-unused"), &wanted).await?;
     if json {
         return output::json(&removed);
     }
@@ -165,7 +165,7 @@ async fn scan(link: &AdminLink, mut ids: Vec<FileId>, json: bool) -> Result<(), 
     let mut bar = Bar::counting("files");
     for (done, id) in ids.iter().enumerate() {
         bar.show_count(done as u64, ids.len() as u64);
-        match post_patiently(link, &format!("{PATH}/{id}/scan"), &json!({})).await {
+        match post_without_timeout(link, &format!("{PATH}/{id}/scan"), &json!({})).await {
             Ok(ScannedFile { file: None }) => too_large += 1,
             Ok(ScannedFile { file: Some(file) }) if file.state.is_ready() => clean += 1,
             Ok(ScannedFile { file: Some(file) }) => infected.push(file),

@@ -219,7 +219,7 @@ fn url_of(address: &str, tls: bool) -> String {
 pub(crate) const DATA_DIR: &str = "./hubbub-data";
 
 /// Connection timeout; if it expires, no notice is printed.
-pub(crate) const WITHIN: Duration = Duration::from_secs(1);
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The client address of the node that the file of `config` describes, if that node is running and is not the one
 /// at `here`.
@@ -232,7 +232,7 @@ pub(crate) async fn described_elsewhere(here: &str, config: &PartialConfig) -> O
         return None;
     }
     let ip = if listen.public.ip().is_unspecified() { IpAddr::V4(Ipv4Addr::LOCALHOST) } else { listen.public.ip() };
-    let connected = timeout(WITHIN, TcpStream::connect(SocketAddr::new(ip, listen.public.port()))).await;
+    let connected = timeout(CONNECT_TIMEOUT, TcpStream::connect(SocketAddr::new(ip, listen.public.port()))).await;
     matches!(connected, Ok(Ok(_))).then_some(url)
 }
 

@@ -12,7 +12,7 @@ use hubbub_base::config::given::read_secret;
 use crate::commands::Cli;
 
 /// Flags, and the variables that they override.
-const GIVING_WAY: [(&str, &str); 2] = [("--data-dir", "HUBBUB_URL"), ("--token-file", "HUBBUB_TOKEN")];
+const OVERRIDES: [(&str, &str); 2] = [("--data-dir", "HUBBUB_URL"), ("--token-file", "HUBBUB_TOKEN")];
 
 /// Parses this process's command line; exits on a usage error or a request for help.
 #[must_use]
@@ -55,7 +55,7 @@ fn gives_way(variable: &OsStr, typed: &[OsString]) -> bool {
         let mut options = typed.iter().map(|word| word.to_string_lossy()).take_while(|word| word != "--");
         options.any(|word| word.strip_prefix(flag).is_some_and(|rest| rest.is_empty() || rest.starts_with('=')))
     };
-    GIVING_WAY.iter().any(|(flag, name)| variable == *name && is_typed(flag))
+    OVERRIDES.iter().any(|(flag, name)| variable == *name && is_typed(flag))
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use crate::{
         Cli, Command,
         export::ExportCommand,
         import::ImportCommand,
-        target::{DATA_DIR, WITHIN, clients_url, described_elsewhere},
+        target::{CONNECT_TIMEOUT, DATA_DIR, clients_url, described_elsewhere},
     },
 };
 
@@ -54,7 +54,7 @@ pub(super) async fn tell(cli: &Cli) {
         return;
     }
     let Ok(Some(link)) = AdminLink::to_running(&admin_socket(&cli.data_dir)).await else { return };
-    let Ok(Ok(here)) = timeout(WITHIN, clients_url(&link)).await else { return };
+    let Ok(Ok(here)) = timeout(CONNECT_TIMEOUT, clients_url(&link)).await else { return };
     if let Some(other) = described_elsewhere(&here, &PartialConfig::read(Some(file))).await {
         output::to_stderr(&format!(
             "(this applies to the node in {DATA_DIR}, at {here}; {} describes the one at {other}: specify that \

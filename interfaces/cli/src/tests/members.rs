@@ -25,7 +25,7 @@ use time::OffsetDateTime;
 use crate::commands::Cli;
 
 /// Timeout for any step, long enough for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A node's directory and configuration; it runs on a port of its own.
 struct TestNode {
@@ -92,7 +92,7 @@ impl TestNode {
     async fn serve(&self) -> Member {
         let data = DataDir::lock(&self.data()).expect("nobody holds it");
         let config = self.config();
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let mut faults = std::collections::BTreeSet::new();
         let member = loop {
             let membership = Membership::load(&data).expect("whole").expect("a member's");
@@ -106,7 +106,7 @@ impl TestNode {
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         };
-        assert!(member.cluster.ready(PATIENCE).await, "{:?}", member.cluster.status());
+        assert!(member.cluster.ready(TIMEOUT).await, "{:?}", member.cluster.status());
         member
     }
 
@@ -123,11 +123,11 @@ async fn three_nodes_form_cluster_and_survive_restart() {
     let first = ada.serve().await;
     assert!(first.cluster.facts(|control| control.is_bootstrapped()), "it was founded");
     assert_eq!(first.join_service.tokens().await.expect("it leads").len(), 1, "the token that init printed");
-    let token = first.join_service.create_token(Role::Voter, 1, PATIENCE).await.expect("a leader");
+    let token = first.join_service.create_token(Role::Voter, 1, TIMEOUT).await.expect("a leader");
     bob.join(&token, &ada, "bob").await.expect("admitted");
     let second = bob.serve().await;
     assert!(second.membership.sealing.is_some(), "it may vote, and sign when it leads");
-    let token = second.join_service.create_token(Role::Worker, 1, PATIENCE).await.expect("made at any member");
+    let token = second.join_service.create_token(Role::Worker, 1, TIMEOUT).await.expect("made at any member");
     eve.join(&token, &bob, "eve").await.expect("admitted by way of a member that does not lead");
     let third = eve.serve().await;
     assert!(third.membership.sealing.is_none(), "a worker never signs");
@@ -136,7 +136,7 @@ async fn three_nodes_form_cluster_and_survive_restart() {
         let map = member.cluster.map();
         map.members.values().filter(|member| member.state == MemberState::Up).count() == 3
     };
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     while !up(&third) {
         assert!(tokio::time::Instant::now() < deadline, "{:?}", third.cluster.status());
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -145,7 +145,7 @@ async fn three_nodes_form_cluster_and_survive_restart() {
     assert_eq!(slots.len(), 3, "ids do not collide");
     let (other, own) = (second.membership.node, third.membership.node);
     for node in [NodeId(1), other] {
-        assert!(third.transport.wait_linked(node, PATIENCE).await, "{node}: {:?}", third.transport.peers());
+        assert!(third.transport.wait_linked(node, TIMEOUT).await, "{node}: {:?}", third.transport.peers());
     }
     let told = hubbub::metrics::page::render(|page| hubbub::metrics::collect::cluster(page, &third));
     for line in [

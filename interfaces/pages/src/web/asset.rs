@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 /// For content-hashed file names. A year is the longest lifetime that caches honour.
 const KEEP: &str = "public, max-age=31536000, immutable";
 /// For other files: cached, but revalidated on each use.
-const ASK_AGAIN: &str = "no-cache";
+const REVALIDATE: &str = "no-cache";
 
 /// Precompressed encodings and their file extensions, smallest first.
 pub(crate) const CODINGS: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
@@ -40,7 +40,7 @@ pub(crate) struct Asset {
 impl Asset {
     /// The file `name`, with its compressed forms in the order of [`CODINGS`] and its content security `policy`.
     pub(crate) fn new(name: &str, policy: &'static str, bytes: Bytes, compressed: [Option<Bytes>; 2]) -> Self {
-        let cache = if name.starts_with("assets/") { KEEP } else { ASK_AGAIN };
+        let cache = if name.starts_with("assets/") { KEEP } else { REVALIDATE };
         Self::made(kind_of(name), cache, policy, bytes, compressed)
     }
 

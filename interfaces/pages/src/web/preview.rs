@@ -11,7 +11,7 @@ use hubbub_base::config::values::Registration;
 use hubbub_protocol::ids::{CommunityId, RoomId};
 
 /// The longest a page waits for its preview data.
-const KNOWN_WITHIN: Duration = Duration::from_secs(1);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The text of a link preview.
 #[derive(Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub(super) async fn head(app: &App, request: &Parts) -> Option<String> {
     if is_browser(&request.headers) {
         return None;
     }
-    let known = tokio::time::timeout(KNOWN_WITHIN, community(app, request.uri.path())).await;
+    let known = tokio::time::timeout(LOOKUP_TIMEOUT, community(app, request.uri.path())).await;
     let Preview { title, description } = known
         .ok()
         .flatten()

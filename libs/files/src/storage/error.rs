@@ -12,7 +12,7 @@ const CLOCK: &str = "the clocks of the server and the file storage differ: ask t
 const NO_BUCKET: &str =
     "the file storage has no such bucket: ask the operator to create it, or to correct `files.url`";
 const READ_ONLY: &str = "the server may not write to the folder for files: ask the operator to allow it";
-const AWAY: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
+const UNREACHABLE: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
 
 /// Maps S3 errors to our messages. Clock skew comes first, because it also matches a refusal.
 const CAUSES: [(&str, &[&str]); 4] = [
@@ -68,7 +68,7 @@ impl From<object_store::Error> for StorageError {
     fn from(error: object_store::Error) -> Self {
         let text = error.to_string();
         let cause = CAUSES.iter().find(|(_, signs)| signs.iter().any(|sign| text.contains(sign)));
-        let otherwise = if matches!(error, object_store::Error::NotFound { .. }) { MISSING } else { AWAY };
+        let otherwise = if matches!(error, object_store::Error::NotFound { .. }) { MISSING } else { UNREACHABLE };
         Self { sentence: cause.map_or(otherwise, |(sentence, _)| sentence), source: error.into() }
     }
 }
@@ -90,7 +90,7 @@ impl From<io::Error> for StorageError {
             NotFound => MISSING,
             StorageFull | QuotaExceeded | FileTooLarge => FULL,
             PermissionDenied | ReadOnlyFilesystem => READ_ONLY,
-            _ => AWAY,
+            _ => UNREACHABLE,
         };
         Self { sentence, source: error.into() }
     }

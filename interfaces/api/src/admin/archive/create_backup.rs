@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// How often progress is reported. A failure to send a report shows that the command has disconnected.
-const REPORT_EVERY: Duration = Duration::from_millis(200);
+const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(create_backup))
@@ -119,7 +119,7 @@ async fn create_backup(
     tokio::spawn(async move {
         let report_progress = async {
             loop {
-                tokio::time::sleep(REPORT_EVERY).await;
+                tokio::time::sleep(REPORT_INTERVAL).await;
                 let running = app.backups.status(app.now()).running;
                 let (rows, rows_total) = running.map_or((0, 0), |running| (running.rows, running.rows_total));
                 if reports.send(Ok(line(&BackupReport::Progress { rows, rows_total }))).await.is_err() {

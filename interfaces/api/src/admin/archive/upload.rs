@@ -24,9 +24,9 @@ use futures_util::{Stream, StreamExt};
 use tokio::time::{Instant, timeout};
 
 /// The drain timeout for any caller, and the longest pause between two chunks.
-const FOR_ANYBODY: Duration = Duration::from_secs(5);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// The drain timeout for operators, who may send gigabytes over a slow link.
-const FOR_OPERATORS: Duration = Duration::from_secs(3_600);
+const OPERATOR_DRAIN_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// A request body that is drained if dropped early.
 struct Upload {
@@ -64,10 +64,11 @@ impl Drop for Upload {
         };
         let (is_operator, begun) = (self.is_operator.clone(), Instant::now());
         runtime.spawn(async move {
-            let patience = || if is_operator.load(Ordering::Relaxed) { FOR_OPERATORS } else { FOR_ANYBODY };
-            while begun.elapsed() < patience() && matches!(timeout(FOR_ANYBODY, rest.next()).await, Ok(Some(Ok(_))))
-            {
-            }
+            let time_limit =
+                || if is_operator.load(Ordering::Relaxed) { OPERATOR_DRAIN_TIMEOUT } else { DRAIN_TIMEOUT };
+            while begun.elapsed() < time_limit()
+                && matches!(timeout(DRAIN_TIMEOUT, rest.next()).await, Ok(Some(Ok(_))))
+            {}
         });
     }
 }

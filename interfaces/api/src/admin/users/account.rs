@@ -31,7 +31,7 @@ pub async fn account(app: &App, named: &str) -> Result<User, Refusal> {
         Some(id) => store.user(id).await.map_err(lost)?,
         None => None,
     };
-    let quoted: String = named.chars().take(TOLD_BACK_MAX).collect();
+    let quoted: String = named.chars().take(ECHOED_CHARS_MAX).collect();
     user.ok_or_else(|| Refusal::new(ErrorCode::NotFound, format!("there is no account `{quoted}`")))
 }
 
@@ -64,4 +64,4 @@ impl From<&User> for Account {
 }
 
 /// Maximum characters of input echoed in a refusal.
-const TOLD_BACK_MAX: usize = 64;
+const ECHOED_CHARS_MAX: usize = 64;

@@ -13,7 +13,7 @@ use super::{Scene, typed};
 const PEOPLE: usize = 4;
 /// Changes per round, and the number of rounds.
 const CHANGES: usize = 12;
-const LOOKS: usize = 6;
+const ROUNDS: usize = 6;
 /// Other users' words that each reader searches for per round.
 const WORDS_TRIED: usize = 4;
 
@@ -174,7 +174,7 @@ impl Town {
 async fn s10_search_returns_only_readable_messages() {
     for seed in 0..3 {
         let mut town = Town::new(seed).await;
-        for _ in 0..LOOKS {
+        for _ in 0..ROUNDS {
             for _ in 0..CHANGES {
                 town.change().await;
             }

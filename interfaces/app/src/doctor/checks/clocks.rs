@@ -7,10 +7,10 @@ use super::{
 };
 
 /// Synchronised clocks are a few milliseconds apart.
-const ODD_MS: u64 = 250;
+const SKEW_WARNING_MS: u64 = 250;
 /// Above this skew, message times are misleading, and tokens and certificates become valid or expire at the wrong
 /// time.
-const BAD_MS: u64 = 2_000;
+const SKEW_FAULT_MS: u64 = 2_000;
 const REMEDY: &str =
     "synchronize both machines with the same time source, using chrony or systemd-timesyncd, for example";
 
@@ -29,8 +29,8 @@ impl ClockFacts {
 
 fn finding(check: &str, apart_ms: u64, found: String) -> Finding {
     match apart_ms {
-        apart if apart > BAD_MS => Finding::fault(check, found, REMEDY),
-        apart if apart > ODD_MS => Finding::warning(check, found, REMEDY),
+        apart if apart > SKEW_FAULT_MS => Finding::fault(check, found, REMEDY),
+        apart if apart > SKEW_WARNING_MS => Finding::warning(check, found, REMEDY),
         _ => Finding::ok(check, found),
     }
 }
@@ -49,12 +49,14 @@ pub(super) fn of_members(cluster: &ClusterFacts) -> Finding {
     let Some(worst) = others.first().map(|member| apart(member)) else {
         return Finding::ok("clocks", "no other member reported its time");
     };
-    if worst <= ODD_MS {
-        let found =
-            format!("the clocks of {} other members are within {ODD_MS} ms of this machine's", others.len());
+    if worst <= SKEW_WARNING_MS {
+        let found = format!(
+            "the clocks of {} other members are within {SKEW_WARNING_MS} ms of this machine's",
+            others.len()
+        );
         return Finding::ok("clocks", found);
     }
-    let odd = others.into_iter().filter(|member| apart(member) > ODD_MS);
+    let odd = others.into_iter().filter(|member| apart(member) > SKEW_WARNING_MS);
     let told = |member: &MemberFacts| member.clock.map_or_else(String::new, ClockFacts::describe);
     let found = named(odd, |member| format!("the clock of {} is {}", name(member), told(member)));
     finding("clocks", worst, found)

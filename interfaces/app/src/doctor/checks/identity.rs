@@ -11,17 +11,17 @@ use super::{
 };
 
 /// A root that expires within this time needs a planned replacement.
-const ROOT_SHORT: Duration = Duration::from_hours(180 * 24);
+const ROOT_WARNING: Duration = Duration::from_hours(180 * 24);
 /// A root that expires within this time threatens the cluster, whose certificates all expire with it.
-const ROOT_BAD: Duration = Duration::from_hours(30 * 24);
+const ROOT_FAULT: Duration = Duration::from_hours(30 * 24);
 /// A certificate that expires within this time takes the node out of its cluster within a day.
-const CERTIFICATE_BAD: Duration = Duration::from_hours(24);
+const CERTIFICATE_FAULT: Duration = Duration::from_hours(24);
 /// A certificate is renewed when a third of its lifetime is left. If only a quarter is left, renewals have been
 /// failing for half a day.
 const LATE_PART: u32 = 4;
 
 /// The remedy for a node whose certificate has expired.
-const ENDED: &str = "check this machine's clock; if it is correct, start the node: one that may vote renews its \
+const EXPIRED_REMEDY: &str = "check this machine's clock; if it is correct, start the node: one that may vote renews its \
                      own certificate, and any other must first run `hubbub join` with a new token and the same \
                      --data-dir";
 
@@ -49,14 +49,14 @@ fn certificate(found: Option<ValidityFacts>, now: Timestamp) -> Finding {
     }
     if now >= end {
         let found = format!("this node's certificate expired {} ago", about(between(end, now)));
-        return Finding::fault("certificate", found, ENDED);
+        return Finding::fault("certificate", found, EXPIRED_REMEDY);
     }
     let left = between(now, end);
     let found = format!("this node's certificate is valid for another {}", about(left));
     let remedy = "check that this node is running and can reach a leader that is a voter and has its \
                   `sealing.key`; the log shows why renewals fail";
     match left {
-        left if left < CERTIFICATE_BAD => Finding::fault("certificate", found, remedy),
+        left if left < CERTIFICATE_FAULT => Finding::fault("certificate", found, remedy),
         left if left < between(begin, end) / LATE_PART => {
             Finding::warning("certificate", format!("{found}, and should already have been renewed"), remedy)
         }
@@ -74,8 +74,8 @@ fn roots(roots: &[ValidityFacts], now: Timestamp) -> Finding {
     let remedy = "before it expires, plan an hour of downtime for all nodes and recreate the cluster on the same \
                   database: `hubbub init --instead-of CLUSTER` and `hubbub join` with empty data directories";
     match between(now, end) {
-        left if left < ROOT_BAD => Finding::fault("roots", found, remedy),
-        left if left < ROOT_SHORT => Finding::warning("roots", found, remedy),
+        left if left < ROOT_FAULT => Finding::fault("roots", found, remedy),
+        left if left < ROOT_WARNING => Finding::warning("roots", found, remedy),
         _ => Finding::ok("roots", found),
     }
 }

@@ -9,7 +9,7 @@ use super::{
 };
 
 /// With this little free space, sends may fail at any moment: the embedded store's journal needs this much.
-const SPACE_GONE_BYTES: u64 = 4 << 20;
+const SPACE_CRITICAL_BYTES: u64 = 4 << 20;
 
 pub(super) fn check(facts: &Facts) -> Vec<Finding> {
     let mut findings = vec![node(facts)];
@@ -42,7 +42,7 @@ fn disk(DiskFacts { free_bytes, space_min_bytes }: DiskFacts, data_dir: &str) ->
     let found = format!("the disk of {data_dir} has {} left", sized(free_bytes));
     let remedy =
         "free up space, or move the data directory to a larger disk; messages cannot be sent when it is full";
-    if free_bytes < SPACE_GONE_BYTES {
+    if free_bytes < SPACE_CRITICAL_BYTES {
         return Finding::fault("disk", found, remedy);
     }
     if free_bytes < space_min_bytes {
@@ -117,8 +117,8 @@ mod tests {
         assert!(only(&disk(64 << 20), "disk", State::Ok).contains("64 MiB"));
         let said = only(&disk((64 << 20) - 1), "disk", State::Warning);
         assert!(said.contains("store.space_min") && said.contains("free up space"), "{said}");
-        only(&disk(SPACE_GONE_BYTES), "disk", State::Warning);
-        only(&disk(SPACE_GONE_BYTES - 1), "disk", State::Fault);
+        only(&disk(SPACE_CRITICAL_BYTES), "disk", State::Warning);
+        only(&disk(SPACE_CRITICAL_BYTES - 1), "disk", State::Fault);
     }
 
     #[test]

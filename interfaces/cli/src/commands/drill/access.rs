@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::{
     endpoint::{Endpoint, send},
-    error::{CallError, patiently},
+    error::{CallError, with_retries},
     report::Check,
     run::{Run, send_request},
     socket::Socket,
@@ -66,10 +66,10 @@ async fn try_after_removal(
 
 /// Removes the guest while it is connected to each of `nodes`.
 pub(super) async fn remove_guest(run: &Run<'_>, nodes: &[&Endpoint]) -> Result<(), CallError> {
-    let sockets = try_join_all(nodes.iter().map(|node| patiently(|| enter(run, node)))).await?;
+    let sockets = try_join_all(nodes.iter().map(|node| with_retries(|| enter(run, node)))).await?;
     let (drill, first) = (&run.drill, &run.nodes[run.next_up(0)]);
     let path = format!("/v1/communities/{}/members/{}", drill.id, drill.guest.user);
-    patiently(|| send(first.request(Method::DELETE, &path).bearer_auth(&drill.owner.token))).await?;
+    with_retries(|| send(first.request(Method::DELETE, &path).bearer_auth(&drill.owner.token))).await?;
     let seq = run.post(first, drill.rooms[0], "drill removal", &[]).await?;
     let tries = nodes.iter().zip(sockets).map(|(node, socket)| try_after_removal(run, node, socket, seq));
     try_join_all(tries).await.map(drop)

@@ -16,14 +16,14 @@ use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::Value;
 
 use super::{
-    error::{CallError, PATIENCE, patiently},
+    error::{CallError, TIMEOUT, with_retries},
     pinned,
     report::{Check, Findings},
     socket::Socket,
 };
 
 /// A node that takes longer to accept a connection or to say that it is ready counts as unreachable.
-pub(super) const REACH_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct Endpoint {
     pub(super) id: NodeId,
@@ -79,14 +79,14 @@ impl Endpoint {
         let label = node.name.as_ref().map_or_else(|| "the node".to_owned(), |name| format!("node {id} `{name}`"));
         let url = given.map(|url| url.trim_end_matches('/').to_owned()).or_else(|| direct_url(node, is_local));
         let url = url.ok_or_else(|| format!("{label} does not answer its peers, or its release has no drills"))?;
-        let mut http = trust::http().http1_only().redirect(redirect::Policy::none()).timeout(PATIENCE);
+        let mut http = trust::http().http1_only().redirect(redirect::Policy::none()).timeout(TIMEOUT);
         if given.is_none() {
             http = http.no_proxy();
             if let Some(pin) = node.listener.as_ref().and_then(|listener| listener.fingerprint.as_ref()) {
                 http = http.tls_backend_preconfigured(pinned::trusting(pin).map_err(|error| error.to_string())?);
             }
         }
-        let http = http.connect_timeout(REACH_WITHIN).build().map_err(|error| error.to_string())?;
+        let http = http.connect_timeout(CONNECT_TIMEOUT).build().map_err(|error| error.to_string())?;
         let endpoint = Self { id, label, url, http, up: AtomicBool::new(true) };
         match endpoint.socket().await {
             Ok(_) => Ok(endpoint),
@@ -99,7 +99,7 @@ impl Endpoint {
     }
 
     pub(super) async fn socket(&self) -> Result<Socket, CallError> {
-        let socket = Socket::open(self.request(Method::GET, "/v1/ws").timeout(REACH_WITHIN)).await?;
+        let socket = Socket::open(self.request(Method::GET, "/v1/ws").timeout(CONNECT_TIMEOUT)).await?;
         // A loopback address or a balancer may lead to another node.
         if socket.node != format!("n{}", self.id) {
             return Err(CallError::pending("another node answers there"));
@@ -113,12 +113,12 @@ impl Endpoint {
 
     /// Gets `path`, with retries.
     pub(super) async fn get<T: DeserializeOwned>(&self, token: &str, path: &str) -> Result<T, CallError> {
-        patiently(|| fetch(self.request(Method::GET, path).bearer_auth(token))).await
+        with_retries(|| fetch(self.request(Method::GET, path).bearer_auth(token))).await
     }
 
     /// Posts `body`, with retries.
     pub(super) async fn post(&self, token: &str, path: &str, body: &Value) -> Result<Value, CallError> {
-        patiently(|| fetch(self.request(Method::POST, path).bearer_auth(token).json(body))).await
+        with_retries(|| fetch(self.request(Method::POST, path).bearer_auth(token).json(body))).await
     }
 }
 

@@ -6,7 +6,7 @@ use hubbub_protocol::error::{ErrorCode, Refusal};
 use tokio::time::{Instant, sleep};
 
 /// The timeout for any expected outcome: several times as long as a failover takes.
-pub(super) const PATIENCE: Duration = Duration::from_secs(30);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 /// The pause between two attempts. It keeps them within every rate limit.
 pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
 
@@ -57,12 +57,12 @@ impl fmt::Display for CallError {
     }
 }
 
-/// Repeats `attempt` until it succeeds, is refused for good, or [`PATIENCE`] has passed.
-pub(super) async fn patiently<T, F>(attempt: impl Fn() -> F) -> Result<T, CallError>
+/// Repeats `attempt` until it succeeds, is refused for good, or [`TIMEOUT`] has passed.
+pub(super) async fn with_retries<T, F>(attempt: impl Fn() -> F) -> Result<T, CallError>
 where
     F: Future<Output = Result<T, CallError>>,
 {
-    retry_for(PATIENCE, attempt).await
+    retry_for(TIMEOUT, attempt).await
 }
 
 /// Retries with a custom timeout.

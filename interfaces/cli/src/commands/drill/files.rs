@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::{
     endpoint::{Endpoint, send},
-    error::{CallError, PATIENCE, patiently, retry_for},
+    error::{CallError, TIMEOUT, retry_for, with_retries},
     report::{Check, count},
     run::Run,
 };
@@ -44,7 +44,7 @@ fn signed(node: &Endpoint, method: Method, url: &str) -> Result<RequestBuilder, 
     if url.starts_with('/') {
         return Ok(node.request(method, url));
     }
-    Ok(trust::http().timeout(PATIENCE).build().map_err(CallError::broken)?.request(method, url))
+    Ok(trust::http().timeout(TIMEOUT).build().map_err(CallError::broken)?.request(method, url))
 }
 
 async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
@@ -54,7 +54,7 @@ async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
     let wanted = json!({"name": "drill.txt", "size": content.len(), "type": "text/plain", "room": room});
     let slot = node.post(token, "/v1/files", &wanted).await?;
     let Slot { id, upload } = serde_json::from_value(slot).map_err(CallError::broken)?;
-    patiently(|| async {
+    with_retries(|| async {
         let mut request = signed(node, upload.method.parse().map_err(CallError::broken)?, &upload.url)?;
         for (name, value) in &upload.headers {
             request = request.header(name, value);
@@ -62,7 +62,7 @@ async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
         send(request.body(content.clone())).await
     })
     .await?;
-    patiently(|| async {
+    with_retries(|| async {
         let file = node.post(token, &format!("/v1/files/{id}/complete"), &json!({})).await?;
         (file["state"] == "ready")
             .then_some(())

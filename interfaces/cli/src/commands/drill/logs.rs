@@ -9,7 +9,7 @@ use serde::Deserialize;
 use tokio::sync::mpsc;
 
 use super::{
-    endpoint::{Endpoint, REACH_WITHIN, fetch},
+    endpoint::{CONNECT_TIMEOUT, Endpoint, fetch},
     error::CallError,
     ledger::Event,
     report::{Check, count},
@@ -40,7 +40,8 @@ pub(super) async fn read_back(run: &Run<'_>, mut written: mpsc::Receiver<Written
         let node = &run.nodes[run.next_up(through + 1)];
         let request = node.request(Method::GET, &format!("/v1/rooms/{room}/events?after={}&limit=1", seq - 1));
         // The probes report unresponsive nodes.
-        if let Ok(Page { items }) = fetch(request.bearer_auth(&run.drill.owner.token).timeout(REACH_WITHIN)).await
+        if let Ok(Page { items }) =
+            fetch(request.bearer_auth(&run.drill.owner.token).timeout(CONNECT_TIMEOUT)).await
             && items.first().is_none_or(|event| event.seq != seq)
         {
             let found = format!("event {seq} of room {room} was acknowledged, but {node} did not have it then");

@@ -8,19 +8,19 @@ use reqwest::Method;
 use tokio::time::{Instant, sleep};
 
 use super::{
-    endpoint::{Endpoint, REACH_WITHIN, send},
+    endpoint::{CONNECT_TIMEOUT, Endpoint, send},
     report::{Check, seconds},
     run::Run,
 };
 
-const PROBE_EVERY: Duration = Duration::from_millis(500);
-const RENEW_EVERY: Duration = Duration::from_secs(1);
+const PROBE_INTERVAL: Duration = Duration::from_millis(500);
+const RENEW_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Returns only if the drill no longer exists. With `expects_outages`, a node that comes back is no finding.
 pub(super) async fn until_removed(run: &Run<'_>, expects_outages: bool) {
     let renew = async {
         while !run.step(DrillStep::Renew).await.is_err_and(|error| error.is_denial()) {
-            sleep(RENEW_EVERY).await;
+            sleep(RENEW_INTERVAL).await;
         }
     };
     tokio::select! {
@@ -37,7 +37,7 @@ async fn probe(run: &Run<'_>, node: &Endpoint, expects_outages: bool) {
     loop {
         let asked = Instant::now();
         let outcome =
-            send(node.request(Method::GET, "/readyz?exclude=store").timeout(REACH_WITHIN)).await.map(drop);
+            send(node.request(Method::GET, "/readyz?exclude=store").timeout(CONNECT_TIMEOUT)).await.map(drop);
         node.up.store(outcome.is_ok(), Ordering::Relaxed);
         match (outcome, down_since) {
             (Err(error), None) => {
@@ -54,6 +54,6 @@ async fn probe(run: &Run<'_>, node: &Endpoint, expects_outages: bool) {
             }
             _ => {}
         }
-        sleep(PROBE_EVERY).await;
+        sleep(PROBE_INTERVAL).await;
     }
 }

@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use super::{
     endpoint::Endpoint,
-    error::{CallError, patiently},
+    error::{CallError, with_retries},
     report::{Check, count},
     run::Run,
 };
@@ -24,7 +24,7 @@ pub(super) async fn check(run: &Run<'_>, disrupt: bool) {
     let findings = run.findings;
     let checks: &[Check] = if disrupt { &[Check::Moves, Check::Drains, Check::Leader] } else { &[Check::Moves] };
     for &check in checks {
-        let cluster = match patiently(|| run.step(DrillStep::Renew)).await {
+        let cluster = match with_retries(|| run.step(DrillStep::Renew)).await {
             Ok(cluster) => cluster,
             Err(error) => return findings.fail(check, format!("the cluster's state is unknown: {error}")),
         };
@@ -44,7 +44,7 @@ async fn move_rooms(run: &Run<'_>, cluster: &DrillCluster) -> Result<String, Str
     let rounds = cluster.up.len().min(ROUNDS_MAX);
     for _ in 0..rounds {
         for room in run.drill.rooms {
-            let moved = patiently(|| run.step(DrillStep::Move { room })).await;
+            let moved = with_retries(|| run.step(DrillStep::Move { room })).await;
             moved.map_err(|error| format!("room {room} was not moved: {error}"))?;
         }
         sleep(HOLD).await;
@@ -70,7 +70,7 @@ async fn drain_each(run: &Run<'_>, cluster: &DrillCluster) -> Result<String, Str
 async fn drain(run: &Run<'_>, node: &Endpoint) -> Result<(), CallError> {
     let mut attempts = 1;
     loop {
-        match patiently(|| run.step(DrillStep::Drain { node: node.id })).await {
+        match with_retries(|| run.step(DrillStep::Drain { node: node.id })).await {
             Err(error) if !error.is_final() && attempts < DRAIN_ATTEMPTS && !run.findings.has_failed() => {
                 attempts += 1
             }
@@ -80,7 +80,7 @@ async fn drain(run: &Run<'_>, node: &Endpoint) -> Result<(), CallError> {
 }
 
 async fn undrain(run: &Run<'_>, node: &Endpoint) -> Result<(), CallError> {
-    patiently(|| async {
+    with_retries(|| async {
         let is_up = run.step(DrillStep::Undrain).await?.up.contains(&node.id);
         is_up.then_some(()).ok_or_else(|| CallError::pending("the leader does not find it healthy"))
     })
@@ -90,7 +90,7 @@ async fn undrain(run: &Run<'_>, node: &Endpoint) -> Result<(), CallError> {
 async fn hand_over(run: &Run<'_>, cluster: &DrillCluster) -> Result<String, String> {
     let leader = run.nodes.iter().find(|node| Some(node.id) == cluster.leader).ok_or("there is no leader")?;
     run.progress(&format!("handing over the leadership of {leader}"));
-    let next = patiently(|| async {
+    let next = with_retries(|| async {
         let now = run.step_on(leader, DrillStep::StepDown).await?.leader;
         now.filter(|now| *now != leader.id).ok_or_else(|| CallError::pending("no other voter was elected"))
     });

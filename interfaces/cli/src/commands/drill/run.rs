@@ -12,8 +12,8 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::{
-    endpoint::{Endpoint, REACH_WITHIN, fetch},
-    error::{CallError, PATIENCE, patiently},
+    endpoint::{CONNECT_TIMEOUT, Endpoint, fetch},
+    error::{CallError, TIMEOUT, with_retries},
     ledger::{Ledger, Message, Violation},
     report::{Check, Findings},
 };
@@ -71,7 +71,7 @@ impl<'a> Run<'a> {
     }
 
     pub(super) async fn step_on(&self, node: &Endpoint, step: DrillStep) -> Result<DrillCluster, CallError> {
-        let within = if matches!(step, DrillStep::Renew) { REACH_WITHIN } else { PATIENCE };
+        let within = if matches!(step, DrillStep::Renew) { CONNECT_TIMEOUT } else { TIMEOUT };
         let request = node.request(Method::POST, &self.steps_path()).bearer_auth(&self.drill.key);
         fetch(request.json(&step).timeout(within)).await
     }
@@ -113,7 +113,7 @@ impl<'a> Run<'a> {
             let request = node.request(Method::POST, &path).bearer_auth(&self.drill.owner.token);
             fetch(request.header("idempotency-key", message.key.0.to_string()).json(&body))
         };
-        self.acknowledged(&message, &patiently(attempt).await?)
+        self.acknowledged(&message, &with_retries(attempt).await?)
     }
 }
 

@@ -24,11 +24,11 @@ use super::{
     talker::{Talker, Tally},
 };
 
-const PROGRESS_EVERY: Duration = Duration::from_secs(10);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 /// A longer wait is a finding unless the operator is breaking things: clients give up a request after this time.
 const WAIT_MAX: Duration = Duration::from_secs(15);
 /// How long the end of `--watch` waits for a node that the operator has just started.
-const RETURN_WITHIN: Duration = Duration::from_secs(10);
+const RETURN_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Script {
@@ -74,7 +74,7 @@ impl Script {
             prepared
         };
         let (prepared, ()) = tokio::join!(steps, Box::pin(self.talk(run, &quiet)));
-        let deadline = Instant::now() + RETURN_WITHIN;
+        let deadline = Instant::now() + RETURN_TIMEOUT;
         while self.watch && !run.nodes.iter().all(Endpoint::is_up) && Instant::now() < deadline {
             sleep(RETRY_AFTER).await;
         }
@@ -102,7 +102,7 @@ impl Script {
         while Instant::now() < end {
             let messages = run.ledger.lock().len();
             run.progress(&format!("{} so far", count(messages, "message")));
-            if timeout_at(end.min(Instant::now() + PROGRESS_EVERY), stop.cancelled()).await.is_ok() {
+            if timeout_at(end.min(Instant::now() + PROGRESS_INTERVAL), stop.cancelled()).await.is_ok() {
                 return;
             }
         }

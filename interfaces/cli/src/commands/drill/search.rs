@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use super::{
     endpoint::Endpoint,
-    error::{CallError, patiently},
+    error::{CallError, with_retries},
     report::Check,
     run::Run,
 };
@@ -44,7 +44,7 @@ async fn search_on(run: &Run<'_>, node: &Endpoint, word: &str, readers: &[(&Dril
     for &(reader, readable) in readers {
         for scope in &scopes {
             let path = format!("/v1/search?q={word}{scope}");
-            let found = patiently(|| async {
+            let found = with_retries(|| async {
                 let hits: Hits = node.get(&reader.token, &path).await?;
                 if hits.total > readable.len() || hits.items.iter().any(|hit| !readable.contains(&hit.room)) {
                     let found =

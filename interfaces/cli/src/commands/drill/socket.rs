@@ -15,14 +15,14 @@ use tokio_tungstenite::{
 use super::error::CallError;
 
 /// How long a response may take: a node looks for a room's owner for 8 s.
-const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Socket {
     stream: Box<WebSocketStream<Upgraded>>,
     /// The node's name from `hello`.
     pub(super) node: String,
     last_id: u32,
-    heartbeat_every: Duration,
+    heartbeat_interval: Duration,
     written_at: Instant,
 }
 
@@ -47,10 +47,11 @@ impl Socket {
         let stream = Box::new(WebSocketStream::from_raw_socket(upgraded, Role::Client, None).await);
         let now = Instant::now();
         let mut socket =
-            Self { stream, node: String::new(), last_id: 0, heartbeat_every: ANSWER_WITHIN, written_at: now };
-        let hello = socket.next(now + ANSWER_WITHIN).await?.ok_or_else(silent)?;
+            Self { stream, node: String::new(), last_id: 0, heartbeat_interval: RESPONSE_TIMEOUT, written_at: now };
+        let hello = socket.next(now + RESPONSE_TIMEOUT).await?.ok_or_else(silent)?;
         socket.node.push_str(hello["node"].as_str().unwrap_or_default());
-        socket.heartbeat_every = hello["heartbeat_ms"].as_u64().map_or(ANSWER_WITHIN, Duration::from_millis) / 2;
+        socket.heartbeat_interval =
+            hello["heartbeat_ms"].as_u64().map_or(RESPONSE_TIMEOUT, Duration::from_millis) / 2;
         Ok(socket)
     }
 
@@ -58,7 +59,7 @@ impl Socket {
     pub(super) async fn write(&mut self, mut request: Value) -> Result<u32, CallError> {
         (self.last_id, self.written_at) = (self.last_id + 1, Instant::now());
         request["id"] = self.last_id.into();
-        let sent = timeout(ANSWER_WITHIN, self.stream.send(Message::text(request.to_string()))).await;
+        let sent = timeout(RESPONSE_TIMEOUT, self.stream.send(Message::text(request.to_string()))).await;
         sent.map_err(|_| silent())?.map_err(CallError::broken)?;
         Ok(self.last_id)
     }
@@ -66,10 +67,10 @@ impl Socket {
     /// The next frame; `None` at `deadline`.
     pub(super) async fn next(&mut self, deadline: Instant) -> Result<Option<Value>, CallError> {
         while Instant::now() < deadline {
-            if self.written_at.elapsed() >= self.heartbeat_every {
+            if self.written_at.elapsed() >= self.heartbeat_interval {
                 self.write(json!({"op": "heartbeat"})).await?;
             }
-            let until = deadline.min(self.written_at + self.heartbeat_every);
+            let until = deadline.min(self.written_at + self.heartbeat_interval);
             let Ok(frame) = timeout_at(until, self.stream.next()).await else { continue };
             match frame.transpose().map_err(CallError::broken)? {
                 Some(Message::Text(text)) => {
@@ -89,7 +90,7 @@ impl Socket {
         request: Value,
         mut on_frame: impl FnMut(&Value),
     ) -> Result<Value, CallError> {
-        let (id, deadline) = (self.write(request).await?, Instant::now() + ANSWER_WITHIN);
+        let (id, deadline) = (self.write(request).await?, Instant::now() + RESPONSE_TIMEOUT);
         loop {
             let mut frame = self.next(deadline).await?.ok_or_else(silent)?;
             if frame["re"] != id {

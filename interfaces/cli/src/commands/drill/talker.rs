@@ -16,7 +16,7 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    error::{CallError, PATIENCE, RETRY_AFTER},
+    error::{CallError, RETRY_AFTER, TIMEOUT},
     ledger::{Event, Message},
     logs::Written,
     report::{Check, seconds},
@@ -25,7 +25,7 @@ use super::{
 };
 
 /// The pause between two messages of all talkers together: at most 30 a second.
-const SEND_EVERY: Duration = Duration::from_millis(34);
+const SEND_INTERVAL: Duration = Duration::from_millis(34);
 /// Messages on one connection. The number is odd, so that the rooms take turns at losing a response.
 const ROUND: usize = 11;
 /// How long a talker stays away, so that there is something to replay.
@@ -169,10 +169,10 @@ impl<'a> Talker<'a> {
         quiet: &CancellationToken,
     ) -> Result<u64, CallError> {
         let begun = Instant::now();
-        let mut deadline = begun + PATIENCE;
+        let mut deadline = begun + TIMEOUT;
         let outcome = loop {
             if !quiet.is_cancelled() {
-                deadline = Instant::now() + PATIENCE;
+                deadline = Instant::now() + TIMEOUT;
             }
             match self.try_send(message, retry).await {
                 Err(error) if !error.is_final() && Instant::now() < deadline => self.recover(&error).await,
@@ -202,7 +202,7 @@ impl<'a> Talker<'a> {
         quiet: &CancellationToken,
     ) -> Result<(), CallError> {
         let (run, mut previous) = (self.run, None);
-        let interval = SEND_EVERY * u32::try_from(run.drill.talkers.len()).unwrap_or(u32::MAX);
+        let interval = SEND_INTERVAL * u32::try_from(run.drill.talkers.len()).unwrap_or(u32::MAX);
         // Connect first, so that signing in is not counted as a pause. On failure, the first message retries.
         self.socket = self.connection().await.ok();
         for number in (1..).take_while(|number| *number <= ROUND + 1 || !quiet.is_cancelled()) {
@@ -230,7 +230,7 @@ impl<'a> Talker<'a> {
 
     /// Waits until everything in the ledger has arrived.
     pub(super) async fn catch_up(mut self) -> Tally {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         for room in self.run.drill.rooms {
             let head = self.run.ledger.lock().head(room);
             while self.inbox.cursors[&room] < head {
@@ -238,7 +238,7 @@ impl<'a> Talker<'a> {
                     self.inbox.fail(Check::Delivery, &format!("never delivered event {head} of room {room}"));
                     break;
                 }
-                if let Err(error) = self.listen(SEND_EVERY).await {
+                if let Err(error) = self.listen(SEND_INTERVAL).await {
                     self.recover(&error).await;
                 }
             }

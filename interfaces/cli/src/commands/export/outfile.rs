@@ -28,9 +28,9 @@ use tempfile::NamedTempFile;
 use tokio::{io::AsyncWrite, time::Instant};
 
 /// How long to wait for a pipe's reader: long enough to start one.
-const READER_WITHIN: Duration = Duration::from_secs(10);
+const READER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often to check for the reader.
-const READER_PAUSE: Duration = Duration::from_millis(50);
+const READER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Maximum number of links followed to a missing file; the same as the system's limit.
 const LINKS_MAX: usize = 40;
 /// The descriptor of standard output.
@@ -137,7 +137,7 @@ impl OutFile {
 /// Opens a pipe once it has a reader.
 async fn pipe(path: &Path) -> Result<File, Failure> {
     let failed = |error: io::Error| Failure::Failed(format!("{}: {error}", path.display()));
-    let until = Instant::now() + READER_WITHIN;
+    let until = Instant::now() + READER_TIMEOUT;
     let flag = OFlags::NONBLOCK.bits().cast_signed();
     let mut notified = false;
     loop {
@@ -159,7 +159,7 @@ async fn pipe(path: &Path) -> Result<File, Failure> {
         if !std::mem::replace(&mut notified, true) {
             output::to_stderr(&format!("waiting for a reader of the pipe {}", path.display()));
         }
-        tokio::time::sleep(READER_PAUSE).await;
+        tokio::time::sleep(READER_POLL_INTERVAL).await;
     }
 }
 

@@ -20,13 +20,13 @@ pub struct NodePaths<'a> {
 }
 
 /// The default `--data-dir`.
-const USUAL: &str = "./hubbub-data";
+const DEFAULT_DATA_DIR: &str = "./hubbub-data";
 
 impl NodePaths<'_> {
     /// The command line of this node up to the name of the command.
     fn hubbub(&self) -> String {
         let mut line = "hubbub".to_owned();
-        if self.data_dir != Path::new(USUAL) {
+        if self.data_dir != Path::new(DEFAULT_DATA_DIR) {
             line = format!("{line} --data-dir {}", shell_word(&self.data_dir.display().to_string()));
         }
         if let Some(file) = self.file {
@@ -155,7 +155,7 @@ impl NewCluster<'_> {
     /// Commands for other machines, where the usual ports are free.
     fn on_other_machines(&self) -> String {
         let host = self.address.rsplit_once(':').map_or(self.address, |(host, _)| host);
-        let usual = NodePaths { data_dir: Path::new(USUAL), file: None };
+        let usual = NodePaths { data_dir: Path::new(DEFAULT_DATA_DIR), file: None };
         let serve = usual.serve(&NodeConfig::default(), self.address, |_| true);
         let store = self.store(Some(host));
         let moved = if store == self.store(None) {
@@ -207,7 +207,7 @@ mod tests {
     }
 
     fn usual() -> NodePaths<'static> {
-        NodePaths { data_dir: Path::new(USUAL), file: None }
+        NodePaths { data_dir: Path::new(DEFAULT_DATA_DIR), file: None }
     }
 
     /// The commands among the lines.

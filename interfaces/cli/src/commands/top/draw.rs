@@ -15,8 +15,8 @@ use super::{
 };
 
 /// The text columns of the node and room tables; the rest are numbers, aligned right.
-const NODE_WORDS: [usize; 3] = [1, 2, 3];
-const ROOM_WORDS: [usize; 2] = [0, 1];
+const NODE_TEXT_COLUMNS: [usize; 3] = [1, 2, 3];
+const ROOM_TEXT_COLUMNS: [usize; 2] = [0, 1];
 const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh";
 
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
@@ -66,7 +66,7 @@ fn body(frame: &mut Frame<'_>, area: Rect, view: &View, picture: &Picture) {
         return;
     }
     let cells: Vec<Vec<String>> = hot.rooms.iter().map(|room| words::room(room, hot)).collect();
-    let table = table(&words::ROOM_HEADS, &cells, &ROOM_WORDS, rooms.width, |_| Style::new());
+    let table = table(&words::ROOM_HEADS, &cells, &ROOM_TEXT_COLUMNS, rooms.width, |_| Style::new());
     let mut state = TableState::new().with_selected(view.marked);
     frame.render_stateful_widget(table.row_highlight_style(Modifier::REVERSED), rooms, &mut state);
 }
@@ -79,7 +79,7 @@ fn nodes_table(picture: &Picture, width: u16) -> Table<'static> {
         "up" => Style::new(),
         _ => Style::new().fg(Color::Yellow),
     };
-    table(&words::NODE_HEADS, &cells, &NODE_WORDS, width, |row| style(&picture.nodes[row]))
+    table(&words::NODE_HEADS, &cells, &NODE_TEXT_COLUMNS, width, |row| style(&picture.nodes[row]))
 }
 
 /// Spaces between columns.

@@ -30,7 +30,7 @@ use crate::admin_link::AdminLink;
 /// Keys queued during a redraw; any more are dropped.
 const KEYS_WAITING_MAX: usize = 16;
 /// How often the key reader checks whether it should stop.
-const KEYS_EVERY: Duration = Duration::from_millis(100);
+const KEY_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Restores the terminal when dropped, after a panic too.
 struct RestoreTerminal;
@@ -48,7 +48,7 @@ fn failed(error: io::Error) -> Failure {
 /// Reads keys until the receiver is gone.
 fn read_keys(keys: &mpsc::Sender<Event>) -> io::Result<()> {
     while !keys.is_closed() {
-        if event::poll(KEYS_EVERY)? {
+        if event::poll(KEY_POLL_INTERVAL)? {
             // A full queue drops keys.
             let _ = keys.try_send(event::read()?);
         }

@@ -16,7 +16,7 @@ pub(super) const ROOM_HEADS: [&str; 8] =
 /// Longest name shown without truncation.
 const NAME_CHARS_MAX: usize = 24;
 /// A figure is marked as approximate when its uncertainty exceeds this fraction of it.
-const UNSURE_SHOWN: f64 = 0.1;
+const UNCERTAINTY_THRESHOLD: f64 = 0.1;
 
 /// Formats a number: no decimals from 10 up, and a suffix such as `k` from 10,000 up.
 pub(super) fn number(number: f64) -> String {
@@ -88,7 +88,7 @@ pub(super) fn node(seen: &NodePicture) -> Vec<String> {
 /// A row of the table of hot rooms.
 pub(super) fn room(room: &HotRoom, hot: &HotRooms) -> Vec<String> {
     let (part, whole) = (room.rates.by(hot.by), hot.total.by(hot.by));
-    let unsure = if room.unsure_per_s > part * UNSURE_SHOWN { "~" } else { "" };
+    let unsure = if room.unsure_per_s > part * UNCERTAINTY_THRESHOLD { "~" } else { "" };
     let share = if whole > 0.0 { format!("{unsure}{:.0} %", 100.0 * part / whole) } else { String::new() };
     vec![
         room.room.to_string(),

@@ -24,7 +24,7 @@ async fn expired_node_must_rejoin_and_keeps_its_number() {
     let bob = ada.same_database();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     let first = ada.serve().await;
-    let token = first.join_service.create_token(Role::Worker, 2, PATIENCE).await.expect("it leads");
+    let token = first.join_service.create_token(Role::Worker, 2, TIMEOUT).await.expect("it leads");
     bob.join(&token, &ada, "bob").await.expect("admitted");
     let number = member_of(&bob).node;
     let again = bob.join(&token, &ada, "bob").await.expect_err("its certificate is good");
