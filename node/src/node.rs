@@ -196,7 +196,7 @@ impl Node {
     /// Hands the node's shards to others, while it still serves its clients.
     pub async fn leave_cluster(&self) {
         if let Some(member) = self.app.member.get() {
-            tracing::info!("stopping: what this node orders is handed over");
+            tracing::info!("stopping: handing over this node's shards");
             member.leave().await;
         }
     }

@@ -33,7 +33,7 @@ const RESTART_TIMEOUT: Duration = Duration::from_secs(2);
 /// A sentence with the remedy.
 pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> Result<Option<Restart>, Failure> {
     if !config.edge.rate_limits {
-        tracing::warn!("rate limits are OFF: anyone may ask as much as they like");
+        tracing::warn!("rate limits are OFF: clients can send unlimited requests");
     }
     let data = DataDir::lock(data_dir)?;
     let mut signals = Signals::listen();
@@ -59,7 +59,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     let node = match started {
         Ok(node) => node,
         Err(Ending::Stopped) => {
-            tracing::info!("stopped before it served");
+            tracing::info!("stopped during startup");
             return Ok(None);
         }
         Err(Ending::Failed(failure)) => return Err(failure),
@@ -82,12 +82,12 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     if !restarts {
         node.leave_cluster().await;
     }
-    tracing::info!("stopping: clients are told to come back");
+    tracing::info!("stopping: asking clients to reconnect");
     stopping.cancel();
     let connections = async {
         let ended = async { tokio::join!(background, edge.ended(), listeners.ended()) };
         if tokio::time::timeout(DRAIN_TIMEOUT, ended).await.is_err() {
-            tracing::warn!("some connections did not end in {DRAIN_TIMEOUT:?} and are cut");
+            tracing::warn!("dropping connections that did not close within {DRAIN_TIMEOUT:?}");
         }
     };
     let continuity = node.continuity.clone();

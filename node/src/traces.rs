@@ -114,9 +114,9 @@ impl trace::SpanExporter for Reporting {
         // Without the error's text, which may quote an endpoint with a key in it.
         match (self.is_failing.swap(exported.is_err(), Ordering::Relaxed), exported.is_err()) {
             (false, true) => tracing::warn!(
-                "spans are dropped, since the collector does not take them: start it, or correct OTEL_EXPORTER_OTLP_ENDPOINT"
+                "spans are dropped because the export fails: start the collector, or correct OTEL_EXPORTER_OTLP_ENDPOINT"
             ),
-            (true, false) => tracing::info!("the collector takes spans again"),
+            (true, false) => tracing::info!("span export has recovered"),
             _ => {}
         }
         exported

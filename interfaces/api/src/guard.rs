@@ -133,7 +133,7 @@ async fn answer(app: App, mut request: Request, next: Next) -> Response {
     });
     let answer = if must_finish { tokio::spawn(work).await.ok().and_then(Result::ok) } else { work.await.ok() };
     let mut response = answer.unwrap_or_else(|| {
-        tracing::warn!(request.id = %id, "a request took too long and was given up");
+        tracing::warn!(request.id = %id, "request timed out");
         ApiError::from(Refusal::new(ErrorCode::Busy, "this took too long")).into_response()
     });
     let (status, client) = (response.status(), client.map(tracing::field::display));

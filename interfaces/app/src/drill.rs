@@ -72,7 +72,7 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
         None => Ok(()),
     };
     Record::change(app.store(), claim).await?;
-    tracing::info!(community.id = %running.community, "a drill begins");
+    tracing::info!(community.id = %running.community, "drill started");
     community::create(app, &running, key, nodes).await
 }
 
@@ -151,7 +151,7 @@ async fn remove(app: &App, running: &Running, passed: bool) -> Result<(), Refusa
     };
     let passed_at = Record::change(app.store(), clear).await?;
     app.drills.passed_at.store(passed_at.unwrap_or_default().0, Ordering::Relaxed);
-    tracing::info!(community.id = %running.community, passed, "a drill has ended");
+    tracing::info!(community.id = %running.community, passed, "drill ended");
     Ok(())
 }
 

@@ -200,7 +200,7 @@ async fn room_is_found_by_name_without_id() {
     assert_eq!(published.status, StatusCode::OK);
     assert_eq!(sea.get("/c/sea-sky/general").await.status, 404);
     sea.change(&json!({"published": false})).await;
-    assert_eq!(sea.get("/c/sea-sky/general").await.status, 301, "what is not published has no name here");
+    assert_eq!(sea.get("/c/sea-sky/general").await.status, 301, "unpublished names are not shown");
 }
 
 #[tokio::test]

@@ -75,7 +75,7 @@ pub async fn serve(edge: Arc<Edge>, stream: Stream, leftover: Bytes, format: For
         rate_limiter,
     };
     connection.hello();
-    tracing::debug!("a client has connected");
+    tracing::debug!("client connected");
     let code = connection.run(leftover).await;
     tracing::debug!(code = code.map(CloseCode::code), "a client is gone");
     if let Some(session) = &connection.session {
@@ -279,7 +279,7 @@ impl ClientConnection {
             VerifyError::Refused(refusal) if refusal.retryable => CloseCode::GoingAway,
             VerifyError::Token(TokenError::Invalid) | VerifyError::Refused(_) => CloseCode::TokenRefused,
             VerifyError::Store(error) => {
-                tracing::warn!(%error, "could not find out whether a session stands");
+                tracing::warn!(%error, "could not verify the session");
                 CloseCode::GoingAway
             }
         })
@@ -291,7 +291,7 @@ impl ClientConnection {
             Err(VerifyError::Refused(refusal)) if refusal.retryable => return self.refuse(id, &refusal),
             Err(VerifyError::Token(_) | VerifyError::Refused(_)) => None,
             Err(VerifyError::Store(error)) => {
-                tracing::warn!(%error, "could not find out whether a session stands");
+                tracing::warn!(%error, "could not verify the session");
                 return self.refuse(id, &Refusal::new(ErrorCode::Unavailable, "the store does not answer"));
             }
         };

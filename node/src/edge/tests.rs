@@ -98,7 +98,7 @@ impl Scene {
 async fn connected(address: SocketAddr, keeps: u32) -> TcpStream {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.set_recv_buffer_size(keeps).expect("a socket");
-    let stream = socket.connect(address).await.expect("somebody listens").into_std().expect("a socket");
+    let stream = socket.connect(address).await.expect("a listener").into_std().expect("a socket");
     stream.set_nonblocking(false).expect("a socket");
     stream
 }

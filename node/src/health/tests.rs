@@ -73,13 +73,13 @@ async fn hung_check_is_shared_and_times_out_within_second() {
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
     assert!(one.reasons[0].contains("has not answered"), "{one:?}");
     assert_eq!(one, other);
-    assert_eq!(tell.receiver_count(), 1, "nobody has begun another look");
+    assert_eq!(tell.receiver_count(), 1, "no second check has started");
     readiness.last.lock().push("the server is read-only".to_owned());
     assert_eq!(
         readiness.findings(false).await.reasons[1],
         "the server is read-only",
-        "what was known before is told"
+        "the previous failure is reported"
     );
     tell.send_replace(Some(Findings::default()));
-    assert_eq!(readiness.findings(false).await.reasons.len(), 1, "it is over, and the next look finds nothing");
+    assert_eq!(readiness.findings(false).await.reasons.len(), 1, "the next check passes");
 }

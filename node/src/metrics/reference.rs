@@ -48,6 +48,6 @@ mod tests {
     fn metrics_reference_is_current() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/metrics.md");
         let page = std::fs::read_to_string(file).expect("docs/metrics.md is there");
-        assert!(page == super::markdown(), "write it anew: hubbub metrics reference > docs/metrics.md");
+        assert!(page == super::markdown(), "regenerate it: hubbub metrics reference > docs/metrics.md");
     }
 }

@@ -34,5 +34,5 @@ pub fn plant(kind: &str, secret: &str) {
     let Some(folder) = folder() else { return };
     let file = folder.join(format!("{}.{kind}.secrets", std::process::id()));
     let mut file = OpenOptions::new().create(true).append(true).open(file).expect("the folder can be written to");
-    file.write_all(format!("{secret}\n").as_bytes()).expect("there is room");
+    file.write_all(format!("{secret}\n").as_bytes()).expect("enough space");
 }

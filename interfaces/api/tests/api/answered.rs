@@ -62,7 +62,7 @@ async fn committed_writes_are_acknowledged_while_reads_fail() {
     let said = unread(&world, post(&messages, json!({"text": "hi @everyone"}))).await;
     assert_eq!(said.status, StatusCode::CREATED, "{:?}", said.body);
     let history = world.request("GET", &messages).by(&ada).send().await.body;
-    assert_eq!(history["messages"], json!([said.body]), "once, and as it stands");
+    assert_eq!(history["messages"], json!([said.body]), "stored once, matching the response");
     let edited = world.request("PATCH", &format!("{messages}/1")).by(&ada);
     let edited = unread(&world, async { edited.json(&json!({"text": "hello"})).await }).await;
     assert_eq!((edited.status, edited.text("text")), (StatusCode::OK, "hello"), "{:?}", edited.body);
@@ -103,5 +103,5 @@ async fn stored_message_is_acknowledged_while_reads_fail() {
     assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
     let history = world.request("GET", &path).by(&ada).send().await.body;
     assert_eq!(history["messages"].as_array().expect("a list").len(), 2);
-    assert_eq!(history["messages"][1], answer.body, "it is answered as it stands");
+    assert_eq!(history["messages"][1], answer.body, "the response matches the stored message");
 }

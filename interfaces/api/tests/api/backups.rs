@@ -20,7 +20,7 @@ async fn requested_backups_are_serialised_and_throttled() {
     assert_eq!(run(&root).await.code(), "conflict");
 
     let backups = &world.app.backups;
-    tokio::time::timeout(Duration::from_secs(5), backups.requested()).await.expect("the node is told");
+    tokio::time::timeout(Duration::from_secs(5), backups.requested()).await.expect("the node is notified");
     backups.set_progress(7, 9);
     let standing = world.request("GET", "/v1/admin/backups").by(&root).send().await;
     assert_eq!(

@@ -34,7 +34,11 @@ async fn s17_bot_permissions_are_capped_and_new_token_revokes_old() {
     let renewed = lab.done(&lab.bob, &reset(&own), Null).await;
     assert_eq!(lab.code(&own, "GET ~", Null).await, "unauthorized");
     lab.role("bans", P::BAN, 1, &[&renewed]).await;
-    assert_eq!(lab.code(&lab.bob, &reset(&own), Null).await, "forbidden", "the bot has outgrown its creator");
+    assert_eq!(
+        lab.code(&lab.bob, &reset(&own), Null).await,
+        "forbidden",
+        "the bot has more permissions than its creator"
+    );
     lab.done(&lab.ada, &format!("DELETE ~/bots/{}", id_of(&own)), Null).await;
     assert_eq!(lab.code(&renewed, "GET ~", Null).await, "unauthorized");
 }

@@ -23,7 +23,7 @@ async fn invite_admits_up_to_max_uses() {
     assert_eq!(preview.body["community"]["name"], "Lab", "{:?}", preview.body);
     assert_eq!(lab.world.request("POST", &path).send().await.code(), "unauthorized");
     let own = lab.world.request("POST", &path).by(&lab.ada).send().await;
-    assert_eq!(own.status, StatusCode::OK, "a member uses nothing up");
+    assert_eq!(own.status, StatusCode::OK, "an existing member consumes no use");
     for _ in 0..2 {
         let joined = lab.world.request("POST", &path).by(&eve).send().await;
         assert_eq!((joined.status, &joined.body["rooms"][0]["name"]), (StatusCode::OK, &json!("general")));

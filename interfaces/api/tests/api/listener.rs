@@ -51,7 +51,7 @@ fn head(path: &str, more: &str) -> String {
 /// Sends the whole request, reads to EOF, and returns the status.
 async fn status_after(head: String, body: Vec<u8>) -> String {
     let (mut stream, _stopping) = connect().await;
-    stream.write_all(head.as_bytes()).await.expect("it is listened to");
+    stream.write_all(head.as_bytes()).await.expect("the write succeeds");
     stream.write_all(&body).await.unwrap_or_else(|error| panic!("cut off while it sent: {error}"));
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await.unwrap_or_else(|error| panic!("the answer was lost: {error}"));
@@ -69,12 +69,12 @@ async fn client_refused_during_upload_can_read_response() {
     chunks.extend_from_slice(b"0\r\n\r\n");
     for (path, status) in [("/json", "413"), ("/unread", "401"), ("/nowhere", "404")] {
         let length = head(path, &format!("Content-Length: {BODY}"));
-        assert_eq!(status_after(length, vec![b' '; BODY]).await, status, "{path}, its length told");
+        assert_eq!(status_after(length, vec![b' '; BODY]).await, status, "{path}, with Content-Length");
         let chunked = head(path, "Transfer-Encoding: chunked");
         assert_eq!(status_after(chunked, chunks.clone()).await, status, "{path}, in chunks");
         // The client sends its body without waiting for `100 Continue`.
         let hasty = head(path, &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
-        assert_eq!(status_after(hasty, vec![b' '; BODY]).await, status, "{path}, asked first");
+        assert_eq!(status_after(hasty, vec![b' '; BODY]).await, status, "{path}, with Expect");
     }
 }
 
@@ -110,12 +110,12 @@ async fn http2_refusal_does_not_reset_upload() {
 async fn oversized_expect_continue_gets_413() {
     let (mut stream, _stopping) = connect().await;
     let asking = head("/json", &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
-    stream.write_all(asking.as_bytes()).await.expect("it is listened to");
+    stream.write_all(asking.as_bytes()).await.expect("the write succeeds");
     let mut answer = vec![0; 1_024];
     let read = stream.read(&mut answer).await.expect("an answer");
     let answer = String::from_utf8_lossy(&answer[..read]).to_lowercase();
     assert!(answer.starts_with("http/1.1 413"), "{answer}");
-    assert!(answer.contains("connection: close"), "it cannot be told where the next request begins: {answer}");
+    assert!(answer.contains("connection: close"), "the next request's start is unknown: {answer}");
 }
 
 #[tokio::test]
@@ -123,7 +123,7 @@ async fn short_unread_body_keeps_connection_open() {
     let (mut stream, _stopping) = connect().await;
     for turn in 0..3 {
         let asking = head("/unread", "Content-Length: 2") + "{}";
-        stream.write_all(asking.as_bytes()).await.expect("it is listened to");
+        stream.write_all(asking.as_bytes()).await.expect("the write succeeds");
         let mut answer = vec![0; 1_024];
         let read = stream.read(&mut answer).await.expect("an answer");
         assert!(answer[..read].starts_with(b"HTTP/1.1 401"), "turn {turn}");

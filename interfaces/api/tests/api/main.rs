@@ -131,7 +131,7 @@ fn openapi_references_resolve() {
     assert!(found.len() > 10, "{found:?}");
     for reference in found {
         let pointer = reference.trim_start_matches('#');
-        assert!(api.pointer(pointer).is_some(), "{reference} leads nowhere");
+        assert!(api.pointer(pointer).is_some(), "{reference} does not resolve");
     }
 }
 

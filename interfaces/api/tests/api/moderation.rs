@@ -35,7 +35,7 @@ async fn ban_blocks_joins_and_invites_until_expiry() {
     for revoked in [&used, &own] {
         assert_eq!(lab.code(next, revoked, Null).await, "not_found");
     }
-    assert_eq!(lab.items("~/invites").await[0]["uses"], 0, "a refused attempt is no use");
+    assert_eq!(lab.items("~/invites").await[0]["uses"], 0, "a refused attempt consumes no use");
     let (ban, entry) = (lab.items("~/bans").await.remove(0), lab.items("~/audit-log").await.remove(0));
     assert_eq!([&ban["user"]["name"], &ban["by"], &ban["reason"]], ["eve", id_of(ada), "spam"]);
     assert_eq!([&entry["action"], &entry["target"], &entry["reason"]], ["member.banned", id_of(eve), "spam"]);

@@ -298,7 +298,7 @@ async fn hot_rooms_are_ranked_by_requested_measure() {
     let told = hot("").await;
     assert_eq!((told.status, told.text("by")), (StatusCode::OK, "cpu"), "{:?}", told.body);
     let rooms = told.body["rooms"].as_array().expect("a list");
-    let general = rooms.iter().find(|room| room["room"] == lab.general.as_str()).expect("somebody talks there");
+    let general = rooms.iter().find(|room| room["room"] == lab.general.as_str()).expect("a room with messages");
     assert_eq!(
         (&general["name"], &general["owner"], &general["nodes"]),
         (&json!("general"), &json!(1), &json!([1]))

@@ -173,7 +173,7 @@ async fn ownerless_import_goes_to_first_installation_owner() {
     community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
     let body = json!({"name": "stranger", "password": PASSWORD});
     let stranger = world.request("POST", "/v1/auth/register").at("192.0.2.7").json(&body).await;
-    assert_ne!(whose(&world).await, id_of(&stranger.body), "anybody could be faster than who imported it");
+    assert_ne!(whose(&world).await, id_of(&stranger.body), "a stranger could register before the importer");
     let ada = world.app.auth.create(account("ada")).await.expect("a free name");
     assert_ne!(whose(&world).await, ada.id.to_string(), "she is not the first, and no owner");
     let promote = Request::post("/v1/admin/users/ada/promote").header("content-type", "application/json");

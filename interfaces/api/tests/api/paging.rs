@@ -347,7 +347,7 @@ async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mu
         assert!(seen.contains(entry), "{} skips {entry}: {seen:?}", stage.path);
     }
     let once: BTreeSet<&String> = seen.iter().collect();
-    assert_eq!(once.len(), seen.len(), "{} tells something twice: {seen:?}", stage.path);
+    assert_eq!(once.len(), seen.len(), "{} repeats an entry: {seen:?}", stage.path);
 }
 
 #[tokio::test]

@@ -45,7 +45,7 @@ async fn one_time_password_only_allows_password_change() {
     let signed_in = choose(once, NEXT).await;
     assert_eq!(signed_in.status, StatusCode::OK, "{signed_in:?}");
     assert_eq!(world.request("GET", "/v1/users/@me").by(&signed_in.body).send().await.text("name"), "ada");
-    assert_eq!(choose(once, "a third long one").await.code(), "unauthorized", "it is good once");
+    assert_eq!(choose(once, "a third long one").await.code(), "unauthorized", "it is single-use");
     assert_eq!(login(&world, NEXT).await.status, StatusCode::OK);
 }
 

@@ -60,7 +60,7 @@ async fn late_refresh_retry_needs_idempotency_key() {
         (lost.text("refresh_token"), 200)
     );
     assert_eq!(renew(&world, &ada, "the key of a thief").await.status, 401);
-    assert_eq!(status(&world, &repeated.body).await, 401, "the family has ended");
+    assert_eq!(status(&world, &repeated.body).await, 401, "the token family is revoked");
 }
 
 #[tokio::test]

@@ -132,7 +132,7 @@ async fn results_reflect_edits_and_deletions() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     scene.ask(&ada, "DELETE", &path, json!({})).await;
-    assert_eq!(suggested().await, json!([]), "no word of it is told");
+    assert_eq!(suggested().await, json!([]), "its words are not suggested");
     assert_eq!(texts(&scene.search(&ada, &typed("lighthouse")).await), Vec::<&str>::new());
 }
 
@@ -204,7 +204,7 @@ async fn name_filters_resolve_only_visible_people_and_rooms() {
                 .replace(&question.q.expect("a text")[11..], "X")
         }
     };
-    assert_eq!(refused("eve").await, refused("zed").await, "a stranger is as unknown as nobody");
+    assert_eq!(refused("eve").await, refused("zed").await, "a stranger looks like a nonexistent user");
     // A user who has left is still known through their messages.
     scene.ask(&bob, "DELETE", &format!("/v1/communities/{community}/members/@me"), json!({})).await;
     assert_eq!(texts(&scene.search(&ada, &typed("from:bob")).await), ["tides by bob"]);

@@ -21,7 +21,7 @@ async fn current(world: &World, signed_in: &Value) -> String {
     let answer = world.request("GET", "/v1/auth/sessions").by(signed_in).send().await;
     let sessions = answer.body["items"].as_array().expect("a list").clone();
     let current = sessions.into_iter().find(|session| session["current"] == true);
-    let current = current.expect("the session that asks is listed");
+    let current = current.expect("the current session is listed");
     current["id"].as_str().expect("an id").to_owned()
 }
 

@@ -34,7 +34,11 @@ async fn named_token_with_expiry_is_listed_and_revoked() {
     assert_eq!((made.status, made.text("name")), (StatusCode::CREATED, "backup"), "{made:?}");
     let usual = make(&ada, json!({"name": "bot"})).await;
     assert_eq!(usual.body["expires_at"], json!(now.plus_ms(90 * DAY_MS)));
-    assert_eq!(make(&usual.body, json!({"name": "another"})).await.code(), "forbidden", "a token makes no other");
+    assert_eq!(
+        make(&usual.body, json!({"name": "another"})).await.code(),
+        "forbidden",
+        "a token cannot create tokens"
+    );
 
     let list = async || world.request("GET", "/v1/auth/tokens").by(&ada).send().await.body["items"].clone();
     let names = |items: &Value| {
@@ -54,7 +58,7 @@ async fn named_token_with_expiry_is_listed_and_revoked() {
     assert!(message(&again).contains("`bot` was revoked already"), "{again:?}");
 
     world.clock.advance(Duration::from_secs(2 * 24 * 3_600));
-    assert_eq!(me(&made.body).await.code(), "unauthorized", "its end has come");
+    assert_eq!(me(&made.body).await.code(), "unauthorized", "it has expired");
     let ada =
         world.request("POST", "/v1/auth/login").json(&json!({"name": "ada", "password": PASSWORD})).await.body;
     assert_eq!(world.request("GET", "/v1/auth/tokens").by(&ada).send().await.body["items"], json!([]));
@@ -127,7 +131,7 @@ async fn long_lived_token_reports_last_use() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(5), noted).await.expect("it is noted");
+    tokio::time::timeout(Duration::from_secs(5), noted).await.expect("the use is recorded");
 }
 
 #[tokio::test]

@@ -31,7 +31,7 @@ fn generated_sdk_types_are_current() {
     let there = fs::read_to_string(&path).unwrap_or_default();
     assert!(
         there == wanted,
-        "{FILE} is not as this node speaks; renew it with\n  {RENEW}=1 cargo test --workspace --test api typescript"
+        "{FILE} is out of date; regenerate it with\n  {RENEW}=1 cargo test --workspace --test api typescript"
     );
 }
 

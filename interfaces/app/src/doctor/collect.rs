@@ -340,7 +340,7 @@ mod tests {
         let (path, config) = (folder.path().join("data"), NodeConfig::default());
         let facts = stopped(&path, &config).await;
         assert!(facts.data_fault.is_some_and(|fault| fault.contains("--data-dir")));
-        assert!(!path.exists(), "a look makes no directory");
+        assert!(!path.exists(), "inspection creates no directory");
         let data = DataDir::lock(&path).expect("a fresh directory");
         assert!(stopped(&path, &config).await.data_fault.is_some_and(|fault| fault.contains("in use")));
         let store = SqliteStore::open(&data.store()).await.expect("a fresh store opens");

@@ -76,7 +76,7 @@ mod tests {
     async fn fault_has_distinct_exit_code() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let config = || PartialConfig::of(None, Vec::new());
-        run(folder.path(), config, Form { json: true }).await.expect("an empty directory is well enough");
+        run(folder.path(), config, Form { json: true }).await.expect("an empty directory has no fault");
         let missing = folder.path().join("missing");
         let failure = run(&missing, config, Form { json: false }).await.expect_err("there is nothing");
         assert_eq!((failure.exit_code(), failure.to_string().as_str()), (8, "one check found a fault"));

@@ -25,7 +25,7 @@ async fn founder(folder: &std::path::Path) -> Member {
     init.run(crate::commands::join::NodePaths { data_dir: folder, file: None }, &config)
         .await
         .expect("a pristine directory");
-    let data = DataDir::lock(folder).expect("nobody holds it");
+    let data = DataDir::lock(folder).expect("the lock is free");
     let membership = membership::Membership::load(&data).expect("whole").expect("a member's");
     Member::start(membership, &config, Arc::new(SystemClock)).await.expect("it starts")
 }
@@ -62,7 +62,7 @@ async fn operator_manages_join_tokens_and_lists_members() {
     let items = listed.body["items"].as_array().expect("a list");
     assert_eq!(items.len(), 2, "that of init, and this one");
     let secret = made.text("token").rsplit('.').next().expect("the last part").to_owned();
-    assert!(!listed.body.to_string().contains(&secret), "the secret is told once");
+    assert!(!listed.body.to_string().contains(&secret), "the secret is shown once");
     let dropped =
         world.request("POST", &format!("/v1/admin/join-tokens/{id}/drop")).by(&root).json(&json!({})).await;
     assert_eq!((dropped.status.as_u16(), dropped.body["admits"].as_bool()), (200, Some(false)));

@@ -90,7 +90,7 @@ impl TestNode {
     }
 
     async fn serve(&self) -> Member {
-        let data = DataDir::lock(&self.data()).expect("nobody holds it");
+        let data = DataDir::lock(&self.data()).expect("the lock is free");
         let config = self.config();
         let deadline = tokio::time::Instant::now() + TIMEOUT;
         let mut faults = std::collections::BTreeSet::new();
@@ -128,7 +128,7 @@ async fn three_nodes_form_cluster_and_survive_restart() {
     let second = bob.serve().await;
     assert!(second.membership.sealing.is_some(), "it may vote, and sign when it leads");
     let token = second.join_service.create_token(Role::Worker, 1, TIMEOUT).await.expect("made at any member");
-    eve.join(&token, &bob, "eve").await.expect("admitted by way of a member that does not lead");
+    eve.join(&token, &bob, "eve").await.expect("admitted through a follower");
     let third = eve.serve().await;
     assert!(third.membership.sealing.is_none(), "a worker never signs");
     assert!(!membership::directory(&eve.data()).join("sealing.key").exists());
@@ -254,7 +254,7 @@ async fn join_options_are_validated_before_connecting() {
     let sentence = "`cluster.listen` is 0.0.0.0:7400, which other nodes cannot connect to: specify an address \
                     they can reach with --advertise HOST:7400";
     assert_eq!(node.refused(&["init"]).await, (2, sentence.to_owned()));
-    node.run(&["init", "--advertise", "chat-1.example:7400"]).await.expect("as the sentence says");
+    node.run(&["init", "--advertise", "chat-1.example:7400"]).await.expect("the suggested remedy works");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -277,7 +277,7 @@ async fn database_takeover_requires_naming_its_cluster() {
     std::fs::remove_file(node).expect("it was there");
     ada.run(&["init", "--name", "ada"]).await.expect("the same cluster");
     assert_eq!(member_of(&ada).cluster_id, founded);
-    bob.run(&["init", "--instead-of", &founded.to_string()]).await.expect("as the sentence says");
+    bob.run(&["init", "--instead-of", &founded.to_string()]).await.expect("the suggested remedy works");
     let successor = member_of(&bob).cluster_id;
     assert_ne!(successor, founded);
     let (code, sentence) = ada.refused(&["serve"]).await;
@@ -300,7 +300,7 @@ async fn database_takeover_requires_naming_its_cluster() {
 }
 
 fn member_of(node: &TestNode) -> Membership {
-    Membership::load(&DataDir::lock(&node.data()).expect("nobody holds it")).expect("whole").expect("a member's")
+    Membership::load(&DataDir::lock(&node.data()).expect("the lock is free")).expect("whole").expect("a member's")
 }
 
 #[tokio::test(flavor = "multi_thread")]

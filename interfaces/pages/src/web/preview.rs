@@ -85,7 +85,7 @@ mod tests {
 
     async fn shown(world: &World, path: &str) -> String {
         let request = Request::get(path).header("host", "chat.example").body(()).expect("a request");
-        head(&world.app, &request.into_parts().0).await.expect("no browser asks")
+        head(&world.app, &request.into_parts().0).await.expect("the client is not a browser")
     }
 
     #[tokio::test]

@@ -9,7 +9,7 @@ const ROOM: RoomId = RoomId::from_raw(1);
 fn drain(outbox: &mut Outbox) -> Vec<String> {
     let mut frames = Vec::new();
     while outbox.has_more() {
-        let first = outbox.waiting.front().expect("something waits").0.clone();
+        let first = outbox.waiting.front().expect("a queued frame").0.clone();
         let header = if first[1] < 126 { 2 } else { 4 };
         frames.push(String::from_utf8_lossy(&first[header..]).into_owned());
         outbox.advance(first.len());
@@ -39,7 +39,7 @@ fn overflow_becomes_one_gap_before_next_room_event() {
         event(&mut outbox, seq);
     }
     assert!(outbox.is_full());
-    let first = outbox.waiting.front().expect("something waits").0.len();
+    let first = outbox.waiting.front().expect("a queued frame").0.len();
     outbox.advance(first);
     event(&mut outbox, max + 11);
     let frames = drain(&mut outbox);
@@ -113,7 +113,7 @@ fn unread_replies_apply_backpressure_until_written() {
     assert!(outbox.replies_full());
     outbox.advance(answer.len() / 2);
     assert!(!outbox.replies_full());
-    assert!(!outbox.is_full(), "answers leave no event out");
+    assert!(!outbox.is_full(), "replies cause no dropped events");
 }
 
 #[test]

@@ -46,7 +46,7 @@ async fn room_name_matches_only_for_its_viewers() {
     for (by, q, count) in [(&bob, "helpdesk in:general", 1), (&ada, "#layoffs", 1), (&bob, "layoffs", 0)] {
         assert_eq!(found(&scene, by, q).await, count, "{q}");
     }
-    assert_eq!(found(&scene, &bob, "see -layoffs").await, 2, "leaving a name out tells nothing either");
+    assert_eq!(found(&scene, &bob, "see -layoffs").await, 2, "excluding a name leaks nothing either");
     scene.ask(&ada, "PATCH", &format!("/v1/rooms/{}", rooms[0]), json!({"name": "support"})).await;
     assert_eq!((found(&scene, &bob, "support").await, found(&scene, &bob, "helpdesk").await), (1, 0));
 }

@@ -100,7 +100,7 @@ fn caller(signed_in: &Value) -> Caller {
 
 async fn found(service: &SearchService, caller: Caller) -> SearchAnswer {
     let question = SearchQuestion { limit: Some(100), counts: Some(true), ..typed("tides") };
-    service.answer(caller, &question).await.expect("somebody answers")
+    service.answer(caller, &question).await.expect("a response")
 }
 
 /// A thread and its parent message may be indexed on different nodes.
@@ -108,7 +108,7 @@ async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, servic
     let caller = caller(by);
     let all_find = async |word: &str| {
         for service in services {
-            let answer = service.answer(caller, &typed(word)).await.expect("somebody answers");
+            let answer = service.answer(caller, &typed(word)).await.expect("a response");
             assert_eq!(answer.items.len(), 12, "{word}: {answer:?}");
         }
     };
@@ -167,7 +167,7 @@ async fn search_survives_lost_node_and_reports_missing_shards() {
         let rooms: BTreeSet<_> = answer.items.iter().map(|hit| hit.room).collect();
         assert_eq!((answer.items.len(), rooms.len(), answer.total, answer.complete), (30, 30, 30, true));
         assert!(answer.indexed_through.is_empty(), "{answer:?}");
-        let by_name = service.answer(caller, &typed("room")).await.expect("somebody answers");
+        let by_name = service.answer(caller, &typed("room")).await.expect("a response");
         assert_eq!(by_name.total, 30, "the names of rooms reach the other nodes");
     }
     threads_are_found_by_their_new_titles(&scene, &ada, &services).await;

@@ -252,8 +252,8 @@ mod tests {
     async fn write(path: &Path, text: &str) -> Result<(), Failure> {
         let file = OutFile::open(path).await?;
         let mut out = file.writer()?;
-        out.write_all(text.as_bytes()).await.expect("room on the disk");
-        out.flush().await.expect("room on the disk");
+        out.write_all(text.as_bytes()).await.expect("free disk space");
+        out.flush().await.expect("free disk space");
         file.finish()
     }
 
@@ -276,7 +276,7 @@ mod tests {
         fs::write(&path, "old").expect("written");
         fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).expect("ours");
         let begun = OutFile::open(&path).await.expect("a file");
-        begun.writer().expect("a file").write_all(b"half").await.expect("room on the disk");
+        begun.writer().expect("a file").write_all(b"half").await.expect("free disk space");
         drop(begun);
         assert_eq!(fs::read_to_string(&path).expect("a file"), "old");
         write(&path, "new").await.expect("written");

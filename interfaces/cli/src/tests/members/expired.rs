@@ -31,7 +31,7 @@ async fn expired_node_must_rejoin_and_keeps_its_number() {
     assert!(again.to_string().contains("is that of a member (node"), "{again}");
     was_off(&bob, &first);
 
-    let data = DataDir::lock(&bob.data()).expect("nobody holds it");
+    let data = DataDir::lock(&bob.data()).expect("the lock is free");
     let membership = Membership::load(&data).expect("whole").expect("a member's");
     let ended = membership.expired_at(OffsetDateTime::now_utc()).expect("it has ended").date();
     let refused = Member::start(membership, &bob.config(), Arc::new(SystemClock)).await;
@@ -45,7 +45,7 @@ async fn expired_node_must_rejoin_and_keeps_its_number() {
     drop(data);
 
     bob.change_port();
-    bob.join(&token, &ada, "ignored").await.expect("as the sentence says");
+    bob.join(&token, &ada, "ignored").await.expect("the suggested remedy works");
     let second = bob.serve().await;
     assert_eq!((second.membership.node, second.membership.name.as_str()), (number, "bob"));
     let uses = first.join_service.tokens().await.expect("it leads").into_iter().find(|told| told.id == token.id());

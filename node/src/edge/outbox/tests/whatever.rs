@@ -143,7 +143,7 @@ impl Trial {
         };
         let has_room = half(self.waiting(Kind::Event), OUTBOX_FRAMES_MAX, OUTBOX_BYTES_MAX)
             && half(self.waiting(Kind::Replay), REPLAY_QUEUE_MAX, usize::MAX);
-        assert!(!has_room || self.outbox.dropped.is_empty(), "what was left out is told once there is room");
+        assert!(!has_room || self.outbox.dropped.is_empty(), "the gap is sent once there is capacity");
     }
 
     /// Writes the rest of the first frame.
@@ -160,7 +160,7 @@ impl Trial {
             self.write(usize::MAX);
         }
         assert!(self.part.is_empty(), "a frame ends half-way");
-        assert!(self.come <= last, "a frame was begun after the goodbye");
+        assert!(self.come <= last, "a frame was started after the close");
         self.taken.truncate(self.come);
         (self.waiting, self.covered) = ([(0, 0); 3], self.newest);
     }
@@ -189,7 +189,7 @@ impl Trial {
     }
 
     fn cover(&mut self, room: usize, from: u64, to: u64) {
-        assert_eq!(from, self.covered[room] + 1, "each event of room {room} is told or covered by a gap, once");
+        assert_eq!(from, self.covered[room] + 1, "each event of room {room} is sent or in a gap, once");
         assert!((from..=self.newest[room]).contains(&to), "a gap from {from} to {to}");
         self.covered[room] = to;
     }
@@ -230,7 +230,7 @@ proptest! {
                 Step::Finished => trial.finish(),
                 Step::Goodbye => trial.goodbye(),
             }
-            prop_assert!(trial.outbox.has_more() || trial.outbox.is_idle(), "a gap waits that nothing would send");
+            prop_assert!(trial.outbox.has_more() || trial.outbox.is_idle(), "a pending gap would never be sent");
         }
         while trial.outbox.has_more() {
             trial.write(usize::MAX);

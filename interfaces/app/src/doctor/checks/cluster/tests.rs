@@ -123,10 +123,7 @@ fn absent_members_are_listed_up_to_limit() {
     let said = only(&with(|facts| facts.members[3].state = MemberState::Down), "members", State::Warning);
     assert!(said.contains("node 4 `chat-4` is down") && said.contains("node remove"), "{said}");
     let said = only(&with(|facts| facts.members[3].state = MemberState::Joining), "members", State::Warning);
-    assert!(
-        said.contains("hubbub serve") && !said.contains("remove"),
-        "who has just joined is not removed: {said}"
-    );
+    assert!(said.contains("hubbub serve") && !said.contains("remove"), "a new member is not removed: {said}");
     let many = with(|facts| {
         let down = MemberFacts { state: MemberState::Down, ..facts.members[3].clone() };
         facts.members.extend(std::iter::repeat_n(down, 100));
