@@ -63,12 +63,12 @@ async fn starting_and_stopping_node_reports_reason() {
     assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hung_check_is_shared_and_times_out_within_second() {
     let readiness = starting();
     let (tell, told) = watch::channel(None);
     *readiness.check.lock() = Some(told);
-    let begun = std::time::Instant::now();
+    let begun = tokio::time::Instant::now();
     let (one, other) = tokio::join!(readiness.findings(false), readiness.findings(false));
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
     assert!(one.reasons[0].contains("has not answered"), "{one:?}");

@@ -17,8 +17,6 @@ use super::rooms::id_of;
 
 /// The most entries at a time, and the number of users who create them.
 const ENTRIES: usize = 9;
-/// Runs per list, each with different pages and different changes.
-const RUNS: u64 = 6;
 
 /// A paginated list, and the key that identifies its entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -352,9 +350,19 @@ async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mu
 
 #[tokio::test]
 async fn pagination_is_consistent_under_inserts_and_removals() {
+    check_all_lists(&[0]).await;
+}
+
+#[tokio::test]
+async fn heavy_pagination_is_consistent_for_more_seeds() {
+    check_all_lists(&[1, 2, 3, 4, 5]).await;
+}
+
+/// Each seed gives different pages and different changes.
+async fn check_all_lists(seeds: &[u64]) {
     let cast = People::new().await;
     for (listed, path, field) in ALL {
-        for seed in 0..RUNS {
+        for &seed in seeds {
             let stage = ListUnderTest::new(&cast, listed, path).await;
             read_while_it_changes(&stage, field, &mut StdRng::seed_from_u64(seed)).await;
         }

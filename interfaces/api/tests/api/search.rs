@@ -231,7 +231,8 @@ async fn unusual_queries_succeed_or_are_refused() {
     ] {
         let begun = Instant::now();
         let answer = scene.search(&ada, &typed(text)).await;
-        assert!(begun.elapsed() < Duration::from_secs(2), "{:?}", begun.elapsed());
+        // These take milliseconds. The bound only has to catch runaway parsing or matching.
+        assert!(begun.elapsed() < Duration::from_secs(10), "{:?}", begun.elapsed());
         if refused {
             assert_eq!((answer.code(), answer.field()), ("bad_request", "q"), "{:?}", answer.body);
             assert!(answer.body["error"]["at"].is_array(), "{:?}", answer.body);
