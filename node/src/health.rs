@@ -89,10 +89,10 @@ impl Readiness {
 
     /// Marks the node as stopping, with the failure if the stop was not requested.
     pub fn stop(&self, why: Option<&Failure>) {
-        let told =
+        let outcome =
             why.map_or_else(|| "the node is stopping".to_owned(), |why| format!("the node is stopping: {why}"));
         // Only the first call takes effect.
-        let _ = self.stopping.set(told);
+        let _ = self.stopping.set(outcome);
     }
 
     /// With `excuses_store`, a store that fails for all nodes is only a warning, so that a balancer still has nodes to serve
@@ -146,9 +146,9 @@ impl Readiness {
     /// The result of checking the disk and the store, or a timeout finding.
     async fn latest_check(&self, up: Option<&App>) -> Findings {
         let mut check = self.current_check(up);
-        let told = tokio::time::timeout(CHECK_TIMEOUT, check.wait_for(Option::is_some)).await;
-        let told = told.ok().and_then(Result::ok).and_then(|told| told.clone());
-        told.unwrap_or_else(|| {
+        let outcome = tokio::time::timeout(CHECK_TIMEOUT, check.wait_for(Option::is_some)).await;
+        let outcome = outcome.ok().and_then(Result::ok).and_then(|outcome| outcome.clone());
+        outcome.unwrap_or_else(|| {
             let what = if up.is_some() { "the store, or the disk of the data directory," } else { "the disk" };
             let reason = format!("{what} has not answered for {} ms", CHECK_TIMEOUT.as_millis());
             let reasons = [reason].into_iter().chain(self.last.lock().iter().cloned()).collect();
@@ -163,16 +163,16 @@ impl Readiness {
         {
             return check.clone();
         }
-        let (tell, told) = watch::channel(None);
+        let (sender, receiver) = watch::channel(None);
         let (disk, store) = (self.disk.clone(), up.map(|app| app.store.clone()));
         let last = self.last.clone();
         tokio::spawn(async move {
             let found = run_check(disk, store).await;
             last.lock().clone_from(&found.reasons);
-            tell.send_replace(Some(found));
+            sender.send_replace(Some(found));
         });
-        *check = Some(told.clone());
-        told
+        *check = Some(receiver.clone());
+        receiver
     }
 }
 

@@ -61,9 +61,9 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 async fn create(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiJson(wanted): ApiJson<rest::CreateCommunity>,
+    ApiJson(request): ApiJson<rest::CreateCommunity>,
 ) -> ApiResult<(StatusCode, Json<rest::Community>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create(caller, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create(caller, request).await?)))
 }
 
 /// The caller's communities.

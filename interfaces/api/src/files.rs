@@ -61,9 +61,9 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 async fn create_file(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiJson(wanted): ApiJson<rest::CreateFile>,
+    ApiJson(request): ApiJson<rest::CreateFile>,
 ) -> ApiResult<(StatusCode, Json<rest::UploadSlot>)> {
-    Ok((StatusCode::CREATED, Json(app.files.create(caller.user, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.files.create(caller.user, request).await?)))
 }
 
 /// The signature of an upload.
@@ -172,9 +172,9 @@ async fn describe_file(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<FileId>,
-    ApiJson(wanted): ApiJson<rest::UpdateFile>,
+    ApiJson(request): ApiJson<rest::UpdateFile>,
 ) -> ApiResult<Json<rest::File>> {
-    Ok(Json(shown(&app.files.describe(caller.user, id, wanted.description).await?)))
+    Ok(Json(shown(&app.files.describe(caller.user, id, request.description).await?)))
 }
 
 /// Cancels an upload, or deletes one of the caller's files and removes it from all messages.

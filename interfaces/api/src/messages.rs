@@ -122,10 +122,10 @@ async fn post(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
     headers: HeaderMap,
-    ApiJson(wanted): ApiJson<rest::PostMessage>,
+    ApiJson(request): ApiJson<rest::PostMessage>,
 ) -> ApiResult<(StatusCode, Json<Message>)> {
     let (key, retry) = key_of(&headers, app.clock.now())?;
-    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = wanted;
+    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = request;
     let extras = PostExtras { poll, also_to_room, ..PostExtras::default() }.if_any();
     let post = NewPost { key, text, reply_to, files, retry, extras };
     let (message, was_there) = app.hub.rooms().post_and_show(caller, room, post).await?;
@@ -164,9 +164,9 @@ async fn edit(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    ApiJson(wanted): ApiJson<rest::EditMessage>,
+    ApiJson(request): ApiJson<rest::EditMessage>,
 ) -> ApiResult<Json<Message>> {
-    Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), wanted.text).await?))
+    Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), request.text).await?))
 }
 
 /// Deletes a message: the caller's own, or anyone's if the caller has permission.
@@ -342,9 +342,9 @@ async fn thread(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    MaybeJson(wanted): MaybeJson<rest::CreateThread>,
+    MaybeJson(request): MaybeJson<rest::CreateThread>,
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
-    let title = wanted.title.map(|text| hubbub_protocol::names::checked("title", text)).transpose()?;
+    let title = request.title.map(|text| hubbub_protocol::names::checked("title", text)).transpose()?;
     let thread = app.hub.rooms().thread(caller, room, Seq(seq), title).await?;
     let status = if thread.created { StatusCode::CREATED } else { StatusCode::OK };
     Ok((status, Json(thread)))

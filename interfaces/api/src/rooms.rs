@@ -59,9 +59,9 @@ async fn create(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::CreateRoom>,
+    ApiJson(request): ApiJson<rest::CreateRoom>,
 ) -> ApiResult<(StatusCode, Json<Room>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.room_manager().create_room(caller, id, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.room_manager().create_room(caller, id, request).await?)))
 }
 
 /// The rooms of a community that the caller may see, excluding threads.
@@ -256,11 +256,11 @@ async fn explain(
 async fn create_dm(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiJson(wanted): ApiJson<rest::CreateDm>,
+    ApiJson(request): ApiJson<rest::CreateDm>,
 ) -> ApiResult<(StatusCode, Json<Room>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.conversations().create_conversation(caller, wanted.users, wanted.name).await?),
+        Json(app.hub.conversations().create_conversation(caller, request.users, request.name).await?),
     ))
 }
 

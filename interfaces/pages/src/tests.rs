@@ -43,8 +43,8 @@ impl Sea {
     async fn new() -> Self {
         let world = World::new().await;
         let ada = world.register("ada").await;
-        let wanted = json!({"name": "Sea & Sky", "public": true});
-        let community = world.request("POST", "/v1/communities").by(&ada).json(&wanted).await.text("id").to_owned();
+        let body = json!({"name": "Sea & Sky", "public": true});
+        let community = world.request("POST", "/v1/communities").by(&ada).json(&body).await.text("id").to_owned();
         let rooms = world.request("GET", &format!("/v1/communities/{community}/rooms")).by(&ada).send().await;
         let room = rooms.body["items"][0]["id"].as_str().expect("a room").to_owned();
         let routes = around(&world.app, Router::new().fallback(async || StatusCode::IM_A_TEAPOT));
@@ -97,9 +97,9 @@ impl Sea {
     }
 
     /// Starts a thread with one reply, and gives its id.
-    async fn thread(&self, seq: u64, wanted: &Value) -> String {
+    async fn thread(&self, seq: u64, request: &Value) -> String {
         let path = format!("/v1/rooms/{}/messages/{seq}/thread", self.room);
-        let thread = self.world.request("POST", &path).by(&self.ada).json(wanted).await.text("room").to_owned();
+        let thread = self.world.request("POST", &path).by(&self.ada).json(request).await.text("room").to_owned();
         self.say(&self.ada, &thread, "a reply").await;
         thread
     }
@@ -191,8 +191,8 @@ async fn room_is_found_by_name_without_id() {
         assert_eq!(sea.get(nowhere).await.status, 404, "{nowhere}");
     }
     // A second community with the same name makes it ambiguous.
-    let wanted = json!({"name": "Sea, Sky", "public": true});
-    let other = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&wanted).await;
+    let body = json!({"name": "Sea, Sky", "public": true});
+    let other = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&body).await;
     let rooms = format!("/v1/communities/{}/rooms", other.text("id"));
     let rooms = sea.world.request("GET", &rooms).by(&sea.ada).send().await;
     let room = format!("/v1/rooms/{}", rooms.body["items"][0]["id"].as_str().expect("a room"));
@@ -298,8 +298,8 @@ async fn publishing_needs_owner_and_room_open_to_all_members() {
     assert_eq!(sea.world.request("PATCH", &path).by(&bob).json(&publish).await.status, StatusCode::FORBIDDEN);
     let refused = sea.change(&json!({"private": true, "published": true})).await;
     assert_eq!((refused.code(), refused.field()), ("bad_request", "published"));
-    let wanted = json!({"name": "Cove"});
-    let closed = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&wanted).await;
+    let body = json!({"name": "Cove"});
+    let closed = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&body).await;
     let rooms = format!("/v1/communities/{}/rooms", closed.text("id"));
     let rooms = sea.world.request("GET", &rooms).by(&sea.ada).send().await;
     let room = format!("/v1/rooms/{}", rooms.body["items"][0]["id"].as_str().expect("a room"));

@@ -66,8 +66,8 @@ impl Acme {
         }
         let mailto = format!("mailto:{email}");
         let contact = Vec::from_iter((!email.is_empty()).then_some(&*mailto));
-        let wanted = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
-        let (account, made) = builder.create(&wanted, directory.clone(), None).await.map_err(failed)?;
+        let request = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
+        let (account, made) = builder.create(&request, directory.clone(), None).await.map_err(failed)?;
         credentials.put(directory, None, &AcmeAccount(made), None).await.map_err(|refusal| refusal.message)?;
         Ok(account)
     }

@@ -66,20 +66,20 @@ async fn starting_and_stopping_node_reports_reason() {
 #[tokio::test(start_paused = true)]
 async fn hung_check_is_shared_and_times_out_within_second() {
     let readiness = starting();
-    let (tell, told) = watch::channel(None);
-    *readiness.check.lock() = Some(told);
+    let (sender, receiver) = watch::channel(None);
+    *readiness.check.lock() = Some(receiver);
     let begun = tokio::time::Instant::now();
     let (one, other) = tokio::join!(readiness.findings(false), readiness.findings(false));
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
     assert!(one.reasons[0].contains("has not answered"), "{one:?}");
     assert_eq!(one, other);
-    assert_eq!(tell.receiver_count(), 1, "no second check has started");
+    assert_eq!(sender.receiver_count(), 1, "no second check has started");
     readiness.last.lock().push("the server is read-only".to_owned());
     assert_eq!(
         readiness.findings(false).await.reasons[1],
         "the server is read-only",
         "the previous failure is reported"
     );
-    tell.send_replace(Some(Findings::default()));
+    sender.send_replace(Some(Findings::default()));
     assert_eq!(readiness.findings(false).await.reasons.len(), 1, "the next check passes");
 }

@@ -80,15 +80,15 @@ impl PeopleQuery {
 pub(crate) async fn links(
     app: &App,
     action: &Action,
-    wanted: rest::NewClaimLinks,
+    request: rest::NewClaimLinks,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
-    let after = PageQuery { limit: None, cursor: wanted.cursor }.after()?;
-    let language = wanted.mail.as_deref().map(Language::of);
+    let after = PageQuery { limit: None, cursor: request.cursor }.after()?;
+    let language = request.mail.as_deref().map(Language::of);
     if language.is_some() {
         app.mail.check_claim_links(PAGE_MAX).await?;
     }
     let mut links =
-        app.hub.imported_people().make_claim_links(action, wanted.person, after, language.is_some()).await?;
+        app.hub.imported_people().make_claim_links(action, request.person, after, language.is_some()).await?;
     if let Some(language) = language {
         app.mail.mail_claim_links(&mut links.items, language).await?;
     }
@@ -132,9 +132,9 @@ async fn make_claim_links(
     State(app): State<App>,
     who: SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    MaybeJson(wanted): MaybeJson<rest::NewClaimLinks>,
+    MaybeJson(request): MaybeJson<rest::NewClaimLinks>,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
-    links(&app, &who.in_community(id), wanted).await
+    links(&app, &who.in_community(id), request).await
 }
 
 /// The owner gives an imported person's history to a member. This also accepts a request.
@@ -154,9 +154,9 @@ async fn assign_claim(
     State(app): State<App>,
     who: SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
-    ApiJson(wanted): ApiJson<rest::AssignClaim>,
+    ApiJson(request): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<StatusCode> {
-    app.hub.imported_people().assign_claim(&who.in_community(id), user, wanted.user).await?;
+    app.hub.imported_people().assign_claim(&who.in_community(id), user, request.user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -240,9 +240,9 @@ async fn request_claim(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::NewClaimRequest>,
+    ApiJson(request): ApiJson<rest::NewClaimRequest>,
 ) -> ApiResult<(StatusCode, Json<rest::ClaimRequest>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.imported_people().request_claim(caller, id, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.imported_people().request_claim(caller, id, request).await?)))
 }
 
 /// The owner declines a request, or its author withdraws it.

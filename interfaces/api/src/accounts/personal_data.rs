@@ -225,16 +225,16 @@ async fn erase_my_account(
     SignedIn(caller): SignedIn,
     peer: Peer,
     parts: Parts,
-    ApiJson(wanted): ApiJson<rest::EraseAccount>,
+    ApiJson(request): ApiJson<rest::EraseAccount>,
 ) -> ApiResult<Json<rest::Erased>> {
     let user = own_account(&app, caller).await?;
     record_limit(&parts, app.limits.anonymous(peer.0, Some(&user.name), app.now()))?;
     if app.auth.has_password(user.id).await? {
-        app.auth.confirm_password(caller, &wanted.password).await?;
+        app.auth.confirm_password(caller, &request.password).await?;
     } else {
         app.auth.require_recent(caller).await?;
     }
-    erase(&app, &user, wanted.messages).await
+    erase(&app, &user, request.messages).await
 }
 
 /// Everything that an account has written, uploaded and chosen, as a zip file.
@@ -280,7 +280,7 @@ async fn admin_erase_user(
     State(app): State<App>,
     _: Operator,
     ApiPath(id): ApiPath<String>,
-    MaybeJson(wanted): MaybeJson<EraseUser>,
+    MaybeJson(request): MaybeJson<EraseUser>,
 ) -> ApiResult<Json<rest::Erased>> {
-    erase(&app, &account(&app, &id).await?, wanted.messages).await
+    erase(&app, &account(&app, &id).await?, request.messages).await
 }

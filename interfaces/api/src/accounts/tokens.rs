@@ -93,11 +93,11 @@ async fn make(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     peer: Peer,
-    ApiJson(wanted): ApiJson<rest::NewToken>,
+    ApiJson(request): ApiJson<rest::NewToken>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeToken>)> {
-    let life = wanted.expires_at.map_or(Ok(DEFAULT_LIFE), |end| life_until(end, app.now()))?;
+    let life = request.expires_at.map_or(Ok(DEFAULT_LIFE), |end| life_until(end, app.now()))?;
     let device = Device { name: "", address: peer.0 };
-    let made = app.auth.make_own_token((caller.user, caller.device), wanted.name, life, device);
+    let made = app.auth.make_own_token((caller.user, caller.device), request.name, life, device);
     let (session, signed) = made.await?;
     let token = rest::Token {
         id: session.id,

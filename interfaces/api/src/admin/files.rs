@@ -85,9 +85,9 @@ async fn all_files(
 async fn remove_unused_files(
     State(app): State<App>,
     _: Operator,
-    MaybeJson(wanted): MaybeJson<RemoveUnused>,
+    MaybeJson(request): MaybeJson<RemoveUnused>,
 ) -> ApiResult<Json<RemovedFiles>> {
-    Ok(Json(app.files.remove_unused(wanted).await?))
+    Ok(Json(app.files.remove_unused(request).await?))
 }
 
 /// The outcome of a scan.

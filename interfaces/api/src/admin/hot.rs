@@ -218,9 +218,9 @@ async fn hot(
         }
     }
     let period = reports.iter().map(|(_, report)| report.period).max().unwrap_or_default();
-    let (total, dearest) = combine(by, &reports);
+    let (total, ranked) = combine(by, &reports);
     let (mut rooms, named_until) = (Vec::with_capacity(limit), Instant::now() + NAMES_TIMEOUT);
-    for (room, CombinedRoom { rates, unsure_per_s, nodes }) in dearest.into_iter().take(limit) {
+    for (room, CombinedRoom { rates, unsure_per_s, nodes }) in ranked.into_iter().take(limit) {
         // An unreadable name must not fail the report. After the deadline, only cached names are included.
         let facts = timeout_at(named_until, app.hub.metadata_cache().room(room)).await;
         let facts = facts.ok().and_then(Result::ok).flatten();

@@ -63,10 +63,10 @@ struct JobsQuery {
 async fn list_jobs(
     State(app): State<App>,
     _: Operator,
-    ApiQuery(wanted): ApiQuery<JobsQuery>,
+    ApiQuery(filter): ApiQuery<JobsQuery>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<JobInfo>>> {
-    let jobs = app.hub.jobs().list(wanted.kind.as_deref(), query.after()?, query.limit()? + 1).await?;
+    let jobs = app.hub.jobs().list(filter.kind.as_deref(), query.after()?, query.limit()? + 1).await?;
     Ok(Json(page(jobs, query.limit()?, |job| job.id)))
 }
 

@@ -76,9 +76,9 @@ async fn admin_make_claim_links(
     State(app): State<App>,
     _: Operator,
     ApiPath(id): ApiPath<CommunityId>,
-    MaybeJson(wanted): MaybeJson<rest::NewClaimLinks>,
+    MaybeJson(request): MaybeJson<rest::NewClaimLinks>,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
-    claims::links(&app, &as_owner(&app, id).await?, wanted).await
+    claims::links(&app, &as_owner(&app, id).await?, request).await
 }
 
 /// Gives an imported person's history to a member.
@@ -98,9 +98,9 @@ async fn admin_assign_claim(
     State(app): State<App>,
     _: Operator,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
-    ApiJson(wanted): ApiJson<rest::AssignClaim>,
+    ApiJson(request): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<Json<rest::User>> {
-    app.hub.imported_people().assign_claim(&as_owner(&app, id).await?, user, wanted.user).await?;
+    app.hub.imported_people().assign_claim(&as_owner(&app, id).await?, user, request.user).await?;
     person(&app, user).await
 }
 

@@ -38,9 +38,9 @@ async fn create(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    MaybeJson(wanted): MaybeJson<rest::CreateInvite>,
+    MaybeJson(request): MaybeJson<rest::CreateInvite>,
 ) -> ApiResult<(StatusCode, Json<rest::Invite>)> {
-    let invite = app.hub.members().create_invite(caller, id, wanted, generate_invite()).await?;
+    let invite = app.hub.members().create_invite(caller, id, request, generate_invite()).await?;
     Ok((StatusCode::CREATED, Json(invite)))
 }
 

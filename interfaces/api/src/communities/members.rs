@@ -159,10 +159,10 @@ async fn update_member(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::UpdateMember>,
+    ApiJson(request): ApiJson<rest::UpdateMember>,
 ) -> ApiResult<Json<rest::Member>> {
     let user = user_of(&user, caller.user)?;
-    if let Some(nickname) = wanted.nickname {
+    if let Some(nickname) = request.nickname {
         app.hub.members().set_nickname(&query.action(caller, id)?, user, &nickname.unwrap_or_default()).await?;
     }
     Ok(Json(app.hub.members().member(caller, id, user).await?))

@@ -68,9 +68,9 @@ async fn create_role(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::CreateRole>,
+    ApiJson(request): ApiJson<rest::CreateRole>,
 ) -> ApiResult<(StatusCode, Json<Role>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.roles().create_role(&query.action(caller, id)?, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.roles().create_role(&query.action(caller, id)?, request).await?)))
 }
 
 /// Changes a role.
@@ -186,11 +186,11 @@ async fn set_personal_permissions(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::SetPersonalPermissions>,
+    ApiJson(request): ApiJson<rest::SetPersonalPermissions>,
 ) -> ApiResult<StatusCode> {
     app.hub
         .roles()
-        .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, wanted.permissions)
+        .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, request.permissions)
         .await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -50,9 +50,9 @@ async fn set_welcome(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::Welcome>,
+    ApiJson(request): ApiJson<rest::Welcome>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_welcome(&query.action(caller, id)?, &wanted).await?;
+    app.hub.communities().set_welcome(&query.action(caller, id)?, &request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

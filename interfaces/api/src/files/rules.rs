@@ -55,10 +55,10 @@ async fn set_file_rules(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<FileRules>,
+    ApiJson(request): ApiJson<FileRules>,
 ) -> ApiResult<Json<FileRules>> {
-    media_type::check_rules(&wanted.checked()?)?;
-    Ok(Json(app.hub.communities().set_file_rules(&query.action(caller, id)?, &wanted).await?))
+    media_type::check_rules(&request.checked()?)?;
+    Ok(Json(app.hub.communities().set_file_rules(&query.action(caller, id)?, &request).await?))
 }
 
 /// The storage used by files in the community's messages.

@@ -77,9 +77,9 @@ async fn create_bot(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::CreateBot>,
+    ApiJson(request): ApiJson<rest::CreateBot>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeBot>)> {
-    let made = app.hub.integrations().create_bot(&query.action(caller, id)?, wanted).await?;
+    let made = app.hub.integrations().create_bot(&query.action(caller, id)?, request).await?;
     Ok((StatusCode::CREATED, with_token(&app, made).await?))
 }
 
@@ -160,12 +160,12 @@ async fn put_command(
     State(app): State<App>,
     who: SignedIn,
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
-    ApiJson(wanted): ApiJson<rest::PutCommand>,
+    ApiJson(request): ApiJson<rest::PutCommand>,
 ) -> ApiResult<StatusCode> {
     if app.hub.metadata_cache().user(who.0.user).await?.is_some_and(|user| user.bot) {
-        app.webhooks.check_url(wanted.url.as_deref()).await?;
+        app.webhooks.check_url(request.url.as_deref()).await?;
     }
-    app.hub.integrations().set_command(&who.in_community(id), &name, Some(wanted)).await?;
+    app.hub.integrations().set_command(&who.in_community(id), &name, Some(request)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -207,8 +207,8 @@ async fn run_command(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::RunCommand>,
+    ApiJson(request): ApiJson<rest::RunCommand>,
 ) -> ApiResult<StatusCode> {
-    Box::pin(app.webhooks.run_command(caller.user, room, wanted)).await?;
+    Box::pin(app.webhooks.run_command(caller.user, room, request)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

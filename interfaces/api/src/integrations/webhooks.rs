@@ -65,13 +65,13 @@ async fn create_webhook(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::CreateWebhook>,
+    ApiJson(request): ApiJson<rest::CreateWebhook>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeWebhook>)> {
     let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
     // Check the permission before triggering a DNS lookup.
     integrations.webhooks(&action).await?;
-    app.webhooks.check_url(wanted.url.as_deref()).await?;
-    Ok((StatusCode::CREATED, Json(integrations.create_webhook(&action, wanted).await?)))
+    app.webhooks.check_url(request.url.as_deref()).await?;
+    Ok((StatusCode::CREATED, Json(integrations.create_webhook(&action, request).await?)))
 }
 
 /// Pauses or resumes an outgoing webhook. Resuming any webhook whose creator was banned or erased takes it over.

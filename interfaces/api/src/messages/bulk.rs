@@ -33,9 +33,9 @@ async fn move_messages(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::MoveMessages>,
+    ApiJson(request): ApiJson<rest::MoveMessages>,
 ) -> ApiResult<Json<rest::Moves>> {
-    Ok(Json(app.hub.moves().move_messages(caller, room, wanted).await?))
+    Ok(Json(app.hub.moves().move_messages(caller, room, request).await?))
 }
 
 /// Deletes several messages. It is safe to retry.
@@ -55,9 +55,9 @@ async fn delete_messages(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::DeleteMessages>,
+    ApiJson(request): ApiJson<rest::DeleteMessages>,
 ) -> ApiResult<StatusCode> {
-    let reason = ReasonQuery { reason: wanted.reason }.checked()?;
-    app.hub.rooms().delete_all(caller, room, &wanted.seqs, reason).await?;
+    let reason = ReasonQuery { reason: request.reason }.checked()?;
+    app.hub.rooms().delete_all(caller, room, &request.seqs, reason).await?;
     Ok(StatusCode::NO_CONTENT)
 }

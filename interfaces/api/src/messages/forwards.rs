@@ -42,8 +42,8 @@ async fn forward(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
     headers: HeaderMap,
-    ApiJson(wanted): ApiJson<rest::ForwardMessage>,
+    ApiJson(request): ApiJson<rest::ForwardMessage>,
 ) -> ApiResult<(StatusCode, Json<Message>)> {
-    let (copy, was_there) = app.hub.rooms().forward(caller, room, key_of(&headers, app.now())?.0, wanted).await?;
+    let (copy, was_there) = app.hub.rooms().forward(caller, room, key_of(&headers, app.now())?.0, request).await?;
     Ok((if was_there { StatusCode::OK } else { StatusCode::CREATED }, Json(copy)))
 }

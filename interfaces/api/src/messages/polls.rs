@@ -39,9 +39,9 @@ async fn vote(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    ApiJson(wanted): ApiJson<rest::Vote>,
+    ApiJson(request): ApiJson<rest::Vote>,
 ) -> ApiResult<StatusCode> {
-    app.hub.rooms().vote(caller, room, Seq(seq), wanted.answers).await?;
+    app.hub.rooms().vote(caller, room, Seq(seq), request.answers).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -29,9 +29,9 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 async fn search(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiQuery(asked): ApiQuery<SearchQuestion>,
+    ApiQuery(query): ApiQuery<SearchQuestion>,
 ) -> ApiResult<Json<SearchAnswer>> {
-    Ok(Json(app.search.answer(caller, &asked).await?))
+    Ok(Json(app.search.answer(caller, &query).await?))
 }
 
 /// Suggests completions for a partial search query.
@@ -47,7 +47,7 @@ async fn search(
 async fn suggest(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiQuery(asked): ApiQuery<SuggestQuestion>,
+    ApiQuery(query): ApiQuery<SuggestQuestion>,
 ) -> ApiResult<Json<Suggestions>> {
-    Ok(Json(app.search.suggest(caller, &asked).await?))
+    Ok(Json(app.search.suggest(caller, &query).await?))
 }

@@ -68,10 +68,10 @@ async fn add_note(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
-    ApiJson(wanted): ApiJson<rest::CreateNote>,
+    ApiJson(request): ApiJson<rest::CreateNote>,
 ) -> ApiResult<(StatusCode, Json<rest::MemberRecord>)> {
     let (action, user) = (ReasonQuery::default().action(caller, id)?, user_of(&user, caller.user)?);
-    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &wanted.text, false).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &request.text, false).await?)))
 }
 
 /// Warns a member without revealing the moderator.
@@ -91,10 +91,10 @@ async fn warn_member(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
-    ApiJson(wanted): ApiJson<rest::CreateNote>,
+    ApiJson(request): ApiJson<rest::CreateNote>,
 ) -> ApiResult<(StatusCode, Json<rest::MemberRecord>)> {
     let (action, user) = (ReasonQuery::default().action(caller, id)?, user_of(&user, caller.user)?);
-    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &wanted.text, true).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &request.text, true).await?)))
 }
 
 /// Deletes a note or a warning.

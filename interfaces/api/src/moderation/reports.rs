@@ -62,9 +62,9 @@ async fn create_report(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::CreateReport>,
+    ApiJson(request): ApiJson<rest::CreateReport>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().report(caller, id, wanted).await?;
+    app.hub.moderation().report(caller, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

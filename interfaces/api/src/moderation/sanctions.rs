@@ -46,10 +46,10 @@ async fn ban(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
-    MaybeJson(wanted): MaybeJson<rest::CreateBan>,
+    MaybeJson(request): MaybeJson<rest::CreateBan>,
 ) -> ApiResult<StatusCode> {
-    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    for bot in app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &wanted).await? {
+    let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
+    for bot in app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &request).await? {
         app.erasure().sign_out_bot(bot).await?;
     }
     Ok(StatusCode::NO_CONTENT)
@@ -131,10 +131,10 @@ async fn time_out(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
-    ApiJson(wanted): ApiJson<rest::CreateTimeout>,
+    ApiJson(request): ApiJson<rest::CreateTimeout>,
 ) -> ApiResult<StatusCode> {
-    let action = ReasonQuery { reason: wanted.reason }.action(caller, id)?;
-    app.hub.moderation().time_out(&action, user_of(&user, caller.user)?, wanted.for_s).await?;
+    let action = ReasonQuery { reason: request.reason }.action(caller, id)?;
+    app.hub.moderation().time_out(&action, user_of(&user, caller.user)?, request.for_s).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -237,10 +237,10 @@ async fn start_raid_mode(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    MaybeJson(wanted): MaybeJson<rest::StartRaidMode>,
+    MaybeJson(request): MaybeJson<rest::StartRaidMode>,
 ) -> ApiResult<Json<rest::RaidMode>> {
-    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    Ok(Json(app.hub.moderation().set_raid_mode(&action, Some(&wanted)).await?))
+    let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
+    Ok(Json(app.hub.moderation().set_raid_mode(&action, Some(&request)).await?))
 }
 
 /// Ends raid mode.
@@ -279,8 +279,8 @@ async fn act_on_members(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::MemberActions>,
+    ApiJson(request): ApiJson<rest::MemberActions>,
 ) -> ApiResult<Json<rest::MemberActionResults>> {
-    let action = ReasonQuery { reason: wanted.reason.clone() }.action(caller, id)?;
-    Ok(Json(app.hub.moderation().act_on_members(&action, &wanted).await?))
+    let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
+    Ok(Json(app.hub.moderation().act_on_members(&action, &request).await?))
 }

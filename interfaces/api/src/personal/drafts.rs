@@ -65,9 +65,9 @@ async fn save_draft(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::SaveDraft>,
+    ApiJson(request): ApiJson<rest::SaveDraft>,
 ) -> ApiResult<Json<rest::Draft>> {
-    Ok(Json(app.hub.personal().save_draft(caller.user, room, wanted.text).await?))
+    Ok(Json(app.hub.personal().save_draft(caller.user, room, request.text).await?))
 }
 
 /// Removes a draft, if there is one.

@@ -63,8 +63,8 @@ async fn notification_settings(
 async fn set_notification_settings(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiJson(wanted): ApiJson<rest::NotificationSettings>,
+    ApiJson(request): ApiJson<rest::NotificationSettings>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().set_settings(caller.user, &wanted).await?;
+    app.hub.notifications().set_settings(caller.user, &request).await?;
     Ok(StatusCode::NO_CONTENT)
 }

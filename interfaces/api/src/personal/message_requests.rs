@@ -30,8 +30,8 @@ async fn answer_request(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::AnswerRequest>,
+    ApiJson(request): ApiJson<rest::AnswerRequest>,
 ) -> ApiResult<StatusCode> {
-    app.hub.rooms().answer_request(caller.user, room, wanted.accept).await?;
+    app.hub.rooms().answer_request(caller.user, room, request.accept).await?;
     Ok(StatusCode::NO_CONTENT)
 }

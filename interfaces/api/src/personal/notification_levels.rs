@@ -100,9 +100,9 @@ async fn set_community_level(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::SetNotificationLevel>,
+    ApiJson(request): ApiJson<rest::SetNotificationLevel>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().set_community_level(caller.user, id, wanted).await?;
+    app.hub.notifications().set_community_level(caller.user, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

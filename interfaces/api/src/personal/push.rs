@@ -45,10 +45,10 @@ async fn subscribe_to_push(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     headers: HeaderMap,
-    ApiJson(wanted): ApiJson<rest::SubscribeToPush>,
+    ApiJson(request): ApiJson<rest::SubscribeToPush>,
 ) -> ApiResult<StatusCode> {
     let origin = headers.get(header::ORIGIN).and_then(|origin| origin.to_str().ok());
-    app.push.subscribe(caller, wanted, origin).await?;
+    app.push.subscribe(caller, request, origin).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

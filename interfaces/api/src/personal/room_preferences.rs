@@ -97,9 +97,9 @@ async fn mark_unread(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
-    ApiJson(wanted): ApiJson<rest::MarkUnread>,
+    ApiJson(request): ApiJson<rest::MarkUnread>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().set_unread_from(caller.user, room, Some(wanted.seq)).await?;
+    app.hub.personal().set_unread_from(caller.user, room, Some(request.seq)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

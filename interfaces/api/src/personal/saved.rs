@@ -58,9 +58,9 @@ async fn save_message(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    MaybeJson(wanted): MaybeJson<rest::SaveMessage>,
+    MaybeJson(request): MaybeJson<rest::SaveMessage>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().save(caller, room, Seq(seq), wanted.remind_at).await?;
+    app.hub.personal().save(caller, room, Seq(seq), request.remind_at).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -59,9 +59,9 @@ async fn schedule_message(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(key): ApiPath<Uuid>,
-    ApiJson(wanted): ApiJson<rest::ScheduleMessage>,
+    ApiJson(request): ApiJson<rest::ScheduleMessage>,
 ) -> ApiResult<Json<rest::ScheduledMessage>> {
-    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), wanted).await?))
+    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), request).await?))
 }
 
 /// Deletes a scheduled message.

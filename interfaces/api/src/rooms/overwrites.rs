@@ -89,9 +89,9 @@ async fn set_overwrite(
     SignedIn(caller): SignedIn,
     ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::SetOverwrite>,
+    ApiJson(request): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().set_overwrite(caller, room, subject, wanted, query.checked()?).await?;
+    app.hub.roles().set_overwrite(caller, room, subject, request, query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -178,14 +178,14 @@ async fn create_category(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::CreateCategory>,
+    ApiJson(request): ApiJson<rest::CreateCategory>,
 ) -> ApiResult<(StatusCode, Json<Category>)> {
     Ok((
         StatusCode::CREATED,
         Json(
             app.hub
                 .room_manager()
-                .create_category(&query.action(caller, id)?, wanted.name, wanted.visible_to.as_deref())
+                .create_category(&query.action(caller, id)?, request.name, request.visible_to.as_deref())
                 .await?,
         ),
     ))
@@ -230,9 +230,9 @@ async fn set_category_overwrite(
     SignedIn(caller): SignedIn,
     ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(wanted): ApiJson<rest::SetOverwrite>,
+    ApiJson(request): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().set_category_overwrite(&query.action(caller, id)?, &name, subject, wanted).await?;
+    app.hub.room_manager().set_category_overwrite(&query.action(caller, id)?, &name, subject, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

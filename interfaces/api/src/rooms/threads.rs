@@ -185,9 +185,9 @@ async fn create_post(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
     headers: HeaderMap,
-    ApiJson(wanted): ApiJson<rest::CreatePost>,
+    ApiJson(request): ApiJson<rest::CreatePost>,
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
-    let post = app.hub.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, wanted).await?;
+    let post = app.hub.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, request).await?;
     Ok((if post.created { StatusCode::CREATED } else { StatusCode::OK }, Json(post)))
 }
 

@@ -28,8 +28,8 @@ async fn committed_writes_are_acknowledged_while_reads_fail() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.register("ada").await, world.register("bob").await, world.register("eve").await);
     let post = |path: &str, body: Value| {
-        let asking = world.request("POST", path).by(&ada);
-        async move { asking.json(&body).await }
+        let request = world.request("POST", path).by(&ada);
+        async move { request.json(&body).await }
     };
     let sea = unread(&world, post("/v1/communities", json!({"name": "Sea", "public": true}))).await;
     assert_eq!((sea.status, &sea.body["member_count"]), (StatusCode::CREATED, &json!(1)), "{:?}", sea.body);

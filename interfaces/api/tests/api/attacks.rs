@@ -75,9 +75,9 @@ async fn s9_only_operators_export_other_users_data() {
 #[tokio::test]
 async fn s16_strangers_cannot_upload_or_download() {
     let lab = Lab::new().await;
-    let wanted = json!({"name": "a.txt", "type": "text/plain", "size": 1});
-    assert_eq!(lab.world.request("POST", "/v1/files").json(&wanted).await.code(), "unauthorized");
-    let slot = lab.done(&lab.ada, "POST /v1/files", wanted).await;
+    let body = json!({"name": "a.txt", "type": "text/plain", "size": 1});
+    assert_eq!(lab.world.request("POST", "/v1/files").json(&body).await.code(), "unauthorized");
+    let slot = lab.done(&lab.ada, "POST /v1/files", body).await;
     let url = slot["upload"]["url"].as_str().expect("an address");
     let put = |url| lab.world.request("PUT", url).header("content-type", "text/plain").bytes(b"a");
     assert!(put(&url[..url.len() - 4]).await.status.is_client_error());

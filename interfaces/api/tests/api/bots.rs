@@ -14,15 +14,15 @@ use super::{
 #[tokio::test]
 async fn s17_bot_permissions_are_capped_and_new_token_revokes_old() {
     let lab = Lab::new().await;
-    let wanted = |permissions: P| json!({"name": "Deckhand", "permissions": permissions});
-    assert_eq!(lab.code(&lab.bob, "POST ~/bots", wanted(P::NONE)).await, "forbidden");
+    let body = |permissions: P| json!({"name": "Deckhand", "permissions": permissions});
+    assert_eq!(lab.code(&lab.bob, "POST ~/bots", body(P::NONE)).await, "forbidden");
     lab.role("makers", P::MANAGE_WEBHOOKS | P::MANAGE_ROLES | P::PIN, 1, &[&lab.bob]).await;
     for beyond in [P::BAN, P::ADMINISTRATOR] {
-        assert_eq!(lab.code(&lab.bob, "POST ~/bots", wanted(beyond)).await, "forbidden");
+        assert_eq!(lab.code(&lab.bob, "POST ~/bots", body(beyond)).await, "forbidden");
     }
     let (own, strong) = (
-        lab.done(&lab.bob, "POST ~/bots", wanted(P::PIN)).await,
-        lab.done(&lab.ada, "POST ~/bots", wanted(P::BAN)).await,
+        lab.done(&lab.bob, "POST ~/bots", body(P::PIN)).await,
+        lab.done(&lab.ada, "POST ~/bots", body(P::BAN)).await,
     );
     assert_eq!((&own["user"]["bot"], lab.one_by_one(&lab.bob, "~/bots").await.len()), (&json!(true), 2));
     let said = lab.say_in(&own, &lab.general, "Reporting").await.body;

@@ -9,8 +9,8 @@ use super::rooms::Lab;
 const PATH: &str = "/v1/admin/import/upload";
 const LOG: &[u8] = b"[10:00] <ana> Anchors aweigh\n[10:01] <bob> Aye\n";
 
-async fn read(lab: &Lab, operator: &Value, wanted: Value) -> Value {
-    lab.done(operator, &format!("POST {PATH}/read"), wanted).await;
+async fn read(lab: &Lab, operator: &Value, request: Value) -> Value {
+    lab.done(operator, &format!("POST {PATH}/read"), request).await;
     for _ in 0..3_000 {
         let state = lab.done(operator, &format!("GET {PATH}"), Null).await;
         if state["step"] != "reading" && state["step"] != "importing" {

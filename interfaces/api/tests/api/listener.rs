@@ -92,9 +92,9 @@ async fn http2_refusal_does_not_reset_upload() {
             counted.fetch_add(65_536, Ordering::Relaxed);
             Ok::<_, io::Error>(vec![b' '; 65_536])
         });
-        let asking = Request::post(format!("http://here{path}")).header("content-type", "application/json");
-        let asking = asking.body(Body::from_stream(futures_util::stream::iter(parts))).expect("a request");
-        let answer = client.send_request(asking).await.expect("an answer");
+        let request = Request::post(format!("http://here{path}")).header("content-type", "application/json");
+        let request = request.body(Body::from_stream(futures_util::stream::iter(parts))).expect("a request");
+        let answer = client.send_request(request).await.expect("an answer");
         assert_eq!(answer.status(), status, "{path}");
         let all = async {
             while sent.load(Ordering::Relaxed) < BODY {
@@ -109,8 +109,8 @@ async fn http2_refusal_does_not_reset_upload() {
 #[tokio::test]
 async fn oversized_expect_continue_gets_413() {
     let (mut stream, _stopping) = connect().await;
-    let asking = head("/json", &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
-    stream.write_all(asking.as_bytes()).await.expect("the write succeeds");
+    let request = head("/json", &format!("Expect: 100-continue\r\nContent-Length: {BODY}"));
+    stream.write_all(request.as_bytes()).await.expect("the write succeeds");
     let mut answer = vec![0; 1_024];
     let read = stream.read(&mut answer).await.expect("an answer");
     let answer = String::from_utf8_lossy(&answer[..read]).to_lowercase();
@@ -122,8 +122,8 @@ async fn oversized_expect_continue_gets_413() {
 async fn short_unread_body_keeps_connection_open() {
     let (mut stream, _stopping) = connect().await;
     for turn in 0..3 {
-        let asking = head("/unread", "Content-Length: 2") + "{}";
-        stream.write_all(asking.as_bytes()).await.expect("the write succeeds");
+        let request = head("/unread", "Content-Length: 2") + "{}";
+        stream.write_all(request.as_bytes()).await.expect("the write succeeds");
         let mut answer = vec![0; 1_024];
         let read = stream.read(&mut answer).await.expect("an answer");
         assert!(answer[..read].starts_with(b"HTTP/1.1 401"), "turn {turn}");

@@ -27,9 +27,9 @@ fn texts(page: &Answer) -> Vec<&str> {
 async fn resend_with_same_key_is_idempotent() {
     let lab = Lab::new().await;
     let send = |text: &str| {
-        let asking = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob).header("idempotency-key", KEY);
+        let request = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob).header("idempotency-key", KEY);
         let body = json!({"text": text});
-        async move { asking.json(&body).await }
+        async move { request.json(&body).await }
     };
     let (first, again) = (send("hello").await, send("other").await);
     assert_eq!((first.status, again.status), (StatusCode::CREATED, StatusCode::OK), "{:?}", first.body);
@@ -61,8 +61,8 @@ async fn invalid_texts_are_refused() {
     assert_eq!(lab.say(&lab.bob, &"é".repeat(8_001)).await.code(), "too_long");
     assert_eq!(lab.say(&lab.bob, &"é".repeat(8_000)).await.status, StatusCode::CREATED);
     let post = |body: Value| {
-        let asking = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob);
-        async move { asking.json(&body).await }
+        let request = lab.world.request("POST", &lab.room("/messages")).by(&lab.bob);
+        async move { request.json(&body).await }
     };
     assert_eq!(post(json!({"text": "x", "key": KEY})).await.field(), "key");
     assert_eq!(post(json!({"text": 7})).await.field(), "text");
@@ -79,10 +79,10 @@ async fn history_window_reports_earlier_and_later_messages() {
     }
     let page = |query: &str| {
         let path = lab.room(&format!("/messages{query}"));
-        let asking = lab.world.request("GET", &path).by(&lab.bob);
-        async move { asking.send().await }
+        let request = lab.world.request("GET", &path).by(&lab.bob);
+        async move { request.send().await }
     };
-    for (query, wanted, more) in [
+    for (query, expected, more) in [
         ("", vec!["1", "2", "3", "4", "5", "6", "7"], (false, false)),
         ("?limit=2", vec!["6", "7"], (true, false)),
         ("?before=4&limit=2", vec!["2", "3"], (true, true)),
@@ -92,7 +92,7 @@ async fn history_window_reports_earlier_and_later_messages() {
         ("?before=1", vec![], (false, true)),
     ] {
         let got = page(query).await;
-        assert_eq!(texts(&got), wanted, "{query}");
+        assert_eq!(texts(&got), expected, "{query}");
         assert_eq!(
             (&got.body["more_before"], &got.body["more_after"]),
             (&json!(more.0), &json!(more.1)),
@@ -117,9 +117,9 @@ async fn author_edits_message_and_history_is_kept() {
     let lab = Lab::new().await;
     lab.say(&lab.bob, "helo").await;
     let edit = |by: &Value, seq: u64, text: &str| {
-        let asking = lab.world.request("PATCH", &lab.room(&format!("/messages/{seq}"))).by(by);
+        let request = lab.world.request("PATCH", &lab.room(&format!("/messages/{seq}"))).by(by);
         let body = json!({"text": text});
-        async move { asking.json(&body).await }
+        async move { request.json(&body).await }
     };
     assert_eq!(edit(&lab.ada, 1, "x").await.code(), "not_author");
     assert_eq!(edit(&lab.bob, 2, "x").await.code(), "not_found");
@@ -214,8 +214,8 @@ async fn thread_creation_is_idempotent() {
     let lab = Lab::new().await;
     lab.say(&lab.ada, "what about lunch?").await;
     let begin = |title: Value| {
-        let asking = lab.world.request("POST", &lab.room("/messages/1/thread")).by(&lab.bob);
-        async move { asking.json(&title).await }
+        let request = lab.world.request("POST", &lab.room("/messages/1/thread")).by(&lab.bob);
+        async move { request.json(&title).await }
     };
     assert_eq!(begin(json!({"title": ""})).await.field(), "title");
     assert_eq!(begin(json!({"name": "x"})).await.field(), "name");

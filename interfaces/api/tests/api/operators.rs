@@ -43,8 +43,8 @@ async fn only_owners_are_operators_on_the_public_listener() {
         let member = world.request("GET", path).by(&ada).send().await;
         assert_eq!((member.status, member.code()), (StatusCode::FORBIDDEN, "forbidden"), "{path}");
         let owner = world.request("GET", path).by(&root).send().await;
-        let wanted = if path.ends_with("where") { StatusCode::NOT_FOUND } else { StatusCode::OK };
-        assert_eq!(owner.status, wanted, "{path}");
+        let expected = if path.ends_with("where") { StatusCode::NOT_FOUND } else { StatusCode::OK };
+        assert_eq!(owner.status, expected, "{path}");
     }
     let body = json!({"name": "eve", "owner": true});
     let answer = world.request("POST", "/v1/admin/users").by(&ada).json(&body).await;
@@ -69,8 +69,8 @@ async fn operator_creates_lists_and_disables_accounts() {
     let world = World::with(hubbub_base::config::values::Registration::Closed, true).await;
     let root = world.owner("root").await;
     let create = |body: Value| {
-        let asking = world.request("POST", "/v1/admin/users").by(&root);
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/admin/users").by(&root);
+        async move { request.json(&body).await }
     };
     let ada = create(json!({"name": "ada", "password": PASSWORD, "email": "a@b.c"})).await;
     assert_eq!(ada.status, StatusCode::CREATED);
@@ -251,8 +251,8 @@ async fn operator_inspects_individual_actors() {
     let posted = posting.json(&json!({"text": "hi"})).await;
     assert_eq!(posted.status, StatusCode::CREATED, "{:?}", posted.body);
     let here = get(room).await;
-    let wanted = json!({"state": "here", "head": posted.body["seq"], "in_flight": 0, "held": 0});
-    assert_eq!(here.body, json!({"room": wanted, "relay": {"state": "not_here"}}));
+    let body = json!({"state": "here", "head": posted.body["seq"], "in_flight": 0, "held": 0});
+    assert_eq!(here.body, json!({"room": body, "relay": {"state": "not_here"}}));
     let user = get(format!("/v1/admin/users/{}/actors", id_of(&lab.ada))).await;
     assert_eq!(user.body, json!({"user": {"state": "not_here"}, "sessions": []}), "REST makes no session");
     let well = get("/v1/admin/supervisors".to_owned()).await;

@@ -187,10 +187,10 @@ impl<'a> ListUnderTest<'a> {
     }
 
     async fn ask(&self, method: &str, path: &str, by: &Value, body: Option<Value>) -> Value {
-        let asking = self.cast.world.request(method, path).by(by);
+        let request = self.cast.world.request(method, path).by(by);
         let answer = match body {
-            Some(body) => asking.json(&body).await,
-            None => asking.send().await,
+            Some(body) => request.json(&body).await,
+            None => request.send().await,
         };
         assert!(answer.status.is_success(), "{method} {path}: {:?}", answer.body);
         answer.body

@@ -97,14 +97,14 @@ async fn password_change_needs_old_password_and_ends_other_sessions() {
     let laptop = world.register("ada").await;
     let login = |password: &str| {
         let body = json!({"name": "ada", "password": password});
-        let asking = world.request("POST", "/v1/auth/login");
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/auth/login");
+        async move { request.json(&body).await }
     };
     let phone = login(PASSWORD).await.body;
     let change = |current: &str| {
         let body = json!({"password": "another long one", "current_password": current});
-        let asking = world.request("PATCH", "/v1/users/@me").by(&laptop);
-        async move { asking.json(&body).await }
+        let request = world.request("PATCH", "/v1/users/@me").by(&laptop);
+        async move { request.json(&body).await }
     };
     let wrong = change("wrong horse battery").await;
     assert_eq!((wrong.code(), wrong.field()), ("forbidden", "current_password"));

@@ -106,8 +106,8 @@ async fn reminder_is_pushed_after_message_moves() {
     lab.say_in(&lab.ada, &lab.general, "High water").await;
     let reminder = json!({"remind_at": lab.in_seconds(5)});
     lab.done(&lab.bob, &format!("PUT /v1/users/@me/saved/{}/1", lab.general), reminder).await;
-    let wanted = json!({"seqs": [1], "to": lab.thread(&lab.ada, "tides").await});
-    lab.done(&lab.ada, &format!("POST {}", lab.room("/moves")), wanted).await;
+    let body = json!({"seqs": [1], "to": lab.thread(&lab.ada, "tides").await});
+    lab.done(&lab.ada, &format!("POST {}", lab.room("/moves")), body).await;
     assert_eq!(pushed(&lab, &service, 5).await, 1);
 }
 

@@ -188,8 +188,8 @@ async fn conversations_with_strangers_are_refused() {
     let lab = Lab::new().await;
     let eve = lab.world.register("eve").await;
     let dm = |by, users: Value| {
-        let asking = lab.world.request("POST", "/v1/dms").by(by);
-        async move { asking.json(&json!({"users": users})).await }
+        let request = lab.world.request("POST", "/v1/dms").by(by);
+        async move { request.json(&json!({"users": users})).await }
     };
     let made = dm(&lab.ada, json!([id_of(&lab.bob)])).await;
     assert_eq!(

@@ -250,7 +250,7 @@ async fn partial_queries_get_suggestions() {
     let ada = scene.world.register("ada").await;
     let (_, general) = scene.community(&ada, "Lab").await;
     scene.say(&ada, &general, "a lighthouse on the rocks").await;
-    for (text, kind, wanted) in [
+    for (text, kind, expected) in [
         ("lig", "word", "lighthouse"),
         ("fr", "filter", "from:"),
         ("rocks has:l", "value", "link"),
@@ -263,7 +263,7 @@ async fn partial_queries_get_suggestions() {
         loop {
             let answer = scene.get(&ada, &format!("/v1/search/suggest?{query}")).await;
             let items = answer.body["items"].as_array().expect("a list");
-            if items.contains(&json!({"text": wanted, "kind": kind})) {
+            if items.contains(&json!({"text": expected, "kind": kind})) {
                 break;
             }
             // New words are completed once the index has committed them.

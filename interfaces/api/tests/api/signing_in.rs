@@ -59,8 +59,8 @@ async fn s19_wrong_name_and_wrong_password_get_same_response() {
     world.register("ada").await;
     let login = |name: &str, password: &str| {
         let body = json!({"name": name, "password": password});
-        let asking = world.request("POST", "/v1/auth/login");
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/auth/login");
+        async move { request.json(&body).await }
     };
     let wrong_password = login("ada", "wrong horse battery").await;
     let wrong_name = login("nobody", PASSWORD).await;
@@ -105,8 +105,8 @@ async fn invite_registers_and_joins_up_to_max_uses() {
     let (community, code) = invite(&world, &owner, 1).await;
     let register = |name: &str| {
         let body = json!({"name": name, "password": "another long one", "invite": code});
-        let asking = world.request("POST", "/v1/auth/register");
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/auth/register");
+        async move { request.json(&body).await }
     };
     let taken = register("root").await;
     assert_eq!(taken.code(), "conflict", "a taken name does not use the invite up");
@@ -126,8 +126,8 @@ async fn failed_registration_leaves_invite_unused() {
     let uses = async || world.store.invite(&code).await.expect("a read").expect("an invite").uses;
     let register = |name: &str, password: &str| {
         let body = json!({"name": name, "password": password, "invite": code});
-        let asking = world.request("POST", "/v1/auth/register");
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/auth/register");
+        async move { request.json(&body).await }
     };
     let (one, other) = tokio::join!(register("ada", PASSWORD), register("ada", "another long one"));
     let mut statuses = [one.status, other.status];
@@ -154,8 +154,8 @@ async fn setup_token_creates_only_one_owner() {
     assert_eq!(again.expect("the store works").as_deref(), Some(token.as_str()));
     let set_up = |token: &str, name: &str, password: &str| {
         let body = json!({"token": token, "name": name, "password": password});
-        let asking = world.request("POST", "/v1/setup");
-        async move { asking.json(&body).await }
+        let request = world.request("POST", "/v1/setup");
+        async move { request.json(&body).await }
     };
     for wrong in ["", "wrong", &token[1..]] {
         let answer = set_up(wrong, "root", PASSWORD).await;
@@ -192,8 +192,8 @@ async fn password_guessing_is_rate_limited() {
     let world = World::new().await;
     world.register("ada").await;
     let guess = |address: &str| {
-        let asking = world.request("POST", "/v1/auth/login").at(address);
-        async move { asking.json(&json!({"name": "ada", "password": "wrong"})).await }
+        let request = world.request("POST", "/v1/auth/login").at(address);
+        async move { request.json(&json!({"name": "ada", "password": "wrong"})).await }
     };
     for left in (0..10).rev() {
         let answer = guess("192.0.2.7").await;

@@ -24,13 +24,13 @@ struct Socket;
 #[test]
 fn generated_sdk_types_are_current() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(FILE);
-    let wanted = written();
+    let expected = written();
     if std::env::var_os(RENEW).is_some() {
-        fs::write(&path, &wanted).expect("the file can be written");
+        fs::write(&path, &expected).expect("the file can be written");
     }
     let there = fs::read_to_string(&path).unwrap_or_default();
     assert!(
-        there == wanted,
+        there == expected,
         "{FILE} is out of date; regenerate it with\n  {RENEW}=1 cargo test --workspace --test api typescript"
     );
 }

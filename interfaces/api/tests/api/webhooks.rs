@@ -119,9 +119,9 @@ async fn webhook_writes_only_where_creator_may() {
     assert_eq!(lab.code(&lab.bob, "GET ~/webhooks", Null).await, "forbidden");
     lab.role("hooks", Permissions::MANAGE_WEBHOOKS, 1, &[&lab.bob]).await;
     for room in [&staff, &news, &lab.general] {
-        let wanted = json!({"name": "CI", "room": room});
-        assert!(lab.ask(&lab.bob, "POST ~/webhooks", wanted.clone()).await.status.is_client_error());
-        let made = lab.done(&lab.ada, "POST ~/webhooks", wanted).await;
+        let body = json!({"name": "CI", "room": room});
+        assert!(lab.ask(&lab.bob, "POST ~/webhooks", body.clone()).await.status.is_client_error());
+        let made = lab.done(&lab.ada, "POST ~/webhooks", body).await;
         let answer =
             lab.world.request("POST", made["path"].as_str().expect("a path")).json(&json!({"text": "hi"})).await;
         assert_eq!(answer.bytes, b"ok");

@@ -142,9 +142,9 @@ mod tests {
             [(Some("/v1/nowhere"), &Method::GET), (None, &Method::GET), (Some("/v1/users/me"), &bad)]
         {
             for status in [100, 200, 404, 599, 999] {
-                let asked = routes.start_timer(path, method);
-                assert_eq!(asked.row, before - 1);
-                routes.answered(asked, StatusCode::from_u16(status).expect("a status"));
+                let timer = routes.start_timer(path, method);
+                assert_eq!(timer.row, before - 1);
+                routes.answered(timer, StatusCode::from_u16(status).expect("a status"));
             }
         }
         assert_eq!(routes.rows.len(), before);
@@ -155,9 +155,9 @@ mod tests {
     #[test]
     fn route_is_identified_by_path_and_method() {
         let routes = routes();
-        let asked = routes.start_timer(Some("/v1/auth/login"), &Method::POST);
+        let timer = routes.start_timer(Some("/v1/auth/login"), &Method::POST);
         assert_eq!(
-            (routes.rows[asked.row].path.as_str(), routes.rows[asked.row].method.as_str()),
+            (routes.rows[timer.row].path.as_str(), routes.rows[timer.row].method.as_str()),
             ("/v1/auth/login", "POST")
         );
     }

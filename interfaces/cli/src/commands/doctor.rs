@@ -66,10 +66,10 @@ mod tests {
             Finding::fault("leader", "nobody leads", "start the voters"),
         ];
         let report = Report { state: State::Fault, running: true, findings };
-        let wanted = "STATE    CHECK   FOUND\nok       disk    much room\nwarning  copies  one copy\n\
+        let expected = "STATE    CHECK   FOUND\nok       disk    much room\nwarning  copies  one copy\n\
                       FAULT    leader  nobody leads\n\nCHECK   WHAT TO DO\nleader  start the voters\n\
                       copies  set up a standby";
-        assert_eq!(render(&report), wanted);
+        assert_eq!(render(&report), expected);
     }
 
     #[tokio::test]

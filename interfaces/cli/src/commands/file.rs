@@ -145,13 +145,13 @@ async fn list(link: &AdminLink, state: Option<FileState>, missing: bool, json: b
     Ok(())
 }
 
-async fn remove_unused(link: &AdminLink, wanted: RemoveUnused, json: bool) -> Result<(), Failure> {
-    let removed: RemovedFiles = post_without_timeout(link, &format!("{PATH}/remove-unused"), &wanted).await?;
+async fn remove_unused(link: &AdminLink, request: RemoveUnused, json: bool) -> Result<(), Failure> {
+    let removed: RemovedFiles = post_without_timeout(link, &format!("{PATH}/remove-unused"), &request).await?;
     if json {
         return output::json(&removed);
     }
     let (RemovedFiles { files, bytes, objects }, done) =
-        (removed, if wanted.dry_run { "would remove" } else { "removed" });
+        (removed, if request.dry_run { "would remove" } else { "removed" });
     output::line(&format!("{done} {files} unused files ({}) and {objects} orphaned objects", HumanBytes(bytes)));
     Ok(())
 }

@@ -147,7 +147,7 @@ async fn three_nodes_form_cluster_and_survive_restart() {
     for node in [NodeId(1), other] {
         assert!(third.transport.wait_linked(node, TIMEOUT).await, "{node}: {:?}", third.transport.peers());
     }
-    let told = hubbub::metrics::page::render(|page| hubbub::metrics::collect::cluster(page, &third));
+    let text = hubbub::metrics::page::render(|page| hubbub::metrics::collect::cluster(page, &third));
     for line in [
         "hubbub_cluster_members{state=\"up\"} 3",
         "hubbub_raft_leader_known 1",
@@ -156,13 +156,13 @@ async fn three_nodes_form_cluster_and_survive_restart() {
         "hubbub_peer_queued_bytes{peer=\"1\",class=\"bulk\"} 0",
         "hubbub_peer_busy_total{class=\"append\"} 0",
     ] {
-        assert!(told.lines().any(|told| told == line), "{line} in {told}");
+        assert!(text.lines().any(|text| text == line), "{line} in {text}");
     }
     for name in ["hubbub_peer_rtt_seconds", "hubbub_peer_sent_bytes_total", "hubbub_peer_received_bytes_total"] {
-        let row = told.lines().find_map(|line| line.strip_prefix(&format!("{name}{{peer=\"1\"}} ")));
-        assert!(row.is_some_and(|value| value.parse::<f64>().is_ok_and(|value| value > 0.0)), "{name} in {told}");
+        let row = text.lines().find_map(|line| line.strip_prefix(&format!("{name}{{peer=\"1\"}} ")));
+        assert!(row.is_some_and(|value| value.parse::<f64>().is_ok_and(|value| value > 0.0)), "{name} in {text}");
     }
-    assert!(!told.contains(&format!("peer=\"{}\"", own.0)), "a node has no link to itself: {told}");
+    assert!(!text.contains(&format!("peer=\"{}\"", own.0)), "a node has no link to itself: {text}");
     first.close().await;
     drop(first);
     ada.change_port();
@@ -281,22 +281,22 @@ async fn database_takeover_requires_naming_its_cluster() {
     let successor = member_of(&bob).cluster_id;
     assert_ne!(successor, founded);
     let (code, sentence) = ada.refused(&["serve"]).await;
-    let told = format!(
+    let text = format!(
         "{url} belongs to the cluster {successor}, and this is node 1 of the cluster {founded}: set `store.url` to \
          the database that the other members have; if {successor} took its place, join that one with an empty \
          --data-dir"
     );
-    assert_eq!((code, sentence), (6, told));
+    assert_eq!((code, sentence), (6, text));
     let alone = ada.same_database();
     let (data, config) = (DataDir::lock(&alone.data()).expect("free"), alone.config());
     let store = hubbub_base::store::open(&data, &config.store).await.expect("it can be read");
     let refusal =
         hubbub_operations::store_cluster::check(&*store, &config.store.url, None).await.expect_err("no member");
-    let told = format!(
+    let text = format!(
         "{url} belongs to the cluster {successor}, and this node is no member of it: add it with `hubbub join` or \
          the cluster's `cluster.secret`, or set `store.url` to a database of its own"
     );
-    assert_eq!((refusal.exit_code(), refusal.to_string()), (6, told));
+    assert_eq!((refusal.exit_code(), refusal.to_string()), (6, text));
 }
 
 fn member_of(node: &TestNode) -> Membership {

@@ -15,8 +15,8 @@ impl Sea {
     async fn move_message(&self, from: &str, seq: u64, to: &str) -> u64 {
         let ada =
             Caller::without_device(self.ada["user"]["id"].as_str().and_then(|id| id.parse().ok()).expect("an id"));
-        let wanted = MoveMessages { seqs: vec![Seq(seq)], to: to.parse().expect("an id"), confirm: true };
-        let moves = self.world.app.hub.moves().move_messages(ada, from.parse().expect("an id"), wanted).await;
+        let request = MoveMessages { seqs: vec![Seq(seq)], to: to.parse().expect("an id"), confirm: true };
+        let moves = self.world.app.hub.moves().move_messages(ada, from.parse().expect("an id"), request).await;
         moves.expect("a move").moved[0].seq.0
     }
 }

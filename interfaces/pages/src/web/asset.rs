@@ -88,10 +88,10 @@ impl Asset {
     }
 
     /// Builds the response to a request.
-    pub(crate) fn answer(&self, method: &Method, asked: &HeaderMap) -> Response {
-        let accepts = |form: &&Form| form.coding.is_some_and(|coding| accepts(asked, coding));
+    pub(crate) fn answer(&self, method: &Method, request_headers: &HeaderMap) -> Response {
+        let accepts = |form: &&Form| form.coding.is_some_and(|coding| accepts(request_headers, coding));
         let form = self.compressed.iter().find(accepts).unwrap_or(&self.plain);
-        let is_known = has_tag(asked, &form.tag);
+        let is_known = has_tag(request_headers, &form.tag);
         let is_bare = is_known || method == Method::HEAD;
         let mut response = Response::new(if is_bare { Body::empty() } else { Body::from(form.bytes.clone()) });
         if is_known {
@@ -140,8 +140,8 @@ fn listed(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &str> {
 }
 
 /// Whether `Accept-Encoding` lists `coding` with a non-zero weight.
-fn accepts(asked: &HeaderMap, coding: &str) -> bool {
-    listed(asked, header::ACCEPT_ENCODING).any(|item| {
+fn accepts(request_headers: &HeaderMap, coding: &str) -> bool {
+    listed(request_headers, header::ACCEPT_ENCODING).any(|item| {
         let (name, weight) = item.split_once(';').unwrap_or((item, ""));
         let weight = weight.trim().strip_prefix("q=").and_then(|weight| weight.parse::<f32>().ok());
         name.trim().eq_ignore_ascii_case(coding) && weight != Some(0.0)
@@ -149,7 +149,7 @@ fn accepts(asked: &HeaderMap, coding: &str) -> bool {
 }
 
 /// Whether `If-None-Match` matches. Weak ETags count, since compressing proxies weaken them.
-fn has_tag(asked: &HeaderMap, tag: &HeaderValue) -> bool {
-    listed(asked, header::IF_NONE_MATCH)
+fn has_tag(request_headers: &HeaderMap, tag: &HeaderValue) -> bool {
+    listed(request_headers, header::IF_NONE_MATCH)
         .any(|known| known == "*" || known.strip_prefix("W/").unwrap_or(known).as_bytes() == tag.as_bytes())
 }

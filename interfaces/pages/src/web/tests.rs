@@ -27,7 +27,7 @@ async fn routes(client: Client) -> Router {
 }
 
 /// The status, the header `wanted` and the body of a response.
-async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], wanted: &str) -> (u16, String, String) {
+async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], expected: &str) -> (u16, String, String) {
     let (method, path) = line.split_once(' ').expect("a method and a path");
     let mut request = Request::builder().method(method).uri(path).extension(OverHttps(true));
     for (name, value) in headers {
@@ -41,7 +41,7 @@ async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], wanted: &str
     let policy = response.headers()[header::CONTENT_SECURITY_POLICY].to_str().expect("a text");
     assert!(policy.contains("frame-ancestors 'none'") && !policy.contains("unsafe"), "{line}: {policy}");
     let status = response.status().as_u16();
-    let header = response.headers().get(wanted).map(|value| value.to_str().expect("a text").to_owned());
+    let header = response.headers().get(expected).map(|value| value.to_str().expect("a text").to_owned());
     let body = to_bytes(response.into_body(), 1 << 20).await.expect("a body");
     (status, header.unwrap_or_default(), String::from_utf8_lossy(&body).into_owned())
 }

@@ -111,10 +111,10 @@ fn line(report: &BackupReport) -> Bytes {
 async fn create_backup(
     State(app): State<App>,
     operator: Operator,
-    ApiJson(wanted): ApiJson<CreateBackup>,
+    ApiJson(request): ApiJson<CreateBackup>,
 ) -> ApiResult<Response> {
     require_socket(operator)?;
-    let passphrase = wanted.passphrase.as_deref().and_then(Passphrase::new);
+    let passphrase = request.passphrase.as_deref().and_then(Passphrase::new);
     let (reports, answer) = mpsc::channel(1);
     tokio::spawn(async move {
         let report_progress = async {

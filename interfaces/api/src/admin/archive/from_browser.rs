@@ -115,10 +115,10 @@ async fn append_to_import_upload(
 async fn read_import_upload(
     State(app): State<App>,
     _: Operator,
-    MaybeJson(wanted): MaybeJson<ReadImport>,
+    MaybeJson(request): MaybeJson<ReadImport>,
 ) -> ApiResult<Json<ImportUpload>> {
-    if let Some(name) = &wanted.community {
+    if let Some(name) = &request.community {
         community::check(app.store(), name).await?;
     }
-    Ok(Json(app.uploaded_export.read(wanted, app.hub.clone(), app.files.for_archives(), app.importing.clone())?))
+    Ok(Json(app.uploaded_export.read(request, app.hub.clone(), app.files.for_archives(), app.importing.clone())?))
 }

@@ -146,15 +146,15 @@ async fn only_audio_becomes_a_voice_message() {
     let voice = json!({"duration_ms": 1_200, "waveform": [0, 128, 255]});
     let ogg = [&b"OggS"[..], &[0; 60]].concat();
     for (bytes, shown) in [(&ogg[..], &voice), (b"plain words", &Null)] {
-        let wanted = json!({"name": "voice", "type": "image/png", "size": bytes.len(), "voice": voice});
-        let slot = lab.done(&lab.bob, "POST /v1/files", wanted).await;
+        let expected = json!({"name": "voice", "type": "image/png", "size": bytes.len(), "voice": voice});
+        let slot = lab.done(&lab.bob, "POST /v1/files", expected).await;
         lab.put(&slot, bytes).await;
         let file = lab.complete(&lab.bob, &slot).await;
         assert_eq!(lab.send_file(&lab.bob, file.text("id")).await.body["files"][0]["voice"], *shown);
     }
     for voice in [json!({"duration_ms": 1_200_001}), json!({"duration_ms": 1, "waveform": vec![1; 65]})] {
-        let wanted = json!({"name": "voice", "size": 1, "voice": voice});
-        assert_eq!(lab.code(&lab.bob, "POST /v1/files", wanted).await, "bad_request");
+        let expected = json!({"name": "voice", "size": 1, "voice": voice});
+        assert_eq!(lab.code(&lab.bob, "POST /v1/files", expected).await, "bad_request");
     }
 }
 

@@ -17,8 +17,8 @@ async fn forum(lab: &Lab, name: &str, tags: &[&str]) -> String {
 
 /// A post by bob with two replies, of which the second is its answer.
 async fn answered_post(lab: &Lab, forum: &str) -> String {
-    let wanted = json!({"title": "Crash", "text": "Any idea?", "tags": ["bug", "old"]});
-    let post = lab.ask(&lab.bob, &format!("POST /v1/rooms/{forum}/posts"), wanted).await.text("room").to_owned();
+    let body = json!({"title": "Crash", "text": "Any idea?", "tags": ["bug", "old"]});
+    let post = lab.ask(&lab.bob, &format!("POST /v1/rooms/{forum}/posts"), body).await.text("room").to_owned();
     lab.say_in(&lab.bob, &post, "Anyone?").await;
     lab.message(&lab.ada, &post, json!({"text": "Upgrade", "reply_to": 1})).await;
     lab.done(&lab.ada, &format!("PATCH /v1/rooms/{post}"), json!({"answer": 2, "locked": true})).await;

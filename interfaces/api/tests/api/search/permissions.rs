@@ -135,8 +135,8 @@ impl Town {
 
         let items = found["items"].as_array().expect("items");
         let texts: BTreeSet<&str> = items.iter().filter_map(|hit| hit["text"].as_str()).collect();
-        let wanted: BTreeSet<&str> = readable.texts.keys().map(String::as_str).collect();
-        assert_eq!(texts, wanted, "{context}");
+        let expected: BTreeSet<&str> = readable.texts.keys().map(String::as_str).collect();
+        assert_eq!(texts, expected, "{context}");
         assert!(items.iter().all(|hit| hit["highlights"] == json!([[0, 6]])), "{context}");
         assert_eq!((items.len(), &found["total"]), (texts.len(), &json!(texts.len())), "{context}");
 

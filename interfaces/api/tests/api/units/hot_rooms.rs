@@ -20,22 +20,22 @@ fn report(seconds: u64, rooms: Vec<Counted>) -> HotReport {
 
 #[test]
 fn room_costs_are_summed_across_nodes() {
-    let told = [
+    let reports = [
         (NodeId(1), report(10, vec![counted(7, 1_000, 50), counted(8, 900, 200)])),
         (NodeId(2), report(20, vec![counted(7, 1_000, 50)])),
     ];
-    let (total, rooms) = combine(HotBy::Deliveries, &told);
+    let (total, rooms) = combine(HotBy::Deliveries, &reports);
     assert_eq!(total.deliveries_per_s, 240.0);
-    let order: Vec<_> = rooms.iter().map(|(room, told)| (room.raw(), told.rates.deliveries_per_s)).collect();
+    let order: Vec<_> = rooms.iter().map(|(room, sum)| (room.raw(), sum.rates.deliveries_per_s)).collect();
     assert_eq!(order, [(7, 150.0), (8, 90.0)]);
     assert_eq!(rooms[0].1.nodes, [NodeId(1), NodeId(2)]);
-    let (_, rooms) = combine(HotBy::Cpu, &told);
-    let order: Vec<_> = rooms.iter().map(|(room, told)| (room.raw(), told.rates.cpu_ms_per_s)).collect();
+    let (_, rooms) = combine(HotBy::Cpu, &reports);
+    let order: Vec<_> = rooms.iter().map(|(room, sum)| (room.raw(), sum.rates.cpu_ms_per_s)).collect();
     assert_eq!(order, [(8, 20.0), (7, 7.5)]);
 }
 
 #[test]
 fn zero_period_counts_as_one_second() {
-    let told = [(NodeId(1), HotReport { period: Duration::ZERO, ..report(0, vec![counted(7, 10, 1)]) })];
-    assert_eq!(combine(HotBy::Bytes, &told).0.bytes_per_s, 1_000.0);
+    let reports = [(NodeId(1), HotReport { period: Duration::ZERO, ..report(0, vec![counted(7, 10, 1)]) })];
+    assert_eq!(combine(HotBy::Bytes, &reports).0.bytes_per_s, 1_000.0);
 }

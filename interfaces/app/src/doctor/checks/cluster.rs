@@ -176,7 +176,7 @@ fn members(cluster: &ClusterFacts) -> Finding {
     if away.is_empty() {
         return Finding::ok("members", "no other member is down");
     }
-    let tell = |member: &MemberFacts| {
+    let describe = |member: &MemberFacts| {
         let standing = if member.state == MemberState::Down { "down" } else { "joining" };
         format!("{} is {standing}", name(member))
     };
@@ -187,7 +187,7 @@ fn members(cluster: &ClusterFacts) -> Finding {
         (false, _) => "start them, or remove those that will not come back with `hubbub node remove N`",
         (true, true) => "start them; use `hubbub node remove N` only for those that were up and will not come back",
     };
-    Finding::warning("members", named(away, tell), remedy)
+    Finding::warning("members", named(away, describe), remedy)
 }
 
 fn links(cluster: &ClusterFacts) -> Finding {
@@ -206,11 +206,11 @@ fn links(cluster: &ClusterFacts) -> Finding {
         return Finding::ok("links", format!("all other members are linked ({})", present.len()));
     }
     let alone = without.len() == present.len();
-    let tell = |member: &MemberFacts| {
+    let describe = |member: &MemberFacts| {
         let fault = member.fault.as_deref().unwrap_or("no connection attempted yet");
         format!("{}: {fault}", name(member))
     };
-    let found = format!("no link to {} of {} members: {}", without.len(), present.len(), named(without, tell));
+    let found = format!("no link to {} of {} members: {}", without.len(), present.len(), named(without, describe));
     let remedy =
         "allow UDP traffic to `cluster.listen` on both nodes, and check that they advertise reachable addresses";
     if alone { Finding::fault("links", found, remedy) } else { Finding::warning("links", found, remedy) }
@@ -222,10 +222,10 @@ fn addresses(cluster: &ClusterFacts) -> Finding {
     if misplaced.is_empty() {
         return Finding::ok("addresses", "the members advertise usable addresses");
     }
-    let tell = |member: &MemberFacts| format!("{} advertises {}", name(member), member.address);
+    let describe = |member: &MemberFacts| format!("{} advertises {}", name(member), member.address);
     Finding::warning(
         "addresses",
-        format!("other machines cannot reach a loopback address: {}", named(misplaced, tell)),
+        format!("other machines cannot reach a loopback address: {}", named(misplaced, describe)),
         "on that node, set `cluster.advertise` to an address the others can reach, such as chat-1.internal:7400, \
          remove `cluster.listen` if it is also a loopback address, and restart the node",
     )

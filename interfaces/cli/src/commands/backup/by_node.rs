@@ -13,8 +13,8 @@ const REPORT_BYTES_MAX: usize = 64 * 1024;
 
 /// Returns once the backup is complete and `backup.command` has run.
 pub(super) async fn create(link: &AdminLink, passphrase: Option<&Passphrase>) -> Result<CreatedBackup, Failure> {
-    let wanted = CreateBackup { passphrase: passphrase.map(|passphrase| passphrase.expose().to_owned()) };
-    let body = serde_json::to_vec(&wanted).map_err(|error| Failure::Failed(error.to_string()))?;
+    let request = CreateBackup { passphrase: passphrase.map(|passphrase| passphrase.expose().to_owned()) };
+    let body = serde_json::to_vec(&request).map_err(|error| Failure::Failed(error.to_string()))?;
     let reports = link.stream(Method::POST, "/v1/admin/backups/create", Body::from(body)).await?;
     let mut bar = Bar::counting("rows");
     let last = follow(reports, &mut bar).await;

@@ -137,11 +137,11 @@ mod tests {
         let rooms = [room(1, "Lab", "general"), room(2, "Sea", "general"), room(3, "Sea", "general")];
         let refused = choose(&rooms, "#general").expect_err("three");
         assert_eq!(refused.exit_code(), 2);
-        let wanted = format!(
+        let expected = format!(
             "several rooms are called `#general`: use `Lab/general` or `{}` (Sea/general) or `{}` (Sea/general)",
             RoomId::from_raw(2),
             RoomId::from_raw(3)
         );
-        assert_eq!(refused.to_string(), wanted);
+        assert_eq!(refused.to_string(), expected);
     }
 }

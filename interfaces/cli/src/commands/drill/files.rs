@@ -51,8 +51,8 @@ async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
     let (token, room) = (&run.drill.owner.token, run.drill.rooms[0]);
     // Files with the same content would share it in the storage.
     let content = format!("hubbub drill {}\n", Uuid::new_v4()).repeat(20);
-    let wanted = json!({"name": "drill.txt", "size": content.len(), "type": "text/plain", "room": room});
-    let slot = node.post(token, "/v1/files", &wanted).await?;
+    let body = json!({"name": "drill.txt", "size": content.len(), "type": "text/plain", "room": room});
+    let slot = node.post(token, "/v1/files", &body).await?;
     let Slot { id, upload } = serde_json::from_value(slot).map_err(CallError::broken)?;
     with_retries(|| async {
         let mut request = signed(node, upload.method.parse().map_err(CallError::broken)?, &upload.url)?;

@@ -35,13 +35,13 @@ pub(super) async fn until_removed(run: &Run<'_>, expects_outages: bool) {
 async fn probe(run: &Run<'_>, node: &Endpoint, expects_outages: bool) {
     let mut down_since = None;
     loop {
-        let asked = Instant::now();
+        let probed_at = Instant::now();
         let outcome =
             send(node.request(Method::GET, "/readyz?exclude=store").timeout(CONNECT_TIMEOUT)).await.map(drop);
         node.up.store(outcome.is_ok(), Ordering::Relaxed);
         match (outcome, down_since) {
             (Err(error), None) => {
-                down_since = Some(asked);
+                down_since = Some(probed_at);
                 let found = format!("{node} has stopped serving: {error}");
                 run.progress(&found);
                 if !expects_outages {

@@ -64,8 +64,8 @@ impl ReplayNode for ReplayLink {
     }
 
     async fn sign_in(&self, author: UserId, device: &str) -> Result<SignedIn, ReplayError> {
-        let wanted = CreateToken { device: Some(device.to_owned()), ..CreateToken::default() };
-        self.link.post(&format!("/v1/admin/users/{author}/token"), &wanted).await.map_err(passed_through)
+        let request = CreateToken { device: Some(device.to_owned()), ..CreateToken::default() };
+        self.link.post(&format!("/v1/admin/users/{author}/token"), &request).await.map_err(passed_through)
     }
 }
 

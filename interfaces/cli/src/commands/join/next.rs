@@ -219,13 +219,13 @@ mod tests {
     fn remote_join_command_has_store_token_and_seed() {
         let config = config("postgres://ada:s3cret@db.internal:5432/chat?sslmode=verify-full");
         let text = next(&config, usual(), "chat-1.internal:7400");
-        let wanted = [
+        let expected = [
             "hubbub serve --listen 0.0.0.0:8080",
             "export HUBBUB__STORE__URL='postgres://ada:PASSWORD@db.internal:5432/chat?sslmode=verify-full'",
             "hubbub join --seed chat-1.internal:7400 --token hub1.abc",
             "hubbub serve --listen 0.0.0.0:8080",
         ];
-        assert_eq!(commands(&text), wanted);
+        assert_eq!(commands(&text), expected);
         assert!(!text.contains("s3cret") && text.contains("Replace PASSWORD"), "{text}");
     }
 
@@ -242,7 +242,7 @@ mod tests {
         let paths = NodePaths { data_dir: Path::new("/srv/my chat"), file: Some(Path::new("hubbub.toml")) };
         let text = NewCluster { paths, config: &config, address: "127.0.0.1:7400", token: "hub1.abc" }
             .next(|address| address.port() != 8083);
-        let wanted = [
+        let expected = [
             "hubbub --data-dir '/srv/my chat' --config hubbub.toml serve",
             "export HUBBUB__STORE__URL='postgres://ada@127.0.0.1/chat'",
             "hubbub --data-dir '/srv/my chat-2' join --seed 127.0.0.1:7400 --token hub1.abc --advertise 127.0.0.1:7401",
@@ -251,7 +251,7 @@ mod tests {
             "hubbub --data-dir '/srv/my chat-3' join --seed 127.0.0.1:7400 --token hub1.abc --advertise 127.0.0.1:7402",
             "hubbub --data-dir '/srv/my chat-3' serve --listen 127.0.0.1:8085 --admin-listen 127.0.0.1:8086",
         ];
-        assert_eq!(commands(&text), wanted);
+        assert_eq!(commands(&text), expected);
         assert!(text.contains("HUBBUB__CLUSTER__ADVERTISE=HOST:7400"), "{text}");
     }
 

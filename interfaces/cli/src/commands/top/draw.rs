@@ -155,7 +155,7 @@ mod tests {
         let mut view = view();
         view.marked = 1;
         let (lines, terminal) = drawn(&view, 112, 16);
-        let wanted = [
+        let expected = [
             "cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s",
             "node 2: does not answer",
             "node 3: cut off",
@@ -173,7 +173,7 @@ mod tests {
             "",
             "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh · every 2s",
         ];
-        assert_eq!(lines, wanted);
+        assert_eq!(lines, expected);
         let styled = |x: u16, y: u16| terminal.backend().buffer()[(x, y)].style();
         assert_eq!(styled(3, 7).fg, Some(Color::Red), "a node that is down");
         assert_ne!(styled(3, 5).fg, Some(Color::Red));

@@ -247,8 +247,8 @@ pub(super) mod tests {
     #[test]
     fn rate_uses_counter_delta_and_node_clock() {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
-        let wanted = Rates { events_per_s: 250.0, deliveries_per_s: 80_000.0, cpu_ms_per_s: 800.0 };
-        assert_eq!((picture.nodes[0].rates, picture.rates), (Some(wanted), Some(wanted)));
+        let expected = Rates { events_per_s: 250.0, deliveries_per_s: 80_000.0, cpu_ms_per_s: 800.0 };
+        assert_eq!((picture.nodes[0].rates, picture.rates), (Some(expected), Some(expected)));
         assert_eq!(picture.nodes.iter().map(|node| node.node.0).collect::<Vec<_>>(), [1, 2, 3]);
         let said: Vec<_> = picture.nodes.iter().map(|node| node.trouble.as_deref()).collect();
         assert_eq!(said, [None, Some("does not answer"), Some("cut off")]);

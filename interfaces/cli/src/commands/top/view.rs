@@ -108,7 +108,7 @@ mod tests {
     #[test]
     fn selection_stays_within_room_list() {
         let mut view = view();
-        for (code, wanted) in [
+        for (code, expected) in [
             (KeyCode::Up, 0),
             (KeyCode::Down, 1),
             (KeyCode::PageDown, 2),
@@ -116,7 +116,7 @@ mod tests {
             (KeyCode::Home, 0),
             (KeyCode::End, 2),
         ] {
-            assert_eq!((press(&mut view, code), view.marked), (Step::Draw, wanted), "{code:?}");
+            assert_eq!((press(&mut view, code), view.marked), (Step::Draw, expected), "{code:?}");
         }
         let mut fewer = sample(0, 0, 0);
         fewer.hot.rooms.truncate(1);

@@ -159,8 +159,8 @@ mod tests {
     #[test]
     fn numbers_are_human_readable() {
         let numbers = [0.0, 0.04, 2.5, 99.6, 9_999.0, 12_345.0, 82_000.0, 12_345_678.0, 2e10];
-        let wanted = ["0", "0.0", "2.5", "100", "9999", "12.3k", "82.0k", "12.3M", "20.0G"];
-        assert_eq!(numbers.map(number), wanted);
+        let expected = ["0", "0.0", "2.5", "100", "9999", "12.3k", "82.0k", "12.3M", "20.0G"];
+        assert_eq!(numbers.map(number), expected);
         assert_eq!([0.0, 800.0, 15_000_000.0].map(size), ["0 B", "800 B", "14.3 MiB"]);
         assert_eq!([0.0, 5.0, 1_500.0].map(cores), ["0 %", "0.5 %", "150 %"]);
         assert_eq!(truncate("a name that is far too long to be shown"), "a name that is far too …");
@@ -171,7 +171,7 @@ mod tests {
     fn picture_renders_as_plain_text() {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
         let page = page(&picture);
-        let wanted = "\
+        let expected = "\
 cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s
 node 2: does not answer
 node 3: cut off
@@ -186,6 +186,6 @@ ROOM           NAME     OWNER  CPU    DELIV/s  BYTES/s   EVENTS/s  SHARE
 0000000000001  general  1      50 %   80.0k    14.3 MiB  2.5       50 %
 0000000000002  so what  1      12 %   19.2k    3.4 MiB   2.5       ~12 %
 0000000000003           1      0.0 %  6.4      1.2 KiB   2.5       0 %";
-        assert_eq!(page, wanted);
+        assert_eq!(page, expected);
     }
 }

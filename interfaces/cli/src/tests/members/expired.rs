@@ -48,8 +48,8 @@ async fn expired_node_must_rejoin_and_keeps_its_number() {
     bob.join(&token, &ada, "ignored").await.expect("the suggested remedy works");
     let second = bob.serve().await;
     assert_eq!((second.membership.node, second.membership.name.as_str()), (number, "bob"));
-    let uses = first.join_service.tokens().await.expect("it leads").into_iter().find(|told| told.id == token.id());
-    assert_eq!(uses.map(|told| told.uses_left), Some(1), "it was let in once");
+    let uses = first.join_service.tokens().await.expect("it leads").into_iter().find(|text| text.id == token.id());
+    assert_eq!(uses.map(|text| text.uses_left), Some(1), "it was let in once");
     for member in [first, second] {
         member.close().await;
     }
