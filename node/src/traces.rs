@@ -113,9 +113,9 @@ impl trace::SpanExporter for Reporting {
         let exported = self.exporter.export(batch).await;
         // Without the error's text, which may quote an endpoint with a key in it.
         match (self.is_failing.swap(exported.is_err(), Ordering::Relaxed), exported.is_err()) {
-            (false, true) => tracing::warn!(
-                "spans are dropped because the export fails: start the collector, or correct OTEL_EXPORTER_OTLP_ENDPOINT"
-            ),
+            (false, true) => {
+                tracing::warn!("spans are dropped: start the collector, or correct OTEL_EXPORTER_OTLP_ENDPOINT")
+            }
             (true, false) => tracing::info!("span export has recovered"),
             _ => {}
         }

@@ -1,8 +1,8 @@
 //! Answers requests while a node starts.
 //!
-//! The listeners accept connections from the first moment. A request that arrives while the store is opened, or while a member
-//! waits for its cluster, is held for up to [`HOLD_TIMEOUT`]; after that it is refused with the reason for the wait. Operators can
-//! see the cluster and the doctor's findings meanwhile.
+//! The listeners accept connections from the first moment. A request that arrives while the store is opened, or while a
+//! member waits for its cluster, is held for up to [`HOLD_TIMEOUT`]; after that it is refused with the reason for the
+//! wait. Operators can see the cluster and the doctor's findings meanwhile.
 
 use std::{sync::Arc, time::Duration};
 

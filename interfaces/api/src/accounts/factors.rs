@@ -49,7 +49,7 @@ async fn added(app: &App, user: UserId, recovery_codes: Vec<rest::Secret>) -> Js
     };
     // The factor is already enabled, so the recovery codes must be returned even if this fails.
     if let Err(refusal) = enforcing.await {
-        tracing::warn!(user.id = %user, %refusal, "cache invalidation failed: the new second factor applies once caches expire");
+        tracing::warn!(user.id = %user, %refusal, "new second factor is not enforced until caches expire");
     }
     Json(rest::RecoveryCodes { recovery_codes })
 }

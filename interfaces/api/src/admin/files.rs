@@ -60,12 +60,12 @@ struct FilesQuery {
 async fn all_files(
     State(app): State<App>,
     _: Operator,
-    ApiQuery(wanted): ApiQuery<FilesQuery>,
+    ApiQuery(params): ApiQuery<FilesQuery>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::File>>> {
-    let filter = FileFilter { owner: wanted.by, state: wanted.state, ..FileFilter::default() };
+    let filter = FileFilter { owner: params.by, state: params.state, ..FileFilter::default() };
     let mut page = page_of_files(&app, &filter, &query).await?;
-    if wanted.missing == Some(true) {
+    if params.missing == Some(true) {
         let missing = try_join_all(page.items.iter().map(|file| app.files.is_missing(file.id))).await?;
         page.items = page.items.into_iter().zip(missing).filter_map(|(file, is)| is.then_some(file)).collect();
     }

@@ -61,11 +61,11 @@ async fn create_emoji(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
-    ApiJson(mut wanted): ApiJson<rest::CreateEmoji>,
+    ApiJson(mut request): ApiJson<rest::CreateEmoji>,
 ) -> ApiResult<(StatusCode, Json<rest::CustomEmoji>)> {
-    wanted.image.take_if(|id| id.is_empty());
-    app.files.reference(caller.user, "image", &mut wanted.image, id.raw()).await?;
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, wanted).await?)))
+    request.image.take_if(|id| id.is_empty());
+    app.files.reference(caller.user, "image", &mut request.image, id.raw()).await?;
+    Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, request).await?)))
 }
 
 /// Deletes an emoji.

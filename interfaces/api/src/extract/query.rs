@@ -36,14 +36,14 @@ pub fn decode<T: DeserializeOwned>(query: &str) -> Result<T, Refusal> {
             return Refusal::new(ErrorCode::BadRequest, message);
         }
         // The number and boolean parsers say what is wrong, but not what is expected.
-        let wanted = if message.contains("`true` or `false`") {
+        let explanation = if message.contains("`true` or `false`") {
             format!("`{path}` must be true or false")
         } else if ["digit", "integer", "number"].iter().any(|word| message.contains(word)) {
             format!("`{path}` must be a whole number from 0")
         } else {
             message
         };
-        Refusal::field(path, wanted)
+        Refusal::field(path, explanation)
     })
 }
 

@@ -78,7 +78,7 @@ async fn unread_message_is_pushed_once_per_notification_level() {
     let direct = id(&lab.done(&lab.ada, "POST /v1/dms", json!({"users": [id_of(&lab.bob)]})).await);
     let thread = lab.thread(&lab.bob, "tides").await;
     let level = format!("PUT {}", lab.room("/notification-level"));
-    for (wanted, room, text, expected) in [
+    for (chosen, room, text, expected) in [
         ("mentions", &lab.general, json!("hi"), 0),
         ("mentions", &lab.general, mention.clone(), 1),
         ("mentions", &lab.general, json!("@everyone"), 1),
@@ -88,14 +88,14 @@ async fn unread_message_is_pushed_once_per_notification_level() {
         ("none", &lab.general, mention.clone(), 0),
         ("none", &thread, json!("hi"), 0),
     ] {
-        lab.done(&lab.bob, &level, json!({"level": wanted})).await;
+        lab.done(&lab.bob, &level, json!({"level": chosen})).await;
         for _ in 0..2 {
             lab.message(&lab.ada, room, text.clone()).await;
         }
         assert_eq!(
             [pushed(&lab, &service, 4).await, pushed(&lab, &service, 1).await, pushed(&lab, &service, 40).await],
             [0, expected, 0],
-            "{wanted} {text}"
+            "{chosen} {text}"
         );
     }
 }

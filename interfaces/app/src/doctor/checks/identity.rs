@@ -21,7 +21,7 @@ const CERTIFICATE_FAULT: Duration = Duration::from_hours(24);
 const LATE_PART: u32 = 4;
 
 /// The remedy for a node whose certificate has expired.
-const EXPIRED_REMEDY: &str = "check this machine's clock; if it is correct, start the node: one that may vote renews its \
+const EXPIRED: &str = "check this machine's clock; if it is correct, start the node: one that may vote renews its \
                      own certificate, and any other must first run `hubbub join` with a new token and the same \
                      --data-dir";
 
@@ -49,7 +49,7 @@ fn certificate(found: Option<ValidityFacts>, now: Timestamp) -> Finding {
     }
     if now >= end {
         let found = format!("this node's certificate expired {} ago", about(between(end, now)));
-        return Finding::fault("certificate", found, EXPIRED_REMEDY);
+        return Finding::fault("certificate", found, EXPIRED);
     }
     let left = between(now, end);
     let found = format!("this node's certificate is valid for another {}", about(left));
