@@ -122,10 +122,10 @@ async fn post(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
     headers: HeaderMap,
-    ApiJson(wanted): ApiJson<rest::PostMessage>,
+    ApiJson(request): ApiJson<rest::PostMessage>,
 ) -> ApiResult<(StatusCode, Json<Message>)> {
     let (key, retry) = key_of(&headers, app.clock.now())?;
-    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = wanted;
+    let rest::PostMessage { text, reply_to, files, poll, also_to_room } = request;
     let extras = PostExtras { poll, also_to_room, ..PostExtras::default() }.if_any();
     let post = NewPost { key, text, reply_to, files, retry, extras };
     let (message, was_there) = app.hub.rooms().post_and_show(caller, room, post).await?;
@@ -164,9 +164,9 @@ async fn edit(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    ApiJson(wanted): ApiJson<rest::EditMessage>,
+    ApiJson(request): ApiJson<rest::EditMessage>,
 ) -> ApiResult<Json<Message>> {
-    Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), wanted.text).await?))
+    Ok(Json(app.hub.rooms().edit_and_show(caller, room, Seq(seq), request.text).await?))
 }
 
 /// Deletes a message: the caller's own, or anyone's if the caller has permission.
@@ -342,39 +342,10 @@ async fn thread(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
-    MaybeJson(wanted): MaybeJson<rest::CreateThread>,
+    MaybeJson(request): MaybeJson<rest::CreateThread>,
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
-    let title = wanted.title.map(|text| hubbub_protocol::names::checked("title", text)).transpose()?;
+    let title = request.title.map(|text| hubbub_protocol::names::checked("title", text)).transpose()?;
     let thread = app.hub.rooms().thread(caller, room, Seq(seq), title).await?;
     let status = if thread.created { StatusCode::CREATED } else { StatusCode::OK };
     Ok((status, Json(thread)))
-}
-
-#[cfg(test)]
-mod tests {
-    use axum::http::StatusCode;
-    use serde_json::json;
-
-    use crate::testing::World;
-
-    /// Regression test: the message used to be read back for the response. If that read failed, the sender was told
-    /// to retry, which duplicated the message.
-    #[tokio::test]
-    async fn a_message_that_was_stored_is_answered_though_the_store_cannot_be_read() {
-        let world = World::new().await;
-        let ada = world.register("ada").await;
-        let community = world.request("POST", "/v1/communities").by(&ada).json(&json!({"name": "Sea"})).await;
-        let path = format!("/v1/communities/{}/rooms", community.text("id"));
-        let rooms = world.request("GET", &path).by(&ada).send().await.body;
-        let path = format!("/v1/rooms/{}/messages", rooms["items"][0]["id"].as_str().expect("a room"));
-        let say = async |text: &str| world.request("POST", &path).by(&ada).json(&json!({"text": text})).await;
-        assert_eq!(say("before").await.status, StatusCode::CREATED);
-        world.store.faults().fail_reads(true);
-        let answer = say("hi @everyone").await;
-        world.store.faults().fail_reads(false);
-        assert_eq!(answer.status, StatusCode::CREATED, "{:?}", answer.body);
-        let history = world.request("GET", &path).by(&ada).send().await.body;
-        assert_eq!(history["messages"].as_array().expect("a list").len(), 2);
-        assert_eq!(history["messages"][1], answer.body, "it is answered as it stands");
-    }
 }

@@ -5,7 +5,7 @@
 
 use std::{panic, process, thread};
 
-/// How sqlx begins the names of those threads.
+/// The prefix of sqlx's thread names.
 const SQLITE_THREAD: &str = "sqlx-sqlite-worker";
 
 /// From now on such a panic aborts after its message, as any other failed allocation does.
@@ -29,7 +29,7 @@ mod tests {
     const PANICKING: &str = "HUBBUB_TEST_PANICKING_THREAD";
 
     #[test]
-    fn only_a_panic_of_a_sqlite_connection_ends_the_process() {
+    fn only_sqlite_thread_panic_aborts_process() {
         if let Ok(name) = env::var(PANICKING) {
             abort_if_sqlite_panics();
             let thread = thread::Builder::new().name(name).spawn(|| panic!("out of memory")).expect("a thread");
@@ -39,7 +39,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder for a core dump");
         let exit_code = |thread: &str| {
             let mut child = Command::new(env::current_exe().expect("the test's binary"));
-            child.arg("only_a_panic_of_a_sqlite_connection").env(PANICKING, thread).current_dir(&folder);
+            child.arg("only_sqlite_thread_panic_aborts_process").env(PANICKING, thread).current_dir(&folder);
             child.output().expect("it starts").status.code()
         };
         assert_eq!(exit_code("tokio-rt-worker"), Some(0));

@@ -1,4 +1,4 @@
-//! What the web is shown of rooms, and what it is not.
+//! Visibility and content of published rooms.
 
 mod answers;
 mod moved;
@@ -26,7 +26,7 @@ struct Sea {
     room: String,
 }
 
-/// What a browser is answered.
+/// An HTTP response.
 struct Shown {
     status: u16,
     headers: axum::http::HeaderMap,
@@ -43,8 +43,8 @@ impl Sea {
     async fn new() -> Self {
         let world = World::new().await;
         let ada = world.register("ada").await;
-        let wanted = json!({"name": "Sea & Sky", "public": true});
-        let community = world.request("POST", "/v1/communities").by(&ada).json(&wanted).await.text("id").to_owned();
+        let body = json!({"name": "Sea & Sky", "public": true});
+        let community = world.request("POST", "/v1/communities").by(&ada).json(&body).await.text("id").to_owned();
         let rooms = world.request("GET", &format!("/v1/communities/{community}/rooms")).by(&ada).send().await;
         let room = rooms.body["items"][0]["id"].as_str().expect("a room").to_owned();
         let routes = around(&world.app, Router::new().fallback(async || StatusCode::IM_A_TEAPOT));
@@ -70,14 +70,14 @@ impl Sea {
         Shown { status, headers: head.headers, text }
     }
 
-    /// The page at an address, wherever it has moved to.
+    /// Fetches a page, following redirects.
     async fn page(&self, path: &str) -> Shown {
         let shown = self.get(path).await;
         if shown.status == 301 { self.get(shown.header("location")).await } else { shown }
     }
 
     async fn front(&self) -> Shown {
-        // What is new may wait for a moment.
+        // New messages may appear after a short delay.
         self.world.clock.advance(Duration::from_millis(300));
         self.page(&self.path()).await
     }
@@ -97,9 +97,9 @@ impl Sea {
     }
 
     /// Starts a thread with one reply, and gives its id.
-    async fn thread(&self, seq: u64, wanted: &Value) -> String {
+    async fn thread(&self, seq: u64, request: &Value) -> String {
         let path = format!("/v1/rooms/{}/messages/{seq}/thread", self.room);
-        let thread = self.world.request("POST", &path).by(&self.ada).json(wanted).await.text("room").to_owned();
+        let thread = self.world.request("POST", &path).by(&self.ada).json(request).await.text("room").to_owned();
         self.say(&self.ada, &thread, "a reply").await;
         thread
     }
@@ -132,7 +132,7 @@ impl Sea {
 }
 
 #[tokio::test]
-async fn a_published_room_is_read_without_an_account() {
+async fn published_room_is_read_without_an_account() {
     let sea = Sea::new().await;
     let seq = sea.say(&sea.ada, &sea.room, "High water at **14:20**. <script>alert(1)</script>").await;
     let started = format!("/v1/rooms/{}/messages/{seq}/thread", sea.room);
@@ -178,7 +178,7 @@ async fn a_published_room_is_read_without_an_account() {
 }
 
 #[tokio::test]
-async fn a_room_is_found_by_its_names_alone() {
+async fn room_is_found_by_name_without_id() {
     let sea = Sea::new().await;
     let address = sea.get(&sea.path()).await.header("location").to_owned();
     for typed in ["/c/sea-sky/general", "/c/Sea-Sky/General/", &format!("/c/{}/general", sea.community)] {
@@ -190,9 +190,9 @@ async fn a_room_is_found_by_its_names_alone() {
     for nowhere in ["/c/sea-sky/attic", &format!("{address}/nonsense"), &format!("{address}/2027-02-31")] {
         assert_eq!(sea.get(nowhere).await.status, 404, "{nowhere}");
     }
-    // There is another one of that name: nobody knows which is meant.
-    let wanted = json!({"name": "Sea, Sky", "public": true});
-    let other = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&wanted).await;
+    // A second community with the same name makes it ambiguous.
+    let body = json!({"name": "Sea, Sky", "public": true});
+    let other = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&body).await;
     let rooms = format!("/v1/communities/{}/rooms", other.text("id"));
     let rooms = sea.world.request("GET", &rooms).by(&sea.ada).send().await;
     let room = format!("/v1/rooms/{}", rooms.body["items"][0]["id"].as_str().expect("a room"));
@@ -200,11 +200,11 @@ async fn a_room_is_found_by_its_names_alone() {
     assert_eq!(published.status, StatusCode::OK);
     assert_eq!(sea.get("/c/sea-sky/general").await.status, 404);
     sea.change(&json!({"published": false})).await;
-    assert_eq!(sea.get("/c/sea-sky/general").await.status, 301, "what is not published has no name here");
+    assert_eq!(sea.get("/c/sea-sky/general").await.status, 301, "unpublished names are not shown");
 }
 
 #[tokio::test]
-async fn what_is_not_open_to_everybody_is_answered_as_if_it_were_not_there() {
+async fn unpublished_content_is_not_found() {
     let sea = Sea::new().await;
     let seq = sea.say(&sea.ada, &sea.room, "Only for the harbour").await;
     let paths = [
@@ -250,7 +250,7 @@ async fn what_is_not_open_to_everybody_is_answered_as_if_it_were_not_there() {
 }
 
 #[tokio::test]
-async fn what_is_deleted_edited_or_renamed_is_gone_at_once() {
+async fn deletes_edits_and_renames_apply_immediately() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     let first = sea.say(&bob, &sea.room, "I said a secret").await;
@@ -290,7 +290,7 @@ async fn what_is_deleted_edited_or_renamed_is_gone_at_once() {
 }
 
 #[tokio::test]
-async fn only_the_owner_publishes_and_only_what_all_members_see() {
+async fn publishing_needs_owner_and_room_open_to_all_members() {
     let sea = Sea::new().await;
     let bob = sea.member("bob").await;
     let publish = json!({"published": true});
@@ -298,8 +298,8 @@ async fn only_the_owner_publishes_and_only_what_all_members_see() {
     assert_eq!(sea.world.request("PATCH", &path).by(&bob).json(&publish).await.status, StatusCode::FORBIDDEN);
     let refused = sea.change(&json!({"private": true, "published": true})).await;
     assert_eq!((refused.code(), refused.field()), ("bad_request", "published"));
-    let wanted = json!({"name": "Cove"});
-    let closed = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&wanted).await;
+    let body = json!({"name": "Cove"});
+    let closed = sea.world.request("POST", "/v1/communities").by(&sea.ada).json(&body).await;
     let rooms = format!("/v1/communities/{}/rooms", closed.text("id"));
     let rooms = sea.world.request("GET", &rooms).by(&sea.ada).send().await;
     let room = format!("/v1/rooms/{}", rooms.body["items"][0]["id"].as_str().expect("a room"));
@@ -308,7 +308,7 @@ async fn only_the_owner_publishes_and_only_what_all_members_see() {
 }
 
 #[tokio::test]
-async fn a_page_is_small_packed_and_asked_for_once() {
+async fn page_is_small_compressed_and_cached() {
     let sea = Sea::new().await;
     let words = [
         "harbour", "tide", "rope", "boots", "ferry", "gauge", "median", "canoe", "lantern", "pontoon", "heron",
@@ -335,7 +335,7 @@ async fn a_page_is_small_packed_and_asked_for_once() {
     let again = sea.get_with(&path, &[("accept-encoding", "gzip"), ("if-none-match", &tag)]).await;
     assert_eq!((again.status, again.text.len()), (304, 0));
 
-    // From part to part, everything of the day is there once.
+    // Paging through the day yields each message once.
     let mut next = Some(format!("{path}/2027-01-15"));
     let mut seen = 0;
     while let Some(path) = next {
@@ -348,7 +348,7 @@ async fn a_page_is_small_packed_and_asked_for_once() {
 }
 
 #[tokio::test]
-async fn old_days_lead_to_each_other() {
+async fn day_pages_link_to_each_other() {
     let sea = Sea::new().await;
     for text in ["in January", "in February", "in March"] {
         let name = json!({"name": "ada", "password": PASSWORD});

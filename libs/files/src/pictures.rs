@@ -32,8 +32,8 @@ const FRAMES_MAX: u64 = 1_000;
 /// The pixels of all frames together: half a minute of 1280 × 720 at 15 frames a second.
 const ANIMATION_PIXELS_MAX: u64 = 420_000_000;
 
-/// The quality of a lossy picture that has to be encoded again to turn it.
-const TURNED_QUALITY: u8 = 90;
+/// The quality for re-encoding a lossy picture after rotating it.
+const ROTATED_QUALITY: u8 = 90;
 
 /// The largest colour profile that is copied into new encodings.
 const PROFILE_BYTES_MAX: usize = 64 * 1024;
@@ -87,7 +87,7 @@ impl Picture {
         self.file.frames > 1
     }
 
-    /// Browsers do not turn animations either.
+    /// Browsers do not rotate animations either.
     fn orientation(&self) -> Orientation {
         self.file.orientation.filter(|_| !self.is_animated()).unwrap_or(Orientation::NoTransforms)
     }
@@ -122,7 +122,7 @@ impl Picture {
         })
     }
 
-    /// The picture without metadata, in its own format. Its pixels are encoded again only if it must be turned.
+    /// The picture without metadata, in its own format. It is re-encoded only if it must be rotated.
     pub(crate) fn cleaned(self) -> Result<Vec<u8>, JobError> {
         if self.orientation() == Orientation::NoTransforms {
             return Ok(self.file.bytes);
@@ -131,9 +131,9 @@ impl Picture {
         image.apply_orientation(self.orientation());
         let mut out = Vec::new();
         match self.format {
-            ImageFormat::Jpeg => encode(&image, profile, JpegEncoder::new_with_quality(&mut out, TURNED_QUALITY))?,
+            ImageFormat::Jpeg => encode(&image, profile, JpegEncoder::new_with_quality(&mut out, ROTATED_QUALITY))?,
             ImageFormat::Png => encode(&image, profile, PngEncoder::new(&mut out))?,
-            _ => return webp_file::still(&image.into_rgba8(), TURNED_QUALITY, profile.as_deref()),
+            _ => return webp_file::still(&image.into_rgba8(), ROTATED_QUALITY, profile.as_deref()),
         }
         // Cleaning the result must change nothing, so that an export and an import keep its hash.
         Ok(metadata::strip(self.format, &out).ok_or_else(JobError::damaged)?.bytes)

@@ -14,7 +14,7 @@ use tokio::{
 
 const CHUNK_BYTES: usize = 256 * 1024;
 const ANSWER_BYTES_MAX: u64 = 4 * 1024;
-const PING_WITHIN: Duration = Duration::from_secs(3);
+const PING_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// What clamd has found.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub enum Verdict {
     TooLarge,
 }
 
-/// A clamd.
+/// A client for clamd.
 #[derive(Debug)]
 pub struct Scanner {
     address: String,
@@ -47,7 +47,7 @@ impl Scanner {
     /// # Errors
     /// It cannot be reached, or is something else.
     pub async fn ping(&self) -> io::Result<()> {
-        if timeout(PING_WITHIN, self.ask(None)).await?? == "PONG\0" {
+        if timeout(PING_TIMEOUT, self.ask(None)).await?? == "PONG\0" {
             Ok(())
         } else {
             Err(io::Error::other("what answers there is not clamd"))
@@ -63,7 +63,7 @@ impl Scanner {
         verdict(&timeout(self.within, self.ask(Some(File::open(file).await?))).await??)
     }
 
-    /// The answer to a file, or without one to a ping.
+    /// Sends a file, or a ping if there is none, and returns the response.
     async fn ask(&self, file: Option<File>) -> io::Result<String> {
         if self.address.starts_with('/') {
             exchange(UnixStream::connect(&self.address).await?, file).await
@@ -94,7 +94,7 @@ async fn exchange(stream: impl AsyncRead + AsyncWrite, file: Option<File>) -> io
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }
 
-/// Only the exact answer for a clean file counts as one.
+/// Parses a response. Only an exact match counts as clean.
 fn verdict(answer: &str) -> io::Result<Verdict> {
     let answer = answer.split('\0').next().unwrap_or_default().trim();
     match answer.strip_prefix("stream: ").map(|result| (result, result.strip_suffix(" FOUND"))) {
@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_that_is_not_understood_lets_nothing_pass() {
+    fn unknown_response_is_never_clean() {
         assert_eq!(verdict("stream: OK\0").ok(), Some(Verdict::Clean));
         assert_eq!(verdict("stream: Not.OK FOUND\0").ok(), Some(Verdict::Infected("Not.OK".into())));
         assert_eq!(verdict("stream: Heuristics.Limits.Exceeded.MaxFiles FOUND\0").ok(), Some(Verdict::TooLarge));
@@ -123,9 +123,9 @@ mod tests {
         }
     }
 
-    /// Such a file was quarantined, as if clamd were away.
+    /// Regression: such a file was quarantined as if clamd were unreachable.
     #[tokio::test]
-    async fn the_answer_is_read_when_clamd_hangs_up_on_a_long_file() {
+    async fn response_is_read_when_clamd_closes_early() {
         let folder = tempfile::tempdir().expect("a folder");
         let (socket, file) = (folder.path().join("clamd"), folder.path().join("long"));
         std::fs::write(&file, vec![0; 8 << 20]).expect("our own folder");

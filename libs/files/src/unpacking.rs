@@ -1,4 +1,4 @@
-//! Finds out whether a virus scanner would read all that an archive holds.
+//! Checks that an archive's contents are within a virus scanner's limits.
 //!
 //! clamd skips what lies beyond its limits inside an archive, and reports the file as clean. Headers may lie about
 //! sizes, so ZIP, gzip and tar archives are unpacked in memory, with the archives in them.
@@ -12,7 +12,7 @@ use zip::{CompressionMethod, ZipArchive};
 const ENTRIES_MAX: u64 = 10_000;
 const DEPTH_MAX: usize = 8;
 /// clamd's `MaxScanSize` is by default four times its `MaxFileSize`.
-const TOTAL_TIMES: u64 = 4;
+const TOTAL_FACTOR: u64 = 4;
 const TAR_BLOCK: usize = 512;
 
 /// A limit is exceeded.
@@ -28,7 +28,7 @@ struct Budget {
 /// Whether a file holds an entry of more than `entry_bytes`, or too much in all. A damaged archive counts as far as it
 /// can be read.
 pub(crate) fn exceeds(file: impl BufRead + Seek, size: u64, entry_bytes: u64) -> bool {
-    let total_bytes = entry_bytes.saturating_mul(TOTAL_TIMES).saturating_sub(size);
+    let total_bytes = entry_bytes.saturating_mul(TOTAL_FACTOR).saturating_sub(size);
     Budget { entry_bytes, total_bytes, entries: ENTRIES_MAX }.archive(file, 0).is_err()
 }
 
@@ -132,7 +132,7 @@ mod tests {
 
     /// Malware behind 26 MiB of zeros in a small ZIP archive passed as clean.
     #[test]
-    fn an_entry_beyond_the_limit_is_found_however_it_is_packed() {
+    fn oversized_entry_is_found_in_any_archive_format() {
         for (size, expected) in [(LIMIT, false), (LIMIT + 1, true)] {
             let content = vec![0; size];
             let (zip, mut lying) = (zipped(&[b"first", &content]), zipped(&[&content]));
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_total_and_the_depth_are_limited_too() {
+    fn total_size_and_depth_are_limited() {
         let entry = &[0; LIMIT][..];
         assert_eq!([is_too_much(&zipped(&[entry; 3])), is_too_much(&zipped(&[entry; 5]))], [false, true]);
         let nested = |depth| (0..depth).fold(b"core".to_vec(), |inner, _| gzipped(&inner));

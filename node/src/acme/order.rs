@@ -1,4 +1,4 @@
-//! One order at the certificate authority, and its failures in words.
+//! Places an ACME order, and describes its failures.
 
 use hubbub_actors::secrets;
 use hubbub_base::config::AcmeSettings;
@@ -10,7 +10,7 @@ use instant_acme::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Acme, Challenge, Issued, ORDER_WITHIN};
+use super::{Acme, Challenge, Issued, ORDER_TIMEOUT};
 
 /// The account at an authority.
 #[derive(Serialize, Deserialize)]
@@ -66,8 +66,8 @@ impl Acme {
         }
         let mailto = format!("mailto:{email}");
         let contact = Vec::from_iter((!email.is_empty()).then_some(&*mailto));
-        let wanted = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
-        let (account, made) = builder.create(&wanted, directory.clone(), None).await.map_err(failed)?;
+        let request = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
+        let (account, made) = builder.create(&request, directory.clone(), None).await.map_err(failed)?;
         credentials.put(directory, None, &AcmeAccount(made), None).await.map_err(|refusal| refusal.message)?;
         Ok(account)
     }
@@ -78,7 +78,7 @@ impl Acme {
         if let Err(Error::Api(problem)) = &ordered
             && problem.r#type.as_deref().is_some_and(|kind| kind.ends_with("accountDoesNotExist"))
         {
-            // The next attempt makes a new one.
+            // The next attempt creates a new account.
             drop(credentials.delete::<AcmeAccount>(&self.settings.directory).await);
         }
         let mut order = ordered.map_err(failed)?;
@@ -89,11 +89,11 @@ impl Acme {
                 pending.challenge(ChallengeType::Http01).ok_or("the authority offers no challenge by HTTP")?;
             let answer = Challenge(challenge.key_authorization().as_str().to_owned());
             let name = secrets::hash(&challenge.token);
-            credentials.put(&name, None, &answer, Some(ORDER_WITHIN)).await.map_err(|refusal| refusal.message)?;
+            credentials.put(&name, None, &answer, Some(ORDER_TIMEOUT)).await.map_err(|refusal| refusal.message)?;
             challenge.set_ready().await.map_err(failed)?;
         }
-        let patiently = RetryPolicy::default().timeout(ORDER_WITHIN / 2);
-        let status = order.poll_ready(&patiently).await;
+        let retry_policy = RetryPolicy::default().timeout(ORDER_TIMEOUT / 2);
+        let status = order.poll_ready(&retry_policy).await;
         if !matches!(status, Ok(OrderStatus::Ready)) {
             // The reason is in the challenge.
             if let Some(Ok(mut authorization)) = order.authorizations().next().await
@@ -105,6 +105,6 @@ impl Acme {
             return Err(status.map_or_else(failed, |status| format!("the authority has left the order {status:?}")));
         }
         let key = order.finalize().await.map_err(failed)?;
-        Ok(Issued { chain: order.poll_certificate(&patiently).await.map_err(failed)?, key })
+        Ok(Issued { chain: order.poll_certificate(&retry_policy).await.map_err(failed)?, key })
     }
 }

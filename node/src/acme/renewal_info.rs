@@ -10,7 +10,7 @@ use rustls::pki_types::{CertificateDer, pem::PemObject};
 
 use super::Acme;
 
-const ANSWER_WITHIN: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Advice about a younger certificate is ignored, so that wrong advice cannot cause an order every few seconds.
 const AGE_MIN_S: i64 = 3 * 3_600;
 
@@ -21,7 +21,7 @@ fn is_due(window: &SuggestedWindow, begin: i64, now: Timestamp) -> bool {
 }
 
 impl Acme {
-    /// Whether the authority wants the certificate in use to be renewed now. One that gives no advice does not.
+    /// Whether the authority advises renewing now; `false` if it gives no advice.
     pub(super) async fn is_asked_to_renew(&self, credentials: &Credentials, now: Timestamp) -> bool {
         let chain = self.shown.lock().clone();
         let asked = async {
@@ -30,7 +30,7 @@ impl Acme {
             let (advice, _) = self.account(credentials).await.ok()?.renewal_info(&id).await.ok()?;
             Some(is_due(&advice.suggested_window, begin.unix_timestamp(), now))
         };
-        tokio::time::timeout(ANSWER_WITHIN, asked).await == Ok(Some(true))
+        tokio::time::timeout(RESPONSE_TIMEOUT, asked).await == Ok(Some(true))
     }
 }
 
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_is_due_in_the_middle_of_its_window_unless_it_is_new() {
+    fn renewal_is_due_mid_window_unless_certificate_is_new() {
         let window = r#"{"start": "1970-01-10T00:00:00Z", "end": "1970-01-12T00:00:00Z"}"#;
         let (window, day) = (serde_json::from_str(window).expect("a window"), 86_400);
         let due = |begin, now: i64| is_due(&window, begin, Timestamp(now * 1_000));

@@ -1,8 +1,8 @@
-//! Closes a connection: flushes what waits, sends the close frame, and reads until the client hangs up.
+//! Closes a connection: flushes queued frames, sends the close frame, and reads until EOF.
 //!
 //! # Failure
 //!
-//! A client that does not read, or does not stop writing, is waited for at most twice [`CLOSE_WITHIN`].
+//! A client that does not read, or does not stop writing, is waited for at most twice [`CLOSE_TIMEOUT`].
 
 use std::{io, time::Duration};
 
@@ -10,8 +10,8 @@ use hubbub_protocol::error::CloseCode;
 
 use super::socket::Socket;
 
-/// How long the last frames may take to leave, and then the client to hang up.
-const CLOSE_WITHIN: Duration = Duration::from_millis(500);
+/// The timeout for flushing, and again for the client to disconnect.
+const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Closes with `code`, or without one because the client has gone.
 pub async fn close(socket: &Socket, code: Option<CloseCode>) {
@@ -21,10 +21,10 @@ pub async fn close(socket: &Socket, code: Option<CloseCode>) {
     };
     socket.begin_closing(code);
     // A client that does not read is not waited for.
-    let _ = tokio::time::timeout(CLOSE_WITHIN, flush(socket)).await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, flush(socket)).await;
     socket.send_close_frame(code);
     // The system resets a connection that is dropped with unread bytes, and the client may lose our last frames.
-    let _ = tokio::time::timeout(CLOSE_WITHIN, discard_input(socket)).await;
+    let _ = tokio::time::timeout(CLOSE_TIMEOUT, discard_input(socket)).await;
 }
 
 async fn flush(socket: &Socket) {

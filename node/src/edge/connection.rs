@@ -34,7 +34,7 @@ use super::{
 };
 
 /// How long a client has to supply a new token after its token expires.
-const REAUTH_WITHIN_MS: i64 = 60_000;
+const REAUTH_TIMEOUT_MS: i64 = 60_000;
 /// Size of the read buffer, which lives on the stack.
 const READ_BYTES: usize = 16 * 1024;
 
@@ -75,7 +75,7 @@ pub async fn serve(edge: Arc<Edge>, stream: Stream, leftover: Bytes, format: For
         rate_limiter,
     };
     connection.hello();
-    tracing::debug!("a client has connected");
+    tracing::debug!("client connected");
     let code = connection.run(leftover).await;
     tracing::debug!(code = code.map(CloseCode::code), "a client is gone");
     if let Some(session) = &connection.session {
@@ -279,7 +279,7 @@ impl ClientConnection {
             VerifyError::Refused(refusal) if refusal.retryable => CloseCode::GoingAway,
             VerifyError::Token(TokenError::Invalid) | VerifyError::Refused(_) => CloseCode::TokenRefused,
             VerifyError::Store(error) => {
-                tracing::warn!(%error, "could not find out whether a session stands");
+                tracing::warn!(%error, "could not verify the session");
                 CloseCode::GoingAway
             }
         })
@@ -291,7 +291,7 @@ impl ClientConnection {
             Err(VerifyError::Refused(refusal)) if refusal.retryable => return self.refuse(id, &refusal),
             Err(VerifyError::Token(_) | VerifyError::Refused(_)) => None,
             Err(VerifyError::Store(error)) => {
-                tracing::warn!(%error, "could not find out whether a session stands");
+                tracing::warn!(%error, "could not verify the session");
                 return self.refuse(id, &Refusal::new(ErrorCode::Unavailable, "the store does not answer"));
             }
         };
@@ -313,7 +313,7 @@ impl ClientConnection {
 
     fn token_left(&self, now: Timestamp) -> Option<Duration> {
         let session = self.session.as_ref()?;
-        let until = session.verified.expires_at.plus_ms(REAUTH_WITHIN_MS);
+        let until = session.verified.expires_at.plus_ms(REAUTH_TIMEOUT_MS);
         Some(Duration::from_millis(until.ms_since(now)))
     }
 
@@ -382,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_client_costs_a_small_task() {
+    fn idle_connection_task_is_small() {
         let bytes = task_bytes(serve);
         assert!(bytes <= 1_536, "{bytes} bytes");
     }

@@ -1,13 +1,13 @@
 //! Reads WebSocket messages from bytes, without I/O.
 //!
-//! Headers are parsed by tungstenite; what is here is unmasking, joining fragments, and the limits.
-//! While nothing is under way the reader owns no memory.
+//! tungstenite parses headers; this module unmasks, joins fragments and enforces limits. An idle reader holds no
+//! memory.
 //!
 //! # Invariants
 //!
-//! * However the bytes are cut into reads, the same messages come out.
-//! * At most [`FRAME_BYTES_MAX`] bytes of a message and one header are ever held, and never more
-//!   memory than about twice what has come: a header that promises much reserves nothing.
+//! * The messages do not depend on how the bytes are split into reads.
+//! * At most [`FRAME_BYTES_MAX`] bytes of a message and one header are buffered, in at most about twice the memory of
+//!   the bytes received: a large declared length allocates nothing.
 
 use std::io::Cursor;
 
@@ -35,7 +35,6 @@ pub enum Incoming {
     Binary(Vec<u8>),
     /// A ping, to be answered with the same bytes.
     Ping(Vec<u8>),
-    /// A pong.
     Pong,
     /// A close frame.
     Close,
@@ -51,18 +50,18 @@ struct PartialFrame {
 /// Reads one client's bytes.
 #[derive(Debug, Default)]
 pub struct Reader {
-    /// Bytes of a header that has not come whole, and how many they are.
+    /// An incomplete header, and its length.
     pending: [u8; HEADER_BYTES_MAX],
     pending_len: usize,
     partial: Option<PartialFrame>,
-    /// The payload of the frame under way.
+    /// The payload of the current frame.
     frame: Vec<u8>,
-    /// The message under way, when it comes in fragments; `true` for text.
+    /// The fragmented message being assembled; `true` for text.
     message: Option<(bool, Vec<u8>)>,
 }
 
 impl Reader {
-    /// Takes bytes in and appends the messages that are whole now to `out`.
+    /// Consumes bytes, and appends completed messages to `out`.
     ///
     /// # Errors
     /// The code to close the connection with. Nothing can be read after it.
@@ -81,7 +80,7 @@ impl Reader {
         }
     }
 
-    /// Reads a header; says whether there was a whole one.
+    /// Reads a header; returns whether it is complete.
     fn header(&mut self, rest: &mut &[u8]) -> Result<bool, CloseCode> {
         if rest.is_empty() {
             return Ok(false);
@@ -124,7 +123,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Reads and unmasks payload; says whether the frame is whole.
+    /// Reads and unmasks payload; returns whether the frame is complete.
     fn payload(&mut self, rest: &mut &[u8]) -> bool {
         let Some(partial) = &mut self.partial else { return false };
         let taken = rest.len().min(partial.missing);
@@ -206,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn however_the_bytes_are_cut_the_same_messages_come_out() {
+    fn chunk_size_does_not_change_messages() {
         let mut bytes = frame(0x81, b"hello");
         bytes.extend(frame(0x01, "h\u{e9}l".as_bytes()));
         bytes.extend(frame(0x89, b"ping"));
@@ -222,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_beyond_the_limit_is_refused_by_its_header() {
+    fn oversized_message_is_refused_from_header() {
         let header = &frame(0x81, &vec![b' '; FRAME_BYTES_MAX + 1])[..14];
         assert_eq!(read(&[header]), Err(CloseCode::TooLarge));
         let half = vec![b' '; FRAME_BYTES_MAX / 2 + 1];
@@ -259,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_that_promises_much_reserves_nothing() {
+    fn large_declared_length_allocates_nothing() {
         let mut reader = Reader::default();
         let header = &frame(0x81, &vec![b' '; FRAME_BYTES_MAX])[..14];
         reader.feed(header, &mut Vec::new()).expect("within the limit");
@@ -273,7 +272,7 @@ mod tests {
             (prop::sample::select(vec![0x81_u8, 0x82]), payload()).prop_map(|(first, all)| frame(first, &all));
         let control = (prop::sample::select(vec![0x89_u8, 0x8A]), prop::collection::vec(any::<u8>(), 0..=125))
             .prop_map(|(first, all)| frame(first, &all));
-        // A control frame may stand between two fragments.
+        // A control frame may come between two fragments.
         let cut = (payload(), control.clone(), payload(), payload()).prop_map(|(one, control, two, three)| {
             [frame(0x01, &one), control, frame(0x00, &two), frame(0x80, &three)].concat()
         });
@@ -284,7 +283,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(64) })]
 
         #[test]
-        fn any_cut_of_any_stream_gives_the_same_messages(
+        fn random_splits_yield_same_messages(
             messages in prop::collection::vec(any_message(), 0..8),
             cuts in prop::collection::vec(1..600_usize, 1..40),
         ) {
@@ -303,7 +302,7 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_are_read_or_refused_and_little_is_held(
+        fn arbitrary_bytes_use_bounded_memory(
             chunks in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..2_000), 0..40),
         ) {
             let (mut reader, mut out) = (Reader::default(), Vec::new());
@@ -319,13 +318,13 @@ mod tests {
         }
 
         #[test]
-        fn a_good_beginning_may_be_followed_by_anything(
+        fn valid_messages_survive_trailing_garbage(
             messages in prop::collection::vec(any_message(), 0..3),
             noise in prop::collection::vec(any::<u8>(), 0..200),
         ) {
             let good = read(&[&messages.concat()]).expect("good frames");
             let (mut reader, mut out) = (Reader::default(), Vec::new());
-            // What the noise means does not matter; what came before it does.
+            // Only the messages before the noise are checked.
             let _ = reader.feed(&[messages.concat(), noise].concat(), &mut out);
             prop_assert_eq!(&out[..good.len()], &good[..]);
         }

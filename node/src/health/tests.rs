@@ -1,4 +1,4 @@
-//! What `/readyz` says of a node that is not all there.
+//! `/readyz` on a degraded node.
 
 use std::path::{Path, PathBuf};
 
@@ -14,7 +14,7 @@ fn found(status: &ClusterStatus) -> (Vec<String>, Vec<String>) {
 }
 
 #[test]
-fn a_node_that_lost_its_cluster_serves_and_says_so() {
+fn isolated_node_stays_ready_with_warnings() {
     assert_eq!(found(&cluster_status()), (vec![], vec![]));
     assert_eq!(found(&ClusterStatus { coasting: true, last_contact: None, ..cluster_status() }), (vec![], vec![]));
     let last_contact = Some(Duration::from_secs(9));
@@ -25,7 +25,7 @@ fn a_node_that_lost_its_cluster_serves_and_says_so() {
 }
 
 #[test]
-fn a_node_whose_store_fails_is_not_called_drained() {
+fn store_failure_is_not_reported_as_drain() {
     let warned = |leaving| {
         let mut status = cluster_status();
         status.members[0].member.state = MemberState::Draining;
@@ -37,20 +37,20 @@ fn a_node_whose_store_fails_is_not_called_drained() {
 }
 
 #[test]
-fn a_node_that_the_cluster_has_given_up_does_not_serve() {
+fn superseded_node_is_not_ready() {
     let (reasons, _) = found(&ClusterStatus { superseded: true, map_version: 0, ..cluster_status() });
     assert_eq!(reasons.len(), 2, "{reasons:?}");
     assert!(reasons[0].contains("join anew") && reasons[1].contains("map"), "{reasons:?}");
 }
 
-/// That of a node with an empty configuration.
+/// The readiness of a starting node with the default configuration.
 fn starting() -> Arc<Readiness> {
     let startup = Startup::of(Path::new("/"), &NodeConfig::default());
     Readiness::starting(Disk { path: PathBuf::from("/"), space_min_bytes: 0 }, startup)
 }
 
 #[tokio::test]
-async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_does() {
+async fn starting_and_stopping_node_reports_reason() {
     let readiness = starting();
     assert_eq!(
         readiness.findings(false).await.reasons,
@@ -63,23 +63,23 @@ async fn a_node_that_starts_says_what_it_waits_for_and_one_that_stops_that_it_do
     assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
 }
 
-#[tokio::test]
-async fn what_hangs_is_told_within_a_second_and_asked_once() {
+#[tokio::test(start_paused = true)]
+async fn hung_check_is_shared_and_times_out_within_second() {
     let readiness = starting();
-    let (tell, told) = watch::channel(None);
-    *readiness.check.lock() = Some(told);
-    let begun = std::time::Instant::now();
+    let (sender, receiver) = watch::channel(None);
+    *readiness.check.lock() = Some(receiver);
+    let begun = tokio::time::Instant::now();
     let (one, other) = tokio::join!(readiness.findings(false), readiness.findings(false));
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
     assert!(one.reasons[0].contains("has not answered"), "{one:?}");
     assert_eq!(one, other);
-    assert_eq!(tell.receiver_count(), 1, "nobody has begun another look");
+    assert_eq!(sender.receiver_count(), 1, "no second check has started");
     readiness.last.lock().push("the server is read-only".to_owned());
     assert_eq!(
         readiness.findings(false).await.reasons[1],
         "the server is read-only",
-        "what was known before is told"
+        "the previous failure is reported"
     );
-    tell.send_replace(Some(Findings::default()));
-    assert_eq!(readiness.findings(false).await.reasons.len(), 1, "it is over, and the next look finds nothing");
+    sender.send_replace(Some(Findings::default()));
+    assert_eq!(readiness.findings(false).await.reasons.len(), 1, "the next check passes");
 }

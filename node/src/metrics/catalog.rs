@@ -23,24 +23,23 @@ pub const SERIES_MAX: usize = 9_500;
 pub const PEERS_MAX: usize = 64;
 /// Kinds of background work that are shown.
 pub const JOB_KINDS_MAX: usize = 48;
-/// Series of one histogram: its bounds, the one without, sum and count.
+/// Series per histogram: its buckets, `+Inf`, sum and count.
 const PER_HISTOGRAM: usize = BOUNDS_US.len() + 3;
 /// Kinds of connections to a database.
 const POOLS: usize = 3;
 
-/// How a metric moves.
+/// The Prometheus metric type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// It only grows, from 0 at the start of the process.
     Counter,
     /// It goes up and down.
     Gauge,
-    /// How often something took how long.
+    /// A distribution of durations.
     Histogram,
 }
 
 impl Kind {
-    /// The name.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -54,20 +53,18 @@ impl Kind {
 /// One metric.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metric {
-    /// Its name.
     pub name: &'static str,
-    /// How it moves.
     pub kind: Kind,
     /// The names of its labels.
     pub labels: &'static [&'static str],
-    /// Most combinations of their values.
+    /// The maximum number of label combinations.
     pub rows_max: usize,
     /// What it means, and when to look.
     pub help: &'static str,
 }
 
 impl Metric {
-    /// Most series it can have.
+    /// The maximum number of series.
     #[must_use]
     pub const fn series_max(&self) -> usize {
         match self.kind {
@@ -80,9 +77,7 @@ impl Metric {
 /// Metrics of one subject.
 #[derive(Debug, Clone, Copy)]
 pub struct Section {
-    /// The subject.
     pub title: &'static str,
-    /// The metrics.
     pub metrics: &'static [Metric],
 }
 
@@ -99,7 +94,7 @@ macro_rules! catalog {
             };
         )+)+
 
-        /// All of them, in the order of the reference.
+        /// All metrics, in the order of the reference.
         pub const SECTIONS: &[Section] = &[$(Section { title: $title, metrics: &[$($name),+] }),+];
     };
     (@rows) => { 1 };
@@ -223,10 +218,9 @@ catalog! {
     }
 }
 
-/// What the operating system tells of the process, by the crate `prometheus`: `process_…`.
+/// The number of `process_…` series.
 pub const PROCESS_SERIES: usize = 7;
 
-/// Each metric.
 pub fn all() -> impl Iterator<Item = &'static Metric> {
     SECTIONS.iter().flat_map(|section| section.metrics)
 }
@@ -236,13 +230,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_series_together_stay_below_the_stated_number() {
+    fn total_series_stay_below_limit() {
         let sum = all().map(Metric::series_max).sum::<usize>() + PROCESS_SERIES;
         assert!(sum <= SERIES_MAX, "{sum}");
     }
 
     #[test]
-    fn names_are_unique_and_end_as_their_kind_asks() {
+    fn names_are_unique_with_correct_suffix() {
         let mut names: Vec<&str> = all().map(|metric| metric.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]), "{names:?}");
@@ -261,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn dashboard_and_alerts_name_metrics_that_there_are() {
+    fn dashboard_and_alerts_use_existing_metrics() {
         for file in ["deploy/grafana/hubbub.json", "deploy/prometheus/alerts.yml"] {
             let path = format!("{}/../{file}", env!("CARGO_MANIFEST_DIR"));
             let text = std::fs::read_to_string(path).expect("a file that an operator may use");

@@ -26,7 +26,6 @@ A row shows once there is something to count: an op or a route that nobody has a
 Both are on the public listener too; the admin listener answers while the node still starts.
 ";
 
-/// The reference.
 #[must_use]
 pub fn markdown() -> String {
     let mut text = HEAD.to_owned();
@@ -46,9 +45,9 @@ pub fn markdown() -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_page_of_metrics_is_what_the_program_prints() {
+    fn metrics_reference_is_current() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/metrics.md");
         let page = std::fs::read_to_string(file).expect("docs/metrics.md is there");
-        assert!(page == super::markdown(), "write it anew: hubbub metrics reference > docs/metrics.md");
+        assert!(page == super::markdown(), "regenerate it: hubbub metrics reference > docs/metrics.md");
     }
 }

@@ -1,4 +1,4 @@
-//! What a node says once it serves: where it listens, and the link that makes the owner while there is none.
+//! Startup announcements: the listen address, and the set-up link if there is no owner yet.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -11,10 +11,10 @@ use hubbub_storage::{Aftermath, ErrorChain};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-/// Pause between two tries to learn whether there is an owner.
-const AGAIN: Duration = Duration::from_secs(2);
+/// The delay between attempts to look up the owner.
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 
-/// Says both by `say`. A store that is away for the moment ends no node that serves: the link follows when it is back.
+/// Prints both through `say`. A store outage only delays the link, and does not stop the node.
 ///
 /// # Errors
 /// When the store has to be repaired.
@@ -25,7 +25,7 @@ pub(super) async fn announce(
     say: impl Fn(&str) + Send + Sync + 'static,
 ) -> Result<(), Failure> {
     let scheme = if app.settings.tls { "https" } else { "http" };
-    // A browser cannot open the address that stands for all of a machine's, or of a container's.
+    // A browser cannot open a wildcard address.
     let here = SocketAddr::new(Ipv4Addr::LOCALHOST.into(), address.port());
     let reached = if address.ip().is_unspecified() { here } else { address };
     let origin = app.url.clone().unwrap_or_else(|| format!("{scheme}://{reached}"));
@@ -44,7 +44,7 @@ pub(super) async fn announce(
             let app = app.clone();
             tokio::spawn(stopping.clone().run_until_cancelled_owned(async move {
                 let token = loop {
-                    sleep(AGAIN).await;
+                    sleep(RETRY_DELAY).await;
                     if let Ok(token) = app.auth.setup_token().await {
                         break token;
                     }
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_store_that_is_away_ends_no_node_that_serves_and_the_link_follows() {
+    async fn setup_link_is_announced_after_store_recovers() {
         let world = World::new().await;
         let (said, stopping) = (Arc::<Mutex<Vec<String>>>::default(), CancellationToken::new());
         let heard = said.clone();
@@ -75,10 +75,10 @@ mod tests {
         let address = SocketAddr::from(([0, 0, 0, 0], 21_040));
         announce(&world.app, address, &stopping, say).await.expect("it serves");
         assert_eq!(*said.lock(), ["listening on http://0.0.0.0:21040"]);
-        sleep(AGAIN * 3).await;
+        sleep(RETRY_DELAY * 3).await;
         assert_eq!(said.lock().len(), 1, "nothing is known yet");
         world.store.faults().fail_reads(false);
-        sleep(AGAIN * 2).await;
+        sleep(RETRY_DELAY * 2).await;
         let said = said.lock();
         assert!(said[1].starts_with("make the owner account at http://127.0.0.1:21040/setup#"), "{said:?}");
         assert_eq!(said.len(), 2);

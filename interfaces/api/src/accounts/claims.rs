@@ -1,4 +1,4 @@
-//! Imported people, the claims by which members make their history their own, and old links to their messages.
+//! Imported people, members' claims to their history, and links from the old platform.
 
 use axum::{
     Json,
@@ -80,22 +80,22 @@ impl PeopleQuery {
 pub(crate) async fn links(
     app: &App,
     action: &Action,
-    wanted: rest::NewClaimLinks,
+    request: rest::NewClaimLinks,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
-    let after = PageQuery { limit: None, cursor: wanted.cursor }.after()?;
-    let language = wanted.mail.as_deref().map(Language::of);
+    let after = PageQuery { limit: None, cursor: request.cursor }.after()?;
+    let language = request.mail.as_deref().map(Language::of);
     if language.is_some() {
         app.mail.check_claim_links(PAGE_MAX).await?;
     }
     let mut links =
-        app.hub.imported_people().make_claim_links(action, wanted.person, after, language.is_some()).await?;
+        app.hub.imported_people().make_claim_links(action, request.person, after, language.is_some()).await?;
     if let Some(language) = language {
         app.mail.mail_claim_links(&mut links.items, language).await?;
     }
     Ok(Json(links))
 }
 
-/// The people who came with an import. Only the owner sees their addresses.
+/// Lists imported people. Only the owner sees their email addresses.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/people", tag = "claims",
     params(("c" = CommunityId, Path), PeopleQuery),
@@ -115,7 +115,7 @@ async fn list_people(
     query.page(&app, &who.in_community(id)).await
 }
 
-/// The owner makes personal links, each in place of its person's earlier one.
+/// Creates personal claim links, replacing earlier ones. Owner only.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/claim-links", tag = "claims",
     params(("c" = CommunityId, Path)),
@@ -132,9 +132,9 @@ async fn make_claim_links(
     State(app): State<App>,
     who: SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    MaybeJson(wanted): MaybeJson<rest::NewClaimLinks>,
+    MaybeJson(request): MaybeJson<rest::NewClaimLinks>,
 ) -> ApiResult<Json<Page<rest::ClaimLink>>> {
-    links(&app, &who.in_community(id), wanted).await
+    links(&app, &who.in_community(id), request).await
 }
 
 /// The owner gives an imported person's history to a member. This also accepts a request.
@@ -154,9 +154,9 @@ async fn assign_claim(
     State(app): State<App>,
     who: SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
-    ApiJson(wanted): ApiJson<rest::AssignClaim>,
+    ApiJson(request): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<StatusCode> {
-    app.hub.imported_people().assign_claim(&who.in_community(id), user, wanted.user).await?;
+    app.hub.imported_people().assign_claim(&who.in_community(id), user, request.user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -179,7 +179,7 @@ async fn undo_claim(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The owner removes the name or the messages of somebody who does not come. This cannot be undone.
+/// Removes an imported person's name or messages. Owner only. This cannot be undone.
 #[utoipa::path(
     post, path = "/v1/communities/{c}/people/{u}/remove", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
@@ -240,9 +240,9 @@ async fn request_claim(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::NewClaimRequest>,
+    ApiJson(request): ApiJson<rest::NewClaimRequest>,
 ) -> ApiResult<(StatusCode, Json<rest::ClaimRequest>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.imported_people().request_claim(caller, id, wanted).await?)))
+    Ok((StatusCode::CREATED, Json(app.hub.imported_people().request_claim(caller, id, request).await?)))
 }
 
 /// The owner declines a request, or its author withdraws it.
@@ -264,7 +264,7 @@ async fn delete_claim_request(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// What a personal link leads to. The token is in the body, so that it reaches no log.
+/// Previews a personal claim link. The token is sent in the body to keep it out of logs.
 #[utoipa::path(
     post, path = "/v1/claims/preview", tag = "claims", security(()),
     request_body = rest::ClaimToken,
@@ -339,7 +339,7 @@ struct MovedQuery {
     url: String,
 }
 
-/// Where the message that an old link leads to is now, if it was imported and the caller can read it.
+/// Resolves a link from the old platform to the imported message, if the caller can read it.
 #[utoipa::path(
     get, path = "/v1/moved", tag = "claims",
     params(MovedQuery),

@@ -50,12 +50,12 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(admin_erase_user))
 }
 
-/// A slow reader gives up its turn after this time.
+/// A slow download loses its permit after this time.
 const EXPORT_TIME_MAX: Duration = Duration::from_secs(3_600);
-/// More than anybody can have of the lists that are read in one piece.
+/// Exceeds the size of any list that is read without paging.
 const LIST_MAX: usize = 100_000;
 
-/// A turn at reading all logs for one person.
+/// Acquires a permit to scan all logs for one person.
 pub(crate) fn turn(app: &App) -> Result<OwnedSemaphorePermit, Refusal> {
     let busy =
         |_| Refusal::new(ErrorCode::Busy, "others are fetching or erasing their data: try again in a few minutes");
@@ -99,7 +99,7 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
     }))
 }
 
-/// The line for one of a person's events, unless it has nothing that the person wrote or chose, or that is gone.
+/// The export line for an event; `None` if it has no remaining content from this person.
 async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
     let Ok(event) = Event::decode(&stored.push) else { return Ok(None) };
     let seq = event.target().unwrap_or(event.seq);
@@ -225,16 +225,16 @@ async fn erase_my_account(
     SignedIn(caller): SignedIn,
     peer: Peer,
     parts: Parts,
-    ApiJson(wanted): ApiJson<rest::EraseAccount>,
+    ApiJson(request): ApiJson<rest::EraseAccount>,
 ) -> ApiResult<Json<rest::Erased>> {
     let user = own_account(&app, caller).await?;
     record_limit(&parts, app.limits.anonymous(peer.0, Some(&user.name), app.now()))?;
     if app.auth.has_password(user.id).await? {
-        app.auth.confirm_password(caller, &wanted.password).await?;
+        app.auth.confirm_password(caller, &request.password).await?;
     } else {
         app.auth.require_recent(caller).await?;
     }
-    erase(&app, &user, wanted.messages).await
+    erase(&app, &user, request.messages).await
 }
 
 /// Everything that an account has written, uploaded and chosen, as a zip file.
@@ -280,7 +280,7 @@ async fn admin_erase_user(
     State(app): State<App>,
     _: Operator,
     ApiPath(id): ApiPath<String>,
-    MaybeJson(wanted): MaybeJson<EraseUser>,
+    MaybeJson(request): MaybeJson<EraseUser>,
 ) -> ApiResult<Json<rest::Erased>> {
-    erase(&app, &account(&app, &id).await?, wanted.messages).await
+    erase(&app, &account(&app, &id).await?, request.messages).await
 }

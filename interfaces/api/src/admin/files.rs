@@ -60,19 +60,19 @@ struct FilesQuery {
 async fn all_files(
     State(app): State<App>,
     _: Operator,
-    ApiQuery(wanted): ApiQuery<FilesQuery>,
+    ApiQuery(params): ApiQuery<FilesQuery>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::File>>> {
-    let filter = FileFilter { owner: wanted.by, state: wanted.state, ..FileFilter::default() };
+    let filter = FileFilter { owner: params.by, state: params.state, ..FileFilter::default() };
     let mut page = page_of_files(&app, &filter, &query).await?;
-    if wanted.missing == Some(true) {
+    if params.missing == Some(true) {
         let missing = try_join_all(page.items.iter().map(|file| app.files.is_missing(file.id))).await?;
         page.items = page.items.into_iter().zip(missing).filter_map(|(file, is)| is.then_some(file)).collect();
     }
     Ok(Json(page))
 }
 
-/// Removes the files that nothing uses, as the nodes do every hour.
+/// Removes unused files, as the nodes do every hour.
 #[utoipa::path(
     post, path = "/v1/admin/files/remove-unused", tag = "admin", request_body = RemoveUnused,
     responses(
@@ -85,9 +85,9 @@ async fn all_files(
 async fn remove_unused_files(
     State(app): State<App>,
     _: Operator,
-    MaybeJson(wanted): MaybeJson<RemoveUnused>,
+    MaybeJson(request): MaybeJson<RemoveUnused>,
 ) -> ApiResult<Json<RemovedFiles>> {
-    Ok(Json(app.files.remove_unused(wanted).await?))
+    Ok(Json(app.files.remove_unused(request).await?))
 }
 
 /// The outcome of a scan.
@@ -97,7 +97,7 @@ pub struct ScannedFile {
     pub file: Option<rest::File>,
 }
 
-/// Scans a ready file again. If it is infected, every file with its content leaves its messages.
+/// Rescans a ready file. If it is infected, every file with the same content is removed from its messages.
 #[utoipa::path(
     post, path = "/v1/admin/files/{id}/scan", tag = "admin", params(("id" = FileId, Path)),
     responses(
@@ -116,7 +116,7 @@ async fn scan_file(
     Ok(Json(ScannedFile { file: app.files.scan_again(id).await?.as_ref().map(shown) }))
 }
 
-/// Deletes a file, which then leaves all its messages.
+/// Deletes a file and removes it from all messages.
 #[utoipa::path(
     post, path = "/v1/admin/files/{id}/remove", tag = "admin", params(("id" = FileId, Path)),
     responses(

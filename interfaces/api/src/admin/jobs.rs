@@ -31,7 +31,7 @@ pub struct JobKinds {
     pub kinds: Vec<KindStatus>,
 }
 
-/// What waits and what fails, for each kind of background work.
+/// The backlog and failures of each kind of background work.
 #[utoipa::path(
     get, path = "/v1/admin/job-kinds", tag = "admin",
     responses(
@@ -63,14 +63,14 @@ struct JobsQuery {
 async fn list_jobs(
     State(app): State<App>,
     _: Operator,
-    ApiQuery(wanted): ApiQuery<JobsQuery>,
+    ApiQuery(filter): ApiQuery<JobsQuery>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<JobInfo>>> {
-    let jobs = app.hub.jobs().list(wanted.kind.as_deref(), query.after()?, query.limit()? + 1).await?;
+    let jobs = app.hub.jobs().list(filter.kind.as_deref(), query.after()?, query.limit()? + 1).await?;
     Ok(Json(page(jobs, query.limit()?, |job| job.id)))
 }
 
-/// Makes a job due now, also one that was given up.
+/// Makes a job due now, even if it has run out of attempts.
 #[utoipa::path(
     post, path = "/v1/admin/jobs/{id}/retry", tag = "admin", params(("id" = EntryId, Path)),
     responses(

@@ -28,24 +28,24 @@ use crate::{
 
 const SANDBOX: &str = "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-/// The bytes at an address never change.
-const FOR_ONE_READER: &str = "private, max-age=31536000, immutable";
+/// The content at a URL never changes.
+const CACHE_PRIVATE: &str = "private, max-age=31536000, immutable";
 
-/// A room that is no longer published stops giving its files away within this time.
-const FOR_ANYONE: &str = "public, max-age=60";
+/// Bounds how long caches serve a file after its room is unpublished.
+const CACHE_PUBLIC: &str = "public, max-age=60";
 
-/// The address that is redirected to is valid for at least as long.
-const FOR_REDIRECTS: &str = "private, max-age=20";
+/// The redirect's target is valid for at least this long.
+const CACHE_REDIRECT: &str = "private, max-age=20";
 
 pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(download)).routes(routes!(download_variant)).routes(routes!(file_link))
 }
 
-/// What a signed address has instead of a token.
+/// The parameters of a signed URL, which replace a token.
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
 struct SignedQuery {
-    /// As the address has it.
+    /// The signature from the signed URL.
     signature: Option<String>,
     /// Whose permissions the address is bound to.
     reader: Option<UserId>,
@@ -71,7 +71,7 @@ async fn download(State(app): State<App>, ApiPath(id): ApiPath<FileId>, request:
     deliver(&app, id, Rendition::Original, SignedQuery::default(), request).await
 }
 
-/// A variant of a file, which is answered like the file itself.
+/// A variant of a file, served like the file itself.
 #[utoipa::path(
     get, path = "/v1/files/{id}/{variant}", tag = "files",
     params(
@@ -131,7 +131,7 @@ async fn file_link(
     Ok(Json(app.files.link(caller.user, id, rendition).await?))
 }
 
-/// The file and who reads it. Whoever may not read it as a member may still read it as anyone.
+/// The file and its reader. Falls back to anonymous access if the caller has none as a member.
 async fn authorised(app: &App, id: FileId, request: &mut Parts) -> ApiResult<(File, Option<UserId>)> {
     let refused = match SignedIn::from_request_parts(request, app).await {
         Ok(SignedIn(caller)) => match app.files.readable(Some(caller.user), id).await {
@@ -171,12 +171,12 @@ async fn deliver(
         let is_player = rendition.is_played(&file)
             && ["range", "sec-fetch-dest"].into_iter().any(|name| request.headers.contains_key(name));
         if !is_player && let Some(link) = app.files.redirect_url(&file, rendition).await? {
-            return Ok(([(header::CACHE_CONTROL, FOR_REDIRECTS)], Redirect::temporary(&link.url)).into_response());
+            return Ok(([(header::CACHE_CONTROL, CACHE_REDIRECT)], Redirect::temporary(&link.url)).into_response());
         }
-        (file, reader, if reader.is_some() { FOR_ONE_READER } else { FOR_ANYONE }.to_owned())
+        (file, reader, if reader.is_some() { CACHE_PRIVATE } else { CACHE_PUBLIC }.to_owned())
     };
     let mut response = content(app, reader, &file, rendition, &request).await?;
-    // A CDN has another origin than the page, and so has a feed reader.
+    // CDNs and feed readers load the file cross-origin.
     let resource_policy =
         if query.signature.is_none() && reader.is_some() { "same-origin" } else { "cross-origin" };
     if !response.status().is_client_error() {
@@ -228,9 +228,9 @@ async fn content(
     Ok(response)
 }
 
-/// The bytes that a `Range` header asks for, which are none if they lie beyond the end. `None` for a header that is to
-/// be ignored: one that is malformed or has several ranges (RFC 9110, 14.2).
-fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
+/// Parses a `Range` header. The range is empty if it starts beyond the end. `None` if the header must be ignored
+/// because it is malformed or has several ranges (RFC 9110, 14.2).
+pub fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
     let (start, end) = match header.strip_prefix("bytes=")?.trim().split_once('-')? {
         ("", last) => (size.saturating_sub(last.parse().ok()?), size),
         (first, "") => (first.parse().ok()?, size),
@@ -240,36 +240,4 @@ fn byte_range(header: &str, size: u64) -> Option<Range<u64>> {
         }
     };
     Some(start.min(size)..end.min(size))
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::byte_range;
-
-    #[test]
-    fn ranges_are_read_as_the_standard_says() {
-        for (header, expected) in [
-            ("bytes=0-0", Some(0..1)),
-            ("bytes=2-", Some(2..10)),
-            ("bytes=-3", Some(7..10)),
-            ("bytes=-30", Some(0..10)),
-            ("bytes=5-18446744073709551615", Some(5..10)),
-            ("bytes=10-", Some(10..10)),
-            ("bytes=-0", Some(10..10)),
-            ("bytes=5-4", None),
-            ("bytes=0-1,3-4", None),
-            ("lines=0-1", None),
-        ] {
-            assert_eq!(byte_range(header, 10), expected, "{header}");
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn a_range_never_leaves_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", size in 0..100_u64) {
-            prop_assert!(byte_range(&header, size).is_none_or(|range| range.start <= range.end && range.end <= size));
-        }
-    }
 }

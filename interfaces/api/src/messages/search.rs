@@ -1,4 +1,4 @@
-//! Searching: `GET /v1/search`, and what may follow while somebody types.
+//! Message search and query suggestions.
 
 use axum::{Json, extract::State};
 use hubbub_app::state::App;
@@ -14,7 +14,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(search)).routes(routes!(suggest))
 }
 
-/// Messages that match, among all that the caller may read.
+/// Searches the messages that the caller may read.
 #[utoipa::path(
     get, path = "/v1/search", tag = "search", params(SearchQuestion),
     responses(
@@ -29,12 +29,12 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 async fn search(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiQuery(asked): ApiQuery<SearchQuestion>,
+    ApiQuery(query): ApiQuery<SearchQuestion>,
 ) -> ApiResult<Json<SearchAnswer>> {
-    Ok(Json(app.search.answer(caller, &asked).await?))
+    Ok(Json(app.search.answer(caller, &query).await?))
 }
 
-/// What may stand where somebody types a search.
+/// Suggests completions for a partial search query.
 #[utoipa::path(
     get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
     responses(
@@ -47,7 +47,7 @@ async fn search(
 async fn suggest(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
-    ApiQuery(asked): ApiQuery<SuggestQuestion>,
+    ApiQuery(query): ApiQuery<SuggestQuestion>,
 ) -> ApiResult<Json<Suggestions>> {
-    Ok(Json(app.search.suggest(caller, &asked).await?))
+    Ok(Json(app.search.suggest(caller, &query).await?))
 }

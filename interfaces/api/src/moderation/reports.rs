@@ -62,9 +62,9 @@ async fn create_report(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
-    ApiJson(wanted): ApiJson<rest::CreateReport>,
+    ApiJson(request): ApiJson<rest::CreateReport>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().report(caller, id, wanted).await?;
+    app.hub.moderation().report(caller, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -114,7 +114,7 @@ async fn resolve_report(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Who did what and why, newest first.
+/// The audit log, newest first.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/audit-log", tag = "moderation",
     params(("c" = CommunityId, Path), AuditQuery),

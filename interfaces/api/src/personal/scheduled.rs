@@ -23,7 +23,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(scheduled_messages)).routes(routes!(schedule_message, unschedule_message))
 }
 
-/// The messages that wait for their time or could not be sent, earliest first.
+/// Pending and failed scheduled messages, earliest first.
 #[utoipa::path(
     get, path = "/v1/users/@me/scheduled", tag = "users",
     params(PageQuery),
@@ -59,9 +59,9 @@ async fn schedule_message(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
     ApiPath(key): ApiPath<Uuid>,
-    ApiJson(wanted): ApiJson<rest::ScheduleMessage>,
+    ApiJson(request): ApiJson<rest::ScheduleMessage>,
 ) -> ApiResult<Json<rest::ScheduledMessage>> {
-    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), wanted).await?))
+    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), request).await?))
 }
 
 /// Deletes a scheduled message.

@@ -37,7 +37,7 @@ use super::{
 use crate::state::{AppState, DoctorSettings};
 
 /// Timeout for one store query, matching the server's own statement timeout.
-const STORE_WITHIN: Duration = Duration::from_secs(5);
+const STORE_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl DoctorSettings {
     fn disk(&self) -> Option<DiskFacts> {
@@ -67,7 +67,7 @@ pub async fn running(app: &AppState) -> Facts {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
     let (jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
-        tokio::time::timeout(STORE_WITHIN, app.hub.jobs().read_status()),
+        tokio::time::timeout(STORE_TIMEOUT, app.hub.jobs().read_status()),
         uploads::probe(&app.files),
         probe_store(app.store(), &MachineClock),
         probe_cache(&here.redis, &**app.hub.cache()),
@@ -210,7 +210,7 @@ async fn wrong_store(
 
 /// The conflict that `check` finds. A store that cannot be read is reported by another check.
 async fn conflict(check: impl Future<Output = Result<(), Failure>>) -> Option<String> {
-    match tokio::time::timeout(STORE_WITHIN, Box::pin(check)).await {
+    match tokio::time::timeout(STORE_TIMEOUT, Box::pin(check)).await {
         Ok(Err(Failure::Conflict(sentence))) => Some(sentence),
         _ => None,
     }
@@ -246,10 +246,10 @@ async fn timed<T, E: std::error::Error + 'static>(
     answer: impl Future<Output = Result<T, E>>,
 ) -> Result<(T, Duration), String> {
     let started = Instant::now();
-    match tokio::time::timeout(STORE_WITHIN, answer).await {
+    match tokio::time::timeout(STORE_TIMEOUT, answer).await {
         Ok(Ok(answer)) => Ok((answer, started.elapsed())),
         Ok(Err(error)) => Err(ErrorChain(&error).to_string()),
-        Err(_) => Err(format!("no answer within {} s", STORE_WITHIN.as_secs())),
+        Err(_) => Err(format!("no answer within {} s", STORE_TIMEOUT.as_secs())),
     }
 }
 
@@ -335,12 +335,12 @@ mod tests {
     use crate::doctor::{Report, State, facts::StoreFacts};
 
     #[tokio::test]
-    async fn a_stopped_node_is_looked_at_and_stays_as_it_is() {
+    async fn inspecting_stopped_node_changes_nothing() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let (path, config) = (folder.path().join("data"), NodeConfig::default());
         let facts = stopped(&path, &config).await;
         assert!(facts.data_fault.is_some_and(|fault| fault.contains("--data-dir")));
-        assert!(!path.exists(), "a look makes no directory");
+        assert!(!path.exists(), "inspection creates no directory");
         let data = DataDir::lock(&path).expect("a fresh directory");
         assert!(stopped(&path, &config).await.data_fault.is_some_and(|fault| fault.contains("in use")));
         let store = SqliteStore::open(&data.store()).await.expect("a fresh store opens");
@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_database_that_is_not_there_is_a_fault_of_a_stopped_node() {
+    async fn missing_database_is_fault_on_stopped_node() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let url = "postgres://nobody:secret@127.0.0.1:1/none".to_owned();
         let config = NodeConfig { store: StoreConfig { url, ..StoreConfig::default() }, ..NodeConfig::default() };

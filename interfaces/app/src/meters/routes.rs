@@ -31,7 +31,6 @@ pub const CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
 pub struct RouteMeter {
     /// Its path template.
     pub path: String,
-    /// Its method.
     pub method: String,
     /// Response times.
     pub duration: Histogram,
@@ -95,7 +94,6 @@ impl Routes {
         Self { times, rows, by_path }
     }
 
-    /// The rows.
     #[must_use]
     pub fn rows(&self) -> &[RouteMeter] {
         &self.rows
@@ -130,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_place_for_every_route() {
+    fn all_routes_fit_within_limit() {
         let routes = routes();
         assert!(routes.rows.len() > 60 && routes.rows.len() <= ROUTES_MAX + 1, "{}", routes.rows.len());
     }
@@ -144,9 +142,9 @@ mod tests {
             [(Some("/v1/nowhere"), &Method::GET), (None, &Method::GET), (Some("/v1/users/me"), &bad)]
         {
             for status in [100, 200, 404, 599, 999] {
-                let asked = routes.start_timer(path, method);
-                assert_eq!(asked.row, before - 1);
-                routes.answered(asked, StatusCode::from_u16(status).expect("a status"));
+                let timer = routes.start_timer(path, method);
+                assert_eq!(timer.row, before - 1);
+                routes.answered(timer, StatusCode::from_u16(status).expect("a status"));
             }
         }
         assert_eq!(routes.rows.len(), before);
@@ -155,11 +153,11 @@ mod tests {
     }
 
     #[test]
-    fn a_route_is_told_by_path_and_method() {
+    fn route_is_identified_by_path_and_method() {
         let routes = routes();
-        let asked = routes.start_timer(Some("/v1/auth/login"), &Method::POST);
+        let timer = routes.start_timer(Some("/v1/auth/login"), &Method::POST);
         assert_eq!(
-            (routes.rows[asked.row].path.as_str(), routes.rows[asked.row].method.as_str()),
+            (routes.rows[timer.row].path.as_str(), routes.rows[timer.row].method.as_str()),
             ("/v1/auth/login", "POST")
         );
     }

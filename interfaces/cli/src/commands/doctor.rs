@@ -59,24 +59,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn remedies_follow_the_table_the_worst_first() {
+    fn remedies_follow_table_worst_first() {
         let findings = vec![
             Finding::ok("disk", "much room"),
             Finding::warning("copies", "one copy", "set up a standby"),
             Finding::fault("leader", "nobody leads", "start the voters"),
         ];
         let report = Report { state: State::Fault, running: true, findings };
-        let wanted = "STATE    CHECK   FOUND\nok       disk    much room\nwarning  copies  one copy\n\
+        let expected = "STATE    CHECK   FOUND\nok       disk    much room\nwarning  copies  one copy\n\
                       FAULT    leader  nobody leads\n\nCHECK   WHAT TO DO\nleader  start the voters\n\
                       copies  set up a standby";
-        assert_eq!(render(&report), wanted);
+        assert_eq!(render(&report), expected);
     }
 
     #[tokio::test]
-    async fn a_fault_has_an_exit_code_of_its_own() {
+    async fn fault_has_distinct_exit_code() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let config = || PartialConfig::of(None, Vec::new());
-        run(folder.path(), config, Form { json: true }).await.expect("an empty directory is well enough");
+        run(folder.path(), config, Form { json: true }).await.expect("an empty directory has no fault");
         let missing = folder.path().join("missing");
         let failure = run(&missing, config, Form { json: false }).await.expect_err("there is nothing");
         assert_eq!((failure.exit_code(), failure.to_string().as_str()), (8, "one check found a fault"));

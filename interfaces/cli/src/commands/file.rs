@@ -94,10 +94,6 @@ fn seconds(text: &str) -> Result<u32, &'static str> {
 }
 
 impl Files {
-    /// Runs the command.
-    ///
-    /// # Errors
-    /// The documented failures.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let access = if matches!(self.command, FileCommand::List { .. }) { Access::Read } else { Access::Change };
         let node = self.reach.link_for(access, data_dir, config).await?;
@@ -121,7 +117,7 @@ async fn files(link: &AdminLink, state: Option<FileState>, missing: bool) -> Res
 }
 
 /// Posts a request that may take longer than the link waits for others.
-async fn post_patiently<T: DeserializeOwned>(
+async fn post_without_timeout<T: DeserializeOwned>(
     link: &AdminLink,
     path: &str,
     body: &impl Serialize,
@@ -149,13 +145,13 @@ async fn list(link: &AdminLink, state: Option<FileState>, missing: bool, json: b
     Ok(())
 }
 
-async fn remove_unused(link: &AdminLink, wanted: RemoveUnused, json: bool) -> Result<(), Failure> {
-    let removed: RemovedFiles = post_patiently(link, &format!("{PATH}/remove-unused"), &wanted).await?;
+async fn remove_unused(link: &AdminLink, request: RemoveUnused, json: bool) -> Result<(), Failure> {
+    let removed: RemovedFiles = post_without_timeout(link, &format!("{PATH}/remove-unused"), &request).await?;
     if json {
         return output::json(&removed);
     }
     let (RemovedFiles { files, bytes, objects }, done) =
-        (removed, if wanted.dry_run { "would remove" } else { "removed" });
+        (removed, if request.dry_run { "would remove" } else { "removed" });
     output::line(&format!("{done} {files} unused files ({}) and {objects} orphaned objects", HumanBytes(bytes)));
     Ok(())
 }
@@ -169,7 +165,7 @@ async fn scan(link: &AdminLink, mut ids: Vec<FileId>, json: bool) -> Result<(), 
     let mut bar = Bar::counting("files");
     for (done, id) in ids.iter().enumerate() {
         bar.show_count(done as u64, ids.len() as u64);
-        match post_patiently(link, &format!("{PATH}/{id}/scan"), &json!({})).await {
+        match post_without_timeout(link, &format!("{PATH}/{id}/scan"), &json!({})).await {
             Ok(ScannedFile { file: None }) => too_large += 1,
             Ok(ScannedFile { file: Some(file) }) if file.state.is_ready() => clean += 1,
             Ok(ScannedFile { file: Some(file) }) => infected.push(file),

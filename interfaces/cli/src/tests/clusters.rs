@@ -25,13 +25,13 @@ async fn founder(folder: &std::path::Path) -> Member {
     init.run(crate::commands::join::NodePaths { data_dir: folder, file: None }, &config)
         .await
         .expect("a pristine directory");
-    let data = DataDir::lock(folder).expect("nobody holds it");
+    let data = DataDir::lock(folder).expect("the lock is free");
     let membership = membership::Membership::load(&data).expect("whole").expect("a member's");
     Member::start(membership, &config, Arc::new(SystemClock)).await.expect("it starts")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_alone_says_how_it_becomes_one_of_a_cluster() {
+async fn standalone_node_explains_how_to_form_cluster() {
     let world = World::new().await;
     let root = world.owner("root").await;
     for path in ["/v1/admin/cluster", "/v1/admin/join-tokens"] {
@@ -45,7 +45,7 @@ async fn a_node_alone_says_how_it_becomes_one_of_a_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_makes_lists_and_drops_tokens_and_sees_the_members() {
+async fn operator_manages_join_tokens_and_lists_members() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let world = World::new().await;
     let root = world.owner("root").await;
@@ -62,7 +62,7 @@ async fn an_operator_makes_lists_and_drops_tokens_and_sees_the_members() {
     let items = listed.body["items"].as_array().expect("a list");
     assert_eq!(items.len(), 2, "that of init, and this one");
     let secret = made.text("token").rsplit('.').next().expect("the last part").to_owned();
-    assert!(!listed.body.to_string().contains(&secret), "the secret is told once");
+    assert!(!listed.body.to_string().contains(&secret), "the secret is shown once");
     let dropped =
         world.request("POST", &format!("/v1/admin/join-tokens/{id}/drop")).by(&root).json(&json!({})).await;
     assert_eq!((dropped.status.as_u16(), dropped.body["admits"].as_bool()), (200, Some(false)));

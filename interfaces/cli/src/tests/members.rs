@@ -25,7 +25,7 @@ use time::OffsetDateTime;
 use crate::commands::Cli;
 
 /// Timeout for any step, long enough for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A node's directory and configuration; it runs on a port of its own.
 struct TestNode {
@@ -90,9 +90,9 @@ impl TestNode {
     }
 
     async fn serve(&self) -> Member {
-        let data = DataDir::lock(&self.data()).expect("nobody holds it");
+        let data = DataDir::lock(&self.data()).expect("the lock is free");
         let config = self.config();
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let mut faults = std::collections::BTreeSet::new();
         let member = loop {
             let membership = Membership::load(&data).expect("whole").expect("a member's");
@@ -106,7 +106,7 @@ impl TestNode {
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         };
-        assert!(member.cluster.ready(PATIENCE).await, "{:?}", member.cluster.status());
+        assert!(member.cluster.ready(TIMEOUT).await, "{:?}", member.cluster.status());
         member
     }
 
@@ -116,19 +116,19 @@ impl TestNode {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
+async fn three_nodes_form_cluster_and_survive_restart() {
     let ada = TestNode::member();
     let (bob, eve) = (ada.same_database(), ada.same_database());
     ada.run(&["init", "--name", "ada"]).await.expect("a pristine directory");
     let first = ada.serve().await;
     assert!(first.cluster.facts(|control| control.is_bootstrapped()), "it was founded");
     assert_eq!(first.join_service.tokens().await.expect("it leads").len(), 1, "the token that init printed");
-    let token = first.join_service.create_token(Role::Voter, 1, PATIENCE).await.expect("a leader");
+    let token = first.join_service.create_token(Role::Voter, 1, TIMEOUT).await.expect("a leader");
     bob.join(&token, &ada, "bob").await.expect("admitted");
     let second = bob.serve().await;
     assert!(second.membership.sealing.is_some(), "it may vote, and sign when it leads");
-    let token = second.join_service.create_token(Role::Worker, 1, PATIENCE).await.expect("made at any member");
-    eve.join(&token, &bob, "eve").await.expect("admitted by way of a member that does not lead");
+    let token = second.join_service.create_token(Role::Worker, 1, TIMEOUT).await.expect("made at any member");
+    eve.join(&token, &bob, "eve").await.expect("admitted through a follower");
     let third = eve.serve().await;
     assert!(third.membership.sealing.is_none(), "a worker never signs");
     assert!(!membership::directory(&eve.data()).join("sealing.key").exists());
@@ -136,7 +136,7 @@ async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
         let map = member.cluster.map();
         map.members.values().filter(|member| member.state == MemberState::Up).count() == 3
     };
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     while !up(&third) {
         assert!(tokio::time::Instant::now() < deadline, "{:?}", third.cluster.status());
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -145,9 +145,9 @@ async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
     assert_eq!(slots.len(), 3, "ids do not collide");
     let (other, own) = (second.membership.node, third.membership.node);
     for node in [NodeId(1), other] {
-        assert!(third.transport.wait_linked(node, PATIENCE).await, "{node}: {:?}", third.transport.peers());
+        assert!(third.transport.wait_linked(node, TIMEOUT).await, "{node}: {:?}", third.transport.peers());
     }
-    let told = hubbub::metrics::page::render(|page| hubbub::metrics::collect::cluster(page, &third));
+    let text = hubbub::metrics::page::render(|page| hubbub::metrics::collect::cluster(page, &third));
     for line in [
         "hubbub_cluster_members{state=\"up\"} 3",
         "hubbub_raft_leader_known 1",
@@ -156,13 +156,13 @@ async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
         "hubbub_peer_queued_bytes{peer=\"1\",class=\"bulk\"} 0",
         "hubbub_peer_busy_total{class=\"append\"} 0",
     ] {
-        assert!(told.lines().any(|told| told == line), "{line} in {told}");
+        assert!(text.lines().any(|text| text == line), "{line} in {text}");
     }
     for name in ["hubbub_peer_rtt_seconds", "hubbub_peer_sent_bytes_total", "hubbub_peer_received_bytes_total"] {
-        let row = told.lines().find_map(|line| line.strip_prefix(&format!("{name}{{peer=\"1\"}} ")));
-        assert!(row.is_some_and(|value| value.parse::<f64>().is_ok_and(|value| value > 0.0)), "{name} in {told}");
+        let row = text.lines().find_map(|line| line.strip_prefix(&format!("{name}{{peer=\"1\"}} ")));
+        assert!(row.is_some_and(|value| value.parse::<f64>().is_ok_and(|value| value > 0.0)), "{name} in {text}");
     }
-    assert!(!told.contains(&format!("peer=\"{}\"", own.0)), "a node has no link to itself: {told}");
+    assert!(!text.contains(&format!("peer=\"{}\"", own.0)), "a node has no link to itself: {text}");
     first.close().await;
     drop(first);
     ada.change_port();
@@ -175,7 +175,7 @@ async fn three_nodes_become_a_cluster_and_come_back_after_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
+async fn init_refuses_embedded_store_with_remedy() {
     let node = TestNode::new("sqlite");
     let sentence = |what: &str, remedy: &str| {
         format!("a node with the embedded store cannot {what}, since nodes share one PostgreSQL database: {remedy}")
@@ -200,7 +200,7 @@ async fn over_the_embedded_store_no_cluster_begins_and_the_way_out_is_named() {
 
 /// In a second terminal, without the variable that was exported in the first.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_without_its_database_is_told_to_name_it_and_backs_up_nothing_older() {
+async fn member_without_database_url_refuses_stale_backup() {
     let node = TestNode::member();
     node.run(&["init", "--name", "ada"]).await.expect("an empty database");
     // Its earlier data has been migrated.
@@ -217,7 +217,7 @@ async fn a_member_without_its_database_is_told_to_name_it_and_backs_up_nothing_o
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stopped_node_over_the_database_of_another_cluster_is_told_before_it_starts() {
+async fn foreign_database_is_reported_before_start() {
     let ada = TestNode::member();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     assert_eq!(stopped(&ada.data(), &ada.config()).await.data_fault, None, "it is its own");
@@ -228,7 +228,7 @@ async fn a_stopped_node_over_the_database_of_another_cluster_is_told_before_it_s
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_directory_is_one_members_for_good() {
+async fn data_directory_stays_bound_to_one_member() {
     let node = TestNode::member();
     node.run(&["init", "--name", "ada"]).await.expect("a pristine directory");
     let sentence = format!(
@@ -243,7 +243,7 @@ async fn a_directory_is_one_members_for_good() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_joiner_got_wrong_is_told_before_anybody_is_asked() {
+async fn join_options_are_validated_before_connecting() {
     let node = TestNode::member();
     let wrong = node.refused(&["join", "--token", "hub1.abc", "--seed", "127.0.0.1:9"]).await;
     let sentence = "--token: this is no join token: copy the whole line that `hubbub token create` printed, it begins \
@@ -254,11 +254,11 @@ async fn what_a_joiner_got_wrong_is_told_before_anybody_is_asked() {
     let sentence = "`cluster.listen` is 0.0.0.0:7400, which other nodes cannot connect to: specify an address \
                     they can reach with --advertise HOST:7400";
     assert_eq!(node.refused(&["init"]).await, (2, sentence.to_owned()));
-    node.run(&["init", "--advertise", "chat-1.example:7400"]).await.expect("as the sentence says");
+    node.run(&["init", "--advertise", "chat-1.example:7400"]).await.expect("the suggested remedy works");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_is_one_clusters_until_somebody_names_that_cluster() {
+async fn database_takeover_requires_naming_its_cluster() {
     let ada = TestNode::member();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     let founded = member_of(&ada).cluster_id;
@@ -277,34 +277,34 @@ async fn a_database_is_one_clusters_until_somebody_names_that_cluster() {
     std::fs::remove_file(node).expect("it was there");
     ada.run(&["init", "--name", "ada"]).await.expect("the same cluster");
     assert_eq!(member_of(&ada).cluster_id, founded);
-    bob.run(&["init", "--instead-of", &founded.to_string()]).await.expect("as the sentence says");
+    bob.run(&["init", "--instead-of", &founded.to_string()]).await.expect("the suggested remedy works");
     let successor = member_of(&bob).cluster_id;
     assert_ne!(successor, founded);
     let (code, sentence) = ada.refused(&["serve"]).await;
-    let told = format!(
+    let text = format!(
         "{url} belongs to the cluster {successor}, and this is node 1 of the cluster {founded}: set `store.url` to \
          the database that the other members have; if {successor} took its place, join that one with an empty \
          --data-dir"
     );
-    assert_eq!((code, sentence), (6, told));
+    assert_eq!((code, sentence), (6, text));
     let alone = ada.same_database();
     let (data, config) = (DataDir::lock(&alone.data()).expect("free"), alone.config());
     let store = hubbub_base::store::open(&data, &config.store).await.expect("it can be read");
     let refusal =
         hubbub_operations::store_cluster::check(&*store, &config.store.url, None).await.expect_err("no member");
-    let told = format!(
+    let text = format!(
         "{url} belongs to the cluster {successor}, and this node is no member of it: add it with `hubbub join` or \
          the cluster's `cluster.secret`, or set `store.url` to a database of its own"
     );
-    assert_eq!((refusal.exit_code(), refusal.to_string()), (6, told));
+    assert_eq!((refusal.exit_code(), refusal.to_string()), (6, text));
 }
 
 fn member_of(node: &TestNode) -> Membership {
-    Membership::load(&DataDir::lock(&node.data()).expect("nobody holds it")).expect("whole").expect("a member's")
+    Membership::load(&DataDir::lock(&node.data()).expect("the lock is free")).expect("whole").expect("a member's")
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_that_cannot_be_used_leaves_nothing_half_made() {
+async fn unusable_database_leaves_no_partial_state() {
     let (wrong, gone) = (TestNode::new("postgres://ada:no@127.0.0.1:1/chat"), fresh_database());
     let missing_voters = TestNode::new(&database_of(&gone, "missing"));
     let empty = TestNode::new(&gone);
@@ -325,7 +325,7 @@ async fn a_database_that_cannot_be_used_leaves_nothing_half_made() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_start_that_was_cut_off_while_founding_goes_on_where_it_was() {
+async fn interrupted_founding_resumes() {
     let node = TestNode::member();
     node.run(&["init"]).await.expect("a pristine directory");
     let founding = membership::directory(&node.data()).join("founding.json");

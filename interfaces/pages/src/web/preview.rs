@@ -11,7 +11,7 @@ use hubbub_base::config::values::Registration;
 use hubbub_protocol::ids::{CommunityId, RoomId};
 
 /// The longest a page waits for its preview data.
-const KNOWN_WITHIN: Duration = Duration::from_secs(1);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The text of a link preview.
 #[derive(Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub(super) async fn head(app: &App, request: &Parts) -> Option<String> {
     if is_browser(&request.headers) {
         return None;
     }
-    let known = tokio::time::timeout(KNOWN_WITHIN, community(app, request.uri.path())).await;
+    let known = tokio::time::timeout(LOOKUP_TIMEOUT, community(app, request.uri.path())).await;
     let Preview { title, description } = known
         .ok()
         .flatten()
@@ -85,11 +85,11 @@ mod tests {
 
     async fn shown(world: &World, path: &str) -> String {
         let request = Request::get(path).header("host", "chat.example").body(()).expect("a request");
-        head(&world.app, &request.into_parts().0).await.expect("no browser asks")
+        head(&world.app, &request.into_parts().0).await.expect("the client is not a browser")
     }
 
     #[tokio::test]
-    async fn a_link_shows_its_community_where_everybody_may_know_it_and_never_a_room() {
+    async fn preview_shows_public_community_but_never_rooms() {
         let world = World::new().await;
         let ada = world.register("ada").await;
         let make = async |path: &str, body| world.request("POST", path).by(&ada).json(&body).await;

@@ -12,9 +12,9 @@ const CLOCK: &str = "the clocks of the server and the file storage differ: ask t
 const NO_BUCKET: &str =
     "the file storage has no such bucket: ask the operator to create it, or to correct `files.url`";
 const READ_ONLY: &str = "the server may not write to the folder for files: ask the operator to allow it";
-const AWAY: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
+const UNREACHABLE: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
 
-/// What S3 servers say, by the sentence for it. A wrong clock comes first, because it is also a refusal.
+/// Maps S3 errors to our messages. Clock skew comes first, because it also matches a refusal.
 const CAUSES: [(&str, &[&str]); 4] = [
     (CLOCK, &["RequestTimeTooSkewed", "RequestExpired", "Request has expired", "not yet valid", "not valid yet"]),
     (FULL, &["507 Insufficient", "QuotaExceeded", "StorageFull", "cap exceeded", "no space left"]),
@@ -40,7 +40,7 @@ pub struct StorageError {
 }
 
 impl StorageError {
-    /// The failure for a disk that has less room than is needed.
+    /// The error for a full disk.
     #[must_use]
     pub fn full() -> Self {
         io::Error::from(io::ErrorKind::StorageFull).into()
@@ -50,7 +50,7 @@ impl StorageError {
         Self { sentence: ROLE, source: error.into() }
     }
 
-    /// What is wrong, with the beginning of the cause and without asking for an operator.
+    /// The message for operators: includes the start of the cause, and omits the advice to contact an operator.
     #[must_use]
     pub fn for_operators(&self) -> String {
         let what = self.sentence.split(':').next().unwrap_or_default();
@@ -68,7 +68,7 @@ impl From<object_store::Error> for StorageError {
     fn from(error: object_store::Error) -> Self {
         let text = error.to_string();
         let cause = CAUSES.iter().find(|(_, signs)| signs.iter().any(|sign| text.contains(sign)));
-        let otherwise = if matches!(error, object_store::Error::NotFound { .. }) { MISSING } else { AWAY };
+        let otherwise = if matches!(error, object_store::Error::NotFound { .. }) { MISSING } else { UNREACHABLE };
         Self { sentence: cause.map_or(otherwise, |(sentence, _)| sentence), source: error.into() }
     }
 }
@@ -90,7 +90,7 @@ impl From<io::Error> for StorageError {
             NotFound => MISSING,
             StorageFull | QuotaExceeded | FileTooLarge => FULL,
             PermissionDenied | ReadOnlyFilesystem => READ_ONLY,
-            _ => AWAY,
+            _ => UNREACHABLE,
         };
         Self { sentence, source: error.into() }
     }

@@ -1,4 +1,4 @@
-//! Runs of events over a real socket: whole, and in parts.
+//! Event batches over a real socket, with full and partial writes.
 
 use hubbub_protocol::push::Push;
 use tokio::{
@@ -21,7 +21,7 @@ async fn pair() -> (Arc<Socket>, TcpStream) {
 
 fn run(seqs: std::ops::Range<u64>) -> Vec<(Seq, Arc<Frame>)> {
     let frame = |seq| {
-        // Long enough that the socket takes a run in parts, short enough for the outbox.
+        // Large enough to force partial writes, small enough to fit in the outbox.
         let users = vec![hubbub_protocol::ids::UserId::from_raw(seq); 200];
         Arc::new(Frame::of(&Push::Typing { room: ROOM, users, more: seq }))
     };
@@ -33,7 +33,7 @@ fn wire(events: &[(Seq, Arc<Frame>)]) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn a_run_of_events_longer_than_one_write_arrives_whole_and_in_order() {
+async fn batch_longer_than_one_write_arrives_in_order() {
     let (socket, mut reader) = pair().await;
     let events = run(0..150);
     socket.events(ROOM, &events);
@@ -44,7 +44,7 @@ async fn a_run_of_events_longer_than_one_write_arrives_whole_and_in_order() {
 }
 
 #[tokio::test]
-async fn what_a_full_socket_left_of_a_run_follows_once_it_has_room() {
+async fn batch_remainder_is_sent_when_socket_drains() {
     let (socket, mut reader) = pair().await;
     socket.stream().options().set_send_buffer_size(8 * 1024).expect("a smaller buffer");
     let mut sent = Vec::new();

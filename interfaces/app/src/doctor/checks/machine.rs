@@ -9,7 +9,7 @@ use super::{
 };
 
 /// With this little free space, sends may fail at any moment: the embedded store's journal needs this much.
-const SPACE_GONE_BYTES: u64 = 4 << 20;
+const SPACE_CRITICAL_BYTES: u64 = 4 << 20;
 
 pub(super) fn check(facts: &Facts) -> Vec<Finding> {
     let mut findings = vec![node(facts)];
@@ -42,7 +42,7 @@ fn disk(DiskFacts { free_bytes, space_min_bytes }: DiskFacts, data_dir: &str) ->
     let found = format!("the disk of {data_dir} has {} left", sized(free_bytes));
     let remedy =
         "free up space, or move the data directory to a larger disk; messages cannot be sent when it is full";
-    if free_bytes < SPACE_GONE_BYTES {
+    if free_bytes < SPACE_CRITICAL_BYTES {
         return Finding::fault("disk", found, remedy);
     }
     if free_bytes < space_min_bytes {
@@ -94,7 +94,7 @@ mod tests {
     use crate::doctor::State;
 
     #[test]
-    fn a_node_that_does_not_run_is_told() {
+    fn stopped_node_is_reported() {
         let mut facts = alone();
         facts.running = false;
         let said = only(&check(&facts), "node", State::Warning);
@@ -102,14 +102,14 @@ mod tests {
     }
 
     #[test]
-    fn a_data_directory_that_cannot_be_used_is_a_fault() {
+    fn unusable_data_directory_is_fault() {
         let mut facts = alone();
         facts.data_fault = Some("it is in use by process 7".to_owned());
         assert!(only(&check(&facts), "data", State::Fault).contains("process 7"));
     }
 
     #[test]
-    fn scarce_room_is_a_warning_and_none_a_fault() {
+    fn low_disk_warns_and_full_disk_is_fault() {
         let disk = |free_bytes| {
             let facts = Facts { disk: Some(DiskFacts { free_bytes, space_min_bytes: 64 << 20 }), ..alone() };
             check(&facts)
@@ -117,12 +117,12 @@ mod tests {
         assert!(only(&disk(64 << 20), "disk", State::Ok).contains("64 MiB"));
         let said = only(&disk((64 << 20) - 1), "disk", State::Warning);
         assert!(said.contains("store.space_min") && said.contains("free up space"), "{said}");
-        only(&disk(SPACE_GONE_BYTES), "disk", State::Warning);
-        only(&disk(SPACE_GONE_BYTES - 1), "disk", State::Fault);
+        only(&disk(SPACE_CRITICAL_BYTES), "disk", State::Warning);
+        only(&disk(SPACE_CRITICAL_BYTES - 1), "disk", State::Fault);
     }
 
     #[test]
-    fn open_files_that_do_not_suffice_for_the_connections_are_told() {
+    fn low_open_file_limit_is_reported() {
         let files = |may_open, wanted| check(&Facts { files: FileFacts { may_open, wanted }, ..alone() });
         only(&files(None, Connections::Auto), "open_files", State::Ok);
         only(&files(Some(FILES_FEW), Connections::Auto), "open_files", State::Ok);
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn small_udp_buffers_are_told_with_the_command_that_raises_them() {
+    fn small_udp_buffers_are_reported_with_remedy() {
         let mut facts = member();
         let buffers = SocketFacts { receive_bytes_max: 212_992, send_bytes_max: 8 << 20, wanted_bytes: 8 << 20 };
         facts.sockets = Some(buffers);

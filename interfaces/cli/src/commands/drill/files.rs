@@ -13,12 +13,12 @@ use uuid::Uuid;
 
 use super::{
     endpoint::{Endpoint, send},
-    error::{CallError, PATIENCE, patiently, retry_for},
+    error::{CallError, TIMEOUT, retry_for, with_retries},
     report::{Check, count},
     run::Run,
 };
 
-/// Short, because a node reports missing content as a failure that may pass.
+/// Short, because a node reports missing content as a retryable error.
 const DOWNLOAD_RETRIED_FOR: Duration = Duration::from_secs(3);
 
 pub(super) struct File {
@@ -44,17 +44,17 @@ fn signed(node: &Endpoint, method: Method, url: &str) -> Result<RequestBuilder, 
     if url.starts_with('/') {
         return Ok(node.request(method, url));
     }
-    Ok(trust::http().timeout(PATIENCE).build().map_err(CallError::broken)?.request(method, url))
+    Ok(trust::http().timeout(TIMEOUT).build().map_err(CallError::broken)?.request(method, url))
 }
 
 async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
     let (token, room) = (&run.drill.owner.token, run.drill.rooms[0]);
     // Files with the same content would share it in the storage.
     let content = format!("hubbub drill {}\n", Uuid::new_v4()).repeat(20);
-    let wanted = json!({"name": "drill.txt", "size": content.len(), "type": "text/plain", "room": room});
-    let slot = node.post(token, "/v1/files", &wanted).await?;
+    let body = json!({"name": "drill.txt", "size": content.len(), "type": "text/plain", "room": room});
+    let slot = node.post(token, "/v1/files", &body).await?;
     let Slot { id, upload } = serde_json::from_value(slot).map_err(CallError::broken)?;
-    patiently(|| async {
+    with_retries(|| async {
         let mut request = signed(node, upload.method.parse().map_err(CallError::broken)?, &upload.url)?;
         for (name, value) in &upload.headers {
             request = request.header(name, value);
@@ -62,7 +62,7 @@ async fn upload(run: &Run<'_>, node: &Endpoint) -> Result<File, CallError> {
         send(request.body(content.clone())).await
     })
     .await?;
-    patiently(|| async {
+    with_retries(|| async {
         let file = node.post(token, &format!("/v1/files/{id}/complete"), &json!({})).await?;
         (file["state"] == "ready")
             .then_some(())

@@ -6,7 +6,7 @@ use hubbub_base::{clock::millis, output};
 use parking_lot::Mutex;
 use serde::Serialize;
 
-/// Waits from this length on are listed, so there are at most 3,600 in an hour.
+/// The shortest wait that is listed, so there are at most 3,600 in an hour.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 /// Findings that are kept for one check; the others are counted.
 const FINDINGS_MAX: usize = 3;
@@ -164,7 +164,7 @@ impl Findings {
         *self.longest_wait.lock()
     }
 
-    /// Notes a wait that has just ended. Waits that overlap are one pause; returns its length if that is news.
+    /// Records a finished wait. Overlapping waits merge into one pause; returns its length if it is worth reporting.
     pub(super) fn waited(&self, from: Duration, length: Duration) -> Option<Duration> {
         let mut longest = self.longest_wait.lock();
         *longest = (*longest).max(Some(length));
@@ -249,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn neither_a_finding_nor_an_early_end_is_a_pass() {
+    fn finding_or_early_end_prevents_pass() {
         let findings = Findings::default();
         findings.pass(Check::Files, "fine".to_owned());
         assert!(findings.report(true).passed && !findings.report(false).passed);
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn waits_that_overlap_are_one_pause() {
+    fn overlapping_waits_merge_into_one_pause() {
         let (findings, ms) = (Findings::default(), Duration::from_millis);
         assert_eq!(findings.waited(ms(0), ms(20)), None);
         assert_eq!(findings.waited(ms(1_000), ms(2_000)), Some(ms(2_000)));

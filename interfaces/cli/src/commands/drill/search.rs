@@ -1,4 +1,4 @@
-//! Sends a new word to an open and to the private room, and checks on every node who finds which.
+//! Sends a unique word to an open and a private room, and checks search permissions on every node.
 
 use futures_util::future::join_all;
 use hubbub_app::drill::shapes::DrillAccount;
@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use super::{
     endpoint::Endpoint,
-    error::{CallError, patiently},
+    error::{CallError, with_retries},
     report::Check,
     run::Run,
 };
@@ -33,7 +33,7 @@ pub(super) async fn check(run: &Run<'_>, nodes: &[&Endpoint], outsider: Option<&
             return run.findings.fail(Check::Search, format!("a message to search for was not sent: {error}"));
         }
     }
-    // The owner comes first: that the others do not find a message means something only once it is indexed.
+    // Search as the owner first: an empty result for others proves nothing until the message is indexed.
     let mut readers = vec![(&run.drill.owner, &rooms[..]), (&run.drill.talkers[0], &rooms[..1])];
     readers.extend(outsider.map(|outsider| (outsider, &rooms[..0])));
     join_all(nodes.iter().map(|node| search_on(run, node, &word, &readers))).await;
@@ -44,7 +44,7 @@ async fn search_on(run: &Run<'_>, node: &Endpoint, word: &str, readers: &[(&Dril
     for &(reader, readable) in readers {
         for scope in &scopes {
             let path = format!("/v1/search?q={word}{scope}");
-            let found = patiently(|| async {
+            let found = with_retries(|| async {
                 let hits: Hits = node.get(&reader.token, &path).await?;
                 if hits.total > readable.len() || hits.items.iter().any(|hit| !readable.contains(&hit.room)) {
                     let found =

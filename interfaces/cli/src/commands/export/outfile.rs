@@ -28,9 +28,9 @@ use tempfile::NamedTempFile;
 use tokio::{io::AsyncWrite, time::Instant};
 
 /// How long to wait for a pipe's reader: long enough to start one.
-const READER_WITHIN: Duration = Duration::from_secs(10);
+const READER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often to check for the reader.
-const READER_PAUSE: Duration = Duration::from_millis(50);
+const READER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Maximum number of links followed to a missing file; the same as the system's limit.
 const LINKS_MAX: usize = 40;
 /// The descriptor of standard output.
@@ -137,7 +137,7 @@ impl OutFile {
 /// Opens a pipe once it has a reader.
 async fn pipe(path: &Path) -> Result<File, Failure> {
     let failed = |error: io::Error| Failure::Failed(format!("{}: {error}", path.display()));
-    let until = Instant::now() + READER_WITHIN;
+    let until = Instant::now() + READER_TIMEOUT;
     let flag = OFlags::NONBLOCK.bits().cast_signed();
     let mut notified = false;
     loop {
@@ -159,7 +159,7 @@ async fn pipe(path: &Path) -> Result<File, Failure> {
         if !std::mem::replace(&mut notified, true) {
             output::to_stderr(&format!("waiting for a reader of the pipe {}", path.display()));
         }
-        tokio::time::sleep(READER_PAUSE).await;
+        tokio::time::sleep(READER_POLL_INTERVAL).await;
     }
 }
 
@@ -252,8 +252,8 @@ mod tests {
     async fn write(path: &Path, text: &str) -> Result<(), Failure> {
         let file = OutFile::open(path).await?;
         let mut out = file.writer()?;
-        out.write_all(text.as_bytes()).await.expect("room on the disk");
-        out.flush().await.expect("room on the disk");
+        out.write_all(text.as_bytes()).await.expect("free disk space");
+        out.flush().await.expect("free disk space");
         file.finish()
     }
 
@@ -270,13 +270,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_file_is_replaced_when_the_new_one_is_whole_and_keeps_its_mode() {
+    async fn file_is_replaced_atomically_and_keeps_mode() {
         let folder = folder();
         let path = folder.path().join("a");
         fs::write(&path, "old").expect("written");
         fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).expect("ours");
         let begun = OutFile::open(&path).await.expect("a file");
-        begun.writer().expect("a file").write_all(b"half").await.expect("room on the disk");
+        begun.writer().expect("a file").write_all(b"half").await.expect("free disk space");
         drop(begun);
         assert_eq!(fs::read_to_string(&path).expect("a file"), "old");
         write(&path, "new").await.expect("written");
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_link_stays_and_what_it_names_is_written() {
+    async fn symlink_is_kept_and_target_written() {
         let folder = folder();
         let at = |name: &str| folder.path().join(name);
         fs::write(at("real"), "old").expect("written");
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_second_name_of_a_file_goes_on_naming_it() {
+    async fn hard_link_is_preserved() {
         let folder = folder();
         let (one, other) = (folder.path().join("one"), folder.path().join("other"));
         fs::write(&one, "old and long").expect("written");
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_file_that_the_caller_has_open_is_written_on() {
+    async fn open_descriptor_is_appended_to() {
         let folder = folder();
         let path = folder.path().join("log");
         let mut open = File::create(&path).expect("a file");
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_pipe_is_written_to() {
+    async fn pipe_is_written_to() {
         let folder = folder();
         let path = folder.path().join("pipe");
         let mode = rustix::fs::Mode::from_raw_mode(0o600);
@@ -344,7 +344,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_pipe_that_nobody_reads_is_given_up() {
+    async fn pipe_without_reader_times_out() {
         let folder = folder();
         let path = folder.path().join("pipe");
         let mode = rustix::fs::Mode::from_raw_mode(0o600);
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_folder_is_no_file() {
+    async fn folder_is_refused() {
         let refused = write(folder().path(), "x").await.expect_err("a folder");
         assert_eq!(refused.exit_code(), 2);
         let refused = write(&folder().path().join("no/file"), "x").await.expect_err("no such folder");

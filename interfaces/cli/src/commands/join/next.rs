@@ -20,13 +20,13 @@ pub struct NodePaths<'a> {
 }
 
 /// The default `--data-dir`.
-const USUAL: &str = "./hubbub-data";
+const DEFAULT_DATA_DIR: &str = "./hubbub-data";
 
 impl NodePaths<'_> {
     /// The command line of this node up to the name of the command.
     fn hubbub(&self) -> String {
         let mut line = "hubbub".to_owned();
-        if self.data_dir != Path::new(USUAL) {
+        if self.data_dir != Path::new(DEFAULT_DATA_DIR) {
             line = format!("{line} --data-dir {}", shell_word(&self.data_dir.display().to_string()));
         }
         if let Some(file) = self.file {
@@ -155,7 +155,7 @@ impl NewCluster<'_> {
     /// Commands for other machines, where the usual ports are free.
     fn on_other_machines(&self) -> String {
         let host = self.address.rsplit_once(':').map_or(self.address, |(host, _)| host);
-        let usual = NodePaths { data_dir: Path::new(USUAL), file: None };
+        let usual = NodePaths { data_dir: Path::new(DEFAULT_DATA_DIR), file: None };
         let serve = usual.serve(&NodeConfig::default(), self.address, |_| true);
         let store = self.store(Some(host));
         let moved = if store == self.store(None) {
@@ -207,7 +207,7 @@ mod tests {
     }
 
     fn usual() -> NodePaths<'static> {
-        NodePaths { data_dir: Path::new(USUAL), file: None }
+        NodePaths { data_dir: Path::new(DEFAULT_DATA_DIR), file: None }
     }
 
     /// The commands among the lines.
@@ -216,33 +216,33 @@ mod tests {
     }
 
     #[test]
-    fn on_other_machines_the_next_node_needs_the_store_a_token_and_a_seed_that_leads_here() {
+    fn remote_join_command_has_store_token_and_seed() {
         let config = config("postgres://ada:s3cret@db.internal:5432/chat?sslmode=verify-full");
         let text = next(&config, usual(), "chat-1.internal:7400");
-        let wanted = [
+        let expected = [
             "hubbub serve --listen 0.0.0.0:8080",
             "export HUBBUB__STORE__URL='postgres://ada:PASSWORD@db.internal:5432/chat?sslmode=verify-full'",
             "hubbub join --seed chat-1.internal:7400 --token hub1.abc",
             "hubbub serve --listen 0.0.0.0:8080",
         ];
-        assert_eq!(commands(&text), wanted);
+        assert_eq!(commands(&text), expected);
         assert!(!text.contains("s3cret") && text.contains("Replace PASSWORD"), "{text}");
     }
 
     #[test]
-    fn a_database_on_this_machine_is_named_as_the_others_reach_it() {
+    fn local_database_url_uses_reachable_host() {
         let text = next(&config("postgres://ada@localhost/chat"), usual(), "chat-1.internal:7400");
         assert!(text.contains("'postgres://ada@chat-1.internal/chat'") && text.contains("pg_hba.conf"), "{text}");
         assert!(!text.contains("PASSWORD"), "{text}");
     }
 
     #[test]
-    fn on_one_machine_no_two_nodes_share_a_directory_or_a_port() {
+    fn local_nodes_get_distinct_directories_and_ports() {
         let config = config("postgres://ada@127.0.0.1/chat");
         let paths = NodePaths { data_dir: Path::new("/srv/my chat"), file: Some(Path::new("hubbub.toml")) };
         let text = NewCluster { paths, config: &config, address: "127.0.0.1:7400", token: "hub1.abc" }
             .next(|address| address.port() != 8083);
-        let wanted = [
+        let expected = [
             "hubbub --data-dir '/srv/my chat' --config hubbub.toml serve",
             "export HUBBUB__STORE__URL='postgres://ada@127.0.0.1/chat'",
             "hubbub --data-dir '/srv/my chat-2' join --seed 127.0.0.1:7400 --token hub1.abc --advertise 127.0.0.1:7401",
@@ -251,12 +251,12 @@ mod tests {
             "hubbub --data-dir '/srv/my chat-3' join --seed 127.0.0.1:7400 --token hub1.abc --advertise 127.0.0.1:7402",
             "hubbub --data-dir '/srv/my chat-3' serve --listen 127.0.0.1:8085 --admin-listen 127.0.0.1:8086",
         ];
-        assert_eq!(commands(&text), wanted);
+        assert_eq!(commands(&text), expected);
         assert!(text.contains("HUBBUB__CLUSTER__ADVERTISE=HOST:7400"), "{text}");
     }
 
     #[test]
-    fn a_node_is_started_on_ports_that_no_other_has() {
+    fn serve_command_uses_free_ports() {
         let config = config("postgres://ada@127.0.0.1/chat");
         let taken = |address: SocketAddr| !(8080..8083).contains(&address.port());
         assert_eq!(

@@ -14,7 +14,6 @@ const NAMED_MAX: usize = 20;
 /// A room that a command has named.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Room {
-    /// Its id.
     pub(super) id: RoomId,
     name: Option<String>,
 }
@@ -102,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_of_several_rooms_is_answered_with_all_of_them() {
+    fn ambiguous_room_name_lists_all_matches() {
         let room = |id, community: &str| NamedRoom {
             room: RoomId::from_raw(id),
             name: "general".to_owned(),

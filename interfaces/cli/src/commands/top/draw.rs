@@ -15,8 +15,8 @@ use super::{
 };
 
 /// The text columns of the node and room tables; the rest are numbers, aligned right.
-const NODE_WORDS: [usize; 3] = [1, 2, 3];
-const ROOM_WORDS: [usize; 2] = [0, 1];
+const NODE_TEXT_COLUMNS: [usize; 3] = [1, 2, 3];
+const ROOM_TEXT_COLUMNS: [usize; 2] = [0, 1];
 const KEYS: &str = "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh";
 
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
@@ -66,7 +66,7 @@ fn body(frame: &mut Frame<'_>, area: Rect, view: &View, picture: &Picture) {
         return;
     }
     let cells: Vec<Vec<String>> = hot.rooms.iter().map(|room| words::room(room, hot)).collect();
-    let table = table(&words::ROOM_HEADS, &cells, &ROOM_WORDS, rooms.width, |_| Style::new());
+    let table = table(&words::ROOM_HEADS, &cells, &ROOM_TEXT_COLUMNS, rooms.width, |_| Style::new());
     let mut state = TableState::new().with_selected(view.marked);
     frame.render_stateful_widget(table.row_highlight_style(Modifier::REVERSED), rooms, &mut state);
 }
@@ -79,7 +79,7 @@ fn nodes_table(picture: &Picture, width: u16) -> Table<'static> {
         "up" => Style::new(),
         _ => Style::new().fg(Color::Yellow),
     };
-    table(&words::NODE_HEADS, &cells, &NODE_WORDS, width, |row| style(&picture.nodes[row]))
+    table(&words::NODE_HEADS, &cells, &NODE_TEXT_COLUMNS, width, |row| style(&picture.nodes[row]))
 }
 
 /// Spaces between columns.
@@ -151,11 +151,11 @@ mod tests {
     }
 
     #[test]
-    fn a_screen_shows_nodes_hot_rooms_and_keys() {
+    fn screen_shows_nodes_hot_rooms_and_keys() {
         let mut view = view();
         view.marked = 1;
         let (lines, terminal) = drawn(&view, 112, 16);
-        let wanted = [
+        let expected = [
             "cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s",
             "node 2: does not answer",
             "node 3: cut off",
@@ -173,7 +173,7 @@ mod tests {
             "",
             "q quit · c CPU  d deliveries  b bytes · ↑↓ move · space refresh · every 2s",
         ];
-        assert_eq!(lines, wanted);
+        assert_eq!(lines, expected);
         let styled = |x: u16, y: u16| terminal.backend().buffer()[(x, y)].style();
         assert_eq!(styled(3, 7).fg, Some(Color::Red), "a node that is down");
         assert_ne!(styled(3, 5).fg, Some(Color::Red));
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_screen_of_any_size_is_drawn_on() {
+    fn any_screen_size_renders() {
         let mut view = view();
         for (width, height) in [(1, 1), (20, 3), (40, 6), (80, 8), (300, 100)] {
             let (lines, _) = drawn(&view, width, height);
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn before_the_first_look_and_after_one_that_failed_it_says_so() {
+    fn screen_shows_pending_and_failed_samples() {
         let mut view = View::new(HotBy::Bytes, "1s".to_owned());
         assert_eq!(drawn(&view, 40, 4).0[0], "loading …");
         view.update(Err("no node runs there".to_owned()));

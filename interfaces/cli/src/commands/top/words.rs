@@ -16,7 +16,7 @@ pub(super) const ROOM_HEADS: [&str; 8] =
 /// Longest name shown without truncation.
 const NAME_CHARS_MAX: usize = 24;
 /// A figure is marked as approximate when its uncertainty exceeds this fraction of it.
-const UNSURE_SHOWN: f64 = 0.1;
+const UNCERTAINTY_THRESHOLD: f64 = 0.1;
 
 /// Formats a number: no decimals from 10 up, and a suffix such as `k` from 10,000 up.
 pub(super) fn number(number: f64) -> String {
@@ -88,7 +88,7 @@ pub(super) fn node(seen: &NodePicture) -> Vec<String> {
 /// A row of the table of hot rooms.
 pub(super) fn room(room: &HotRoom, hot: &HotRooms) -> Vec<String> {
     let (part, whole) = (room.rates.by(hot.by), hot.total.by(hot.by));
-    let unsure = if room.unsure_per_s > part * UNSURE_SHOWN { "~" } else { "" };
+    let unsure = if room.unsure_per_s > part * UNCERTAINTY_THRESHOLD { "~" } else { "" };
     let share = if whole > 0.0 { format!("{unsure}{:.0} %", 100.0 * part / whole) } else { String::new() };
     vec![
         room.room.to_string(),
@@ -157,10 +157,10 @@ mod tests {
     use crate::commands::top::picture::tests::sample;
 
     #[test]
-    fn figures_are_written_as_people_read_them() {
+    fn numbers_are_human_readable() {
         let numbers = [0.0, 0.04, 2.5, 99.6, 9_999.0, 12_345.0, 82_000.0, 12_345_678.0, 2e10];
-        let wanted = ["0", "0.0", "2.5", "100", "9999", "12.3k", "82.0k", "12.3M", "20.0G"];
-        assert_eq!(numbers.map(number), wanted);
+        let expected = ["0", "0.0", "2.5", "100", "9999", "12.3k", "82.0k", "12.3M", "20.0G"];
+        assert_eq!(numbers.map(number), expected);
         assert_eq!([0.0, 800.0, 15_000_000.0].map(size), ["0 B", "800 B", "14.3 MiB"]);
         assert_eq!([0.0, 5.0, 1_500.0].map(cores), ["0 %", "0.5 %", "150 %"]);
         assert_eq!(truncate("a name that is far too long to be shown"), "a name that is far too …");
@@ -168,10 +168,10 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_can_be_read_without_a_terminal() {
+    fn picture_renders_as_plain_text() {
         let picture = Picture::of(Some(&sample(1_000, 100, 5_000)), &sample(3_000, 600, 165_000));
         let page = page(&picture);
-        let wanted = "\
+        let expected = "\
 cluster lab · 2 of 3 nodes up · leader: node 1 · 256 shards, 4 moving · 250 events/s · 80.0k deliveries/s
 node 2: does not answer
 node 3: cut off
@@ -186,6 +186,6 @@ ROOM           NAME     OWNER  CPU    DELIV/s  BYTES/s   EVENTS/s  SHARE
 0000000000001  general  1      50 %   80.0k    14.3 MiB  2.5       50 %
 0000000000002  so what  1      12 %   19.2k    3.4 MiB   2.5       ~12 %
 0000000000003           1      0.0 %  6.4      1.2 KiB   2.5       0 %";
-        assert_eq!(page, wanted);
+        assert_eq!(page, expected);
     }
 }

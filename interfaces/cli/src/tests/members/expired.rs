@@ -19,19 +19,19 @@ fn was_off(node: &TestNode, founder: &Member) {
 const DAY: Duration = Duration::from_hours(24);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_was_off_too_long_is_told_to_join_again_and_keeps_its_number() {
+async fn expired_node_must_rejoin_and_keeps_its_number() {
     let ada = TestNode::member();
     let bob = ada.same_database();
     ada.run(&["init", "--name", "ada"]).await.expect("an empty database");
     let first = ada.serve().await;
-    let token = first.join_service.create_token(Role::Worker, 2, PATIENCE).await.expect("it leads");
+    let token = first.join_service.create_token(Role::Worker, 2, TIMEOUT).await.expect("it leads");
     bob.join(&token, &ada, "bob").await.expect("admitted");
     let number = member_of(&bob).node;
     let again = bob.join(&token, &ada, "bob").await.expect_err("its certificate is good");
     assert!(again.to_string().contains("is that of a member (node"), "{again}");
     was_off(&bob, &first);
 
-    let data = DataDir::lock(&bob.data()).expect("nobody holds it");
+    let data = DataDir::lock(&bob.data()).expect("the lock is free");
     let membership = Membership::load(&data).expect("whole").expect("a member's");
     let ended = membership.expired_at(OffsetDateTime::now_utc()).expect("it has ended").date();
     let refused = Member::start(membership, &bob.config(), Arc::new(SystemClock)).await;
@@ -45,18 +45,18 @@ async fn a_node_that_was_off_too_long_is_told_to_join_again_and_keeps_its_number
     drop(data);
 
     bob.change_port();
-    bob.join(&token, &ada, "ignored").await.expect("as the sentence says");
+    bob.join(&token, &ada, "ignored").await.expect("the suggested remedy works");
     let second = bob.serve().await;
     assert_eq!((second.membership.node, second.membership.name.as_str()), (number, "bob"));
-    let uses = first.join_service.tokens().await.expect("it leads").into_iter().find(|told| told.id == token.id());
-    assert_eq!(uses.map(|told| told.uses_left), Some(1), "it was let in once");
+    let uses = first.join_service.tokens().await.expect("it leads").into_iter().find(|text| text.id == token.id());
+    assert_eq!(uses.map(|text| text.uses_left), Some(1), "it was let in once");
     for member in [first, second] {
         member.close().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_voter_that_was_off_too_long_signs_its_own_certificate() {
+async fn expired_voter_signs_own_certificate() {
     let ada = TestNode::member();
     ada.run(&["init"]).await.expect("an empty database");
     let first = ada.serve().await;
