@@ -151,10 +151,9 @@ fn title(thread: &str, room: &str, title: &str) -> Vec<u8> {
     line
 }
 
-/// The folder of real archives: `$HUBBUB_CORPORA`, or next to the repository.
+/// The folder of real archives: `chat` in `$HUBBUB_CORPORA`, if that is set.
 fn corpora() -> Option<PathBuf> {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
-    let folder = std::env::var_os("HUBBUB_CORPORA").map_or(beside, PathBuf::from).join("chat");
+    let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?).join("chat");
     folder.is_dir().then_some(folder)
 }
 
