@@ -101,7 +101,7 @@ impl Room {
             text = answer;
         }
         let html = content.text("formatted_body").rsplit("</mx-reply>").next().unwrap_or_default();
-        let links: Vec<(String, String)> = html::links(html).collect();
+        let links = html::links(html);
         let is_lost = |(address, _): &(String, String)| {
             let bare = address.split_once("://").map(|(_, bare)| bare.trim_end_matches('/'));
             bare.is_some_and(|bare| !bare.starts_with("matrix.to/") && !text.contains(bare))

@@ -130,7 +130,7 @@ fn day_at(text: &str) -> Option<((Month, u8), &str)> {
 
 /// A row of irclog2html's table as a line of text.
 fn row(html: &str) -> Option<String> {
-    let id = html::attribute(&html[..html.find('>')?], "id")?;
+    let id = html::attribute(&html[..=html.find('>')?], "id")?;
     // A second row of the same time has `-2` behind its id.
     let time = id.strip_prefix('t')?;
     let time = time.rsplit_once('-').filter(|(_, end)| !end.contains(':')).map_or(time, |(time, _)| time);
