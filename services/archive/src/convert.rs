@@ -6,7 +6,7 @@
 
 mod bson;
 pub mod detect;
-pub mod discord;
+mod discord;
 pub mod emoji;
 pub(crate) mod foreign;
 mod gitter;
@@ -18,14 +18,14 @@ pub mod jsonl;
 pub mod links;
 mod matrix;
 mod mattermost;
+mod mentioned;
 pub mod output;
 pub mod own;
 pub mod preview;
 pub(crate) mod rocket_chat;
-pub mod slack;
+pub(crate) mod slack;
 mod telegram;
 #[cfg(test)]
 pub(crate) mod tests;
-mod text;
 mod values;
 mod zulip;

@@ -1,10 +1,6 @@
-//! Generates names for accounts, keys and untitled threads.
+//! Generates names for accounts and untitled threads.
 
-use hubbub_protocol::{
-    ids::{CommunityId, MessageKey, UserId},
-    thread_title,
-};
-use sha2::{Digest, Sha256};
+use hubbub_protocol::{ids::UserId, thread_title};
 
 /// Maximum length of the readable part of an account name. With `-` and the 13-character id, that makes 32.
 const SLUG_CHARS_MAX: usize = 18;
@@ -27,15 +23,6 @@ pub fn account_name(name: &str, id: UserId) -> String {
     let slug = slug.trim_end_matches('-');
     let slug = if slug.is_empty() { "user" } else { slug };
     format!("{slug}-{}", id.to_string().to_ascii_lowercase())
-}
-
-/// The key of an imported message: the same whenever and wherever it is imported into `community`.
-#[must_use]
-pub fn key(community: CommunityId, ext: &str) -> MessageKey {
-    let hash = Sha256::new().chain_update(community.raw().to_be_bytes()).chain_update(ext).finalize();
-    let mut bytes = [0; 16];
-    bytes.copy_from_slice(&hash[..16]);
-    MessageKey(uuid::Builder::from_custom_bytes(bytes).into_uuid())
 }
 
 /// The title for an untitled thread: the start of its first message.
@@ -81,14 +68,5 @@ mod tests {
             assert_eq!(made, wanted);
             assert!((3..=32).contains(&made.len()), "{made}");
         }
-    }
-
-    #[test]
-    fn a_key_names_a_message_of_one_community() {
-        let (one, other) = (CommunityId::from_raw(1), CommunityId::from_raw(2));
-        assert_eq!(key(one, "a:1"), key(one, "a:1"));
-        assert_ne!(key(one, "a:1"), key(other, "a:1"));
-        assert_ne!(key(one, "a:1"), key(one, "a:2"));
-        assert_eq!(key(one, "a:1").0.get_version_num(), 8);
     }
 }

@@ -28,7 +28,6 @@ mod files;
 pub mod line_sender;
 pub mod node;
 pub mod pace;
-pub mod parts;
 pub mod recent;
 pub mod requests;
 pub mod run;

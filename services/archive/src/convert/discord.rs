@@ -5,15 +5,20 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use hubbub_markup::{
+    discord::{self, embed},
+    fields::Fields as _,
+    text::{is_in_word, outside_code, quoted, replace_after, replace_words, stacked},
+};
 use hubbub_protocol::room::RoomKind;
 use serde_json::Value;
 
 use super::{
     input::{ConvertError, split_name},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::{Mentioned, bold, is_in_word, link, outside_code, quoted, replace_after, replace_words, stacked, until},
-    values::{digest, reactions, time_in_words},
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -61,70 +66,12 @@ fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
     })
 }
 
-/// Converts what Discord writes differently. `mention` gives the text for `@ID` or `#ID`, if that is known.
-pub fn text(content: &str, mention: &mut dyn FnMut(&str) -> Option<String>) -> String {
-    let mut tag = |after: &str| {
-        let inner = until(after, ">")?;
-        let parts: Vec<&str> = inner.split(':').collect();
-        let with = match parts[..] {
-            ["" | "a", name, _] => format!(":{name}:"),
-            ["t", seconds] | ["t", seconds, _] => time_in_words(seconds.parse().ok()?)?,
-            ["http" | "https", ..] if !inner.contains(' ') => inner.to_owned(),
-            _ => mention(&inner.replacen("@!", "@", 1))?,
-        };
-        Some((inner.len() + 1, with))
-    };
-    let content =
-        outside_code(content, &mut |part| replace_after(part, '<', false, &mut tag).replace("\n-# ", "\n"));
-    let content = content.strip_prefix("-# ").unwrap_or(&content);
-    // Discord takes a code block that begins and ends on the lines of its code; here the fences stand alone.
-    let (mut parts, mut rest) = (Vec::new(), content);
-    while let Some((before, (block, after))) =
-        rest.split_once("```").and_then(|(before, after)| Some((before, after.split_once("```")?)))
-    {
-        let is_language = |(first, _): &(&str, &str)| {
-            first.chars().all(|char| char.is_ascii_alphanumeric() || "+#-".contains(char))
-        };
-        let (language, code) = block.split_once('\n').filter(is_language).unwrap_or(("", block));
-        parts
-            .extend([before.trim_end().to_owned(), format!("```{language}\n{}\n```", code.trim_end_matches('\n'))]);
-        rest = after.trim_start();
-    }
-    let last = rest.strip_prefix(">>> ").map(|quote| ("", quote)).or_else(|| rest.split_once("\n>>> "));
-    parts.extend(
-        last.map_or_else(|| [rest.to_owned(), String::new()], |(before, quote)| [before.to_owned(), quoted(quote)]),
-    );
-    stacked(parts)
-}
-
-/// An embed as a quote. Exports and incoming webhooks share this.
-#[must_use]
-pub fn embed(embed: &Value) -> String {
-    let plain = |content: &str| text(content, &mut |_| None);
-    let mut parts = vec![
-        embed["author"].text("name").to_owned(),
-        bold(&link(embed.text("title"), embed.text("url"))),
-        plain(embed.text("description")),
-    ];
-    parts.extend(
-        embed
-            .list("fields")
-            .iter()
-            .map(|field| format!("{} {}", bold(field.text("name")), plain(&field.id("value")))),
-    );
-    parts.extend(
-        Some(embed["image"].any_text(&["canonicalUrl", "url"]).to_owned()).filter(|url| url.starts_with("http")),
-    );
-    parts.push(embed["footer"].text("text").to_owned());
-    quoted(&stacked(parts))
-}
-
 /// The exporter writes mentions as `@nickname` and `#name`, unless it was told to keep the tags.
 fn content(out: &mut Output<'_>, place: &Place, message: &Value, mentioned: &mut Mentioned) -> String {
     let named = |user: &Value| (user.any_text(&["nickname", "name"]).to_owned(), person(out, &place.folder, user));
     let mut people: Vec<(String, String)> = message.list("mentions").iter().map(named).collect();
     people.sort_by_key(|(shown, _)| std::cmp::Reverse(shown.len()));
-    let text = text(message.text("content"), &mut |target| match target.split_at_checked(1)? {
+    let text = discord::text(message.text("content"), &mut |target| match target.split_at_checked(1)? {
         ("@", id) => Some(mentioned.person(out.person_name(&format!("discord:{id}"))?)),
         ("#", id) => Some(mentioned.room(out.room_called(out.room_name(&format!("discord:{id}"))?)?)),
         _ => None,

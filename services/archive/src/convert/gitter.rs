@@ -1,12 +1,16 @@
 //! Messages as Gitter's API gave them: a file for each room, which is named after the file.
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{outside_code, replace_words, with_everyone},
+};
 use serde_json::Value;
 
 use super::{
     input::{ConvertError, stem_of},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::{Mentioned, outside_code, replace_words, with_everyone},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -14,6 +14,7 @@ use std::{
     io::{BufRead as _, Read as _},
 };
 
+use hubbub_markup::{text::literal, times::time_of};
 use time::{Date, Duration, PrimitiveDateTime, Time};
 
 use self::{
@@ -23,8 +24,7 @@ use self::{
 use super::{
     input::{ConvertError, ExportFiles, decoded, text_of},
     output::Output,
-    text::literal,
-    values::{digest, time_of},
+    values::digest,
 };
 use crate::line::{Line, RoomLine};
 

@@ -1,7 +1,7 @@
 //! Reads JSON files of any size, one element at a time.
 //!
 //! Exports differ in details from one version of a product to the next, so elements are read as plain values, and a
-//! missing field reads as empty ([`Fields`]).
+//! missing field reads as empty ([`hubbub_markup::fields`]).
 
 use std::io::BufRead;
 
@@ -14,49 +14,6 @@ const VALUE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// What reads an element. It gets `Null` for one that is not valid JSON.
 pub(super) type EachItem<'a> = dyn FnMut(Value) -> Result<(), ConvertError> + 'a;
-
-/// The fields of a value, each with a default.
-pub(super) trait Fields {
-    /// A string, or an empty one.
-    fn text(&self, field: &str) -> &str;
-    /// The first of several strings that is not empty.
-    fn any_text(&self, fields: &[&str]) -> &str;
-    /// A string or a number, as text.
-    fn id(&self, field: &str) -> String;
-    /// A whole number, also if it is written as `"3"` or `3.0`.
-    fn count(&self, field: &str) -> Option<u64>;
-    /// Whether it is `true`.
-    fn flag(&self, field: &str) -> bool;
-    /// An array, or an empty one.
-    fn list(&self, field: &str) -> &[Value];
-}
-
-impl Fields for Value {
-    fn text(&self, field: &str) -> &str {
-        self[field].as_str().unwrap_or_default()
-    }
-
-    fn any_text(&self, fields: &[&str]) -> &str {
-        fields.iter().map(|field| self.text(field)).find(|text| !text.is_empty()).unwrap_or_default()
-    }
-
-    fn id(&self, field: &str) -> String {
-        self[field].as_number().map_or_else(|| self.text(field).to_owned(), ToString::to_string)
-    }
-
-    fn count(&self, field: &str) -> Option<u64> {
-        let text = self.id(field);
-        text.trim().strip_suffix(".0").unwrap_or(text.trim()).parse().ok()
-    }
-
-    fn flag(&self, field: &str) -> bool {
-        self[field] == true
-    }
-
-    fn list(&self, field: &str) -> &[Value] {
-        self[field].as_array().map_or(&[], Vec::as_slice)
-    }
-}
 
 /// A position in a JSON file.
 pub(super) struct JsonReader {

@@ -5,15 +5,20 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{is_in_word, literal, outside_code, with_everyone},
+    times::time_of,
+};
 use serde_json::Value;
 
 use super::{
     html,
     input::{ConvertError, ExportFiles, below, split_name, stem_of},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::Output,
-    text::{Mentioned, is_in_word, literal, outside_code, with_everyone},
-    values::{reactions, time_of},
+    values::reactions,
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

@@ -4,15 +4,20 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    slack,
+    text::{outside_code, replace_words, stacked, with_known_emoji},
+    times::time_of,
+};
 use serde_json::{Value, json};
 
 use super::{
     input::{ConvertError, split_name},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    slack,
-    text::{Mentioned, outside_code, replace_words, stacked, with_known_emoji},
-    values::{digest, reactions, time_of},
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -98,8 +103,7 @@ impl Server {
             "me" => Some("action"),
             kind => kind.starts_with("system_").then_some("system"),
         };
-        let attachments =
-            slack::markup::message(&json!({"attachments": post["props"]["attachments"]}), &mut |_| None);
+        let attachments = slack::message(&json!({"attachments": post["props"]["attachments"]}), &mut |_| None);
         let mut line = Line {
             id: format!("{channel}:{}", post.id("create_at")),
             room: room.clone(),

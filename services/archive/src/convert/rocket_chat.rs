@@ -6,6 +6,12 @@
 use std::collections::{HashMap, HashSet};
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hubbub_markup::{
+    fields::Fields as _,
+    slack,
+    text::{doubled_marks, outside_code, replace_after, replace_words, stacked, until, with_known_emoji},
+    times::time_of,
+};
 use hubbub_protocol::emoji::by_name;
 use serde_json::{Value, json};
 
@@ -13,13 +19,10 @@ use super::{
     bson::documents,
     emoji::by_other_name,
     input::{ConvertError, ExportFiles, split_name},
-    json::{EachItem, Fields as _},
+    json::EachItem,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    slack,
-    text::{
-        Mentioned, doubled_marks, outside_code, replace_after, replace_words, stacked, until, with_known_emoji,
-    },
-    values::{reactions, time_of},
+    values::reactions,
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -87,7 +90,7 @@ fn cards(message: &Value) -> String {
     if cards.is_empty() && message.list("blocks").is_empty() {
         return String::new();
     }
-    slack::markup::message(&json!({"attachments": cards, "blocks": message["blocks"]}), &mut |_| None)
+    slack::message(&json!({"attachments": cards, "blocks": message["blocks"]}), &mut |_| None)
 }
 
 impl Server<'_> {

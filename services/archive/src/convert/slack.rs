@@ -2,18 +2,17 @@
 //!
 //! Slack's own export has only the addresses of files. Those that slackdump has downloaded are found by their ids.
 
-pub mod markup;
-
 use std::collections::{HashMap, HashSet};
 
+use hubbub_markup::{fields::Fields as _, slack};
 use hubbub_protocol::names::folded;
 use serde_json::{Value, json};
 
 use super::{
     input::{ConvertError, ExportFiles, below, split_name},
-    json::{EachItem, Fields as _, JsonReader},
+    json::{EachItem, JsonReader},
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::Mentioned,
     values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
@@ -109,7 +108,7 @@ fn channel(out: &mut Output<'_>, list: &str, private: bool, channel: &Value) -> 
         let topic = [channel["topic"].text("value"), channel["purpose"].text("value")]
             .into_iter()
             .find(|topic| !topic.is_empty());
-        let topic = markup::text(topic.unwrap_or_default(), &mut |_| None);
+        let topic = slack::text(topic.unwrap_or_default(), &mut |_| None);
         let line = RoomLine {
             room: channel.text("name").to_owned(),
             topic,
@@ -131,7 +130,7 @@ fn message(
 ) -> Result<(), ConvertError> {
     let id = |ts: String| format!("slack:{}:{ts}", channel.id);
     let (user, mut mentioned) = (author(out, message), Mentioned::default());
-    let text = markup::message(message, &mut |target| match target.split_at(1) {
+    let text = slack::message(message, &mut |target| match target.split_at(1) {
         ("@", id) => Some(mentioned.person(out.person_name(&format!("slack:{id}"))?)),
         (_, id) => Some(mentioned.room(out.room_called(out.room_name(&format!("slack:{id}"))?)?)),
     });

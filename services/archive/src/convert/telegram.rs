@@ -7,15 +7,20 @@ mod markup;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{bold, link, literal, poll, quoted, stacked},
+    times::time_of,
+};
 use hubbub_protocol::room::RoomKind;
 use serde_json::Value;
 
 use super::{
     input::{ConvertError, split_name},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::{Mentioned, bold, link, literal, poll, quoted, stacked},
-    values::{digest, reactions, time_of},
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 

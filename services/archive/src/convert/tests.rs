@@ -8,17 +8,16 @@ mod telegram;
 
 use std::{collections::BTreeMap, io};
 
+use hubbub_markup::{discord, slack};
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use serde_json::{Value, json};
 
 use super::{
     detect::{detect, unknown},
-    discord,
     input::{ConvertError, ExportFiles},
     links::imported_ids,
     output::{Options, Spool},
     preview::Preview,
-    slack,
 };
 use crate::line::Entry;
 use samples::Sample;
@@ -143,7 +142,7 @@ fn slack_text_becomes_markdown() {
         (":wave: :wave::skin-tone-6: :own: 12:30:45 a < b > c", ":wave: 👋🏿 :own: 12:30:45 a < b > c"),
         ("これは*太字*です", "これは**太字**です"),
     ] {
-        assert_eq!(slack::markup::text(mrkdwn, &mut |_| None), markdown);
+        assert_eq!(slack::text(mrkdwn, &mut |_| None), markdown);
     }
 }
 

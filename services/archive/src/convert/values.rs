@@ -1,8 +1,7 @@
-//! Ids, times, hashes and reactions in the form that lines have.
+//! Ids, hashes and reactions in the form that lines have.
 
 use std::io::{self, BufRead as _, BufReader};
 
-use hubbub_protocol::time::Timestamp;
 use sha2::{Digest as _, Sha256};
 
 use super::input::{ConvertError, ExportFiles};
@@ -40,14 +39,4 @@ pub(super) fn reactions(emoji: &str, named: Vec<String>, count: Option<u64>) -> 
         .map(|user| reaction(Some(user), None))
         .chain(unnamed.map(|count| reaction(None, Some(count))))
         .collect()
-}
-
-/// Milliseconds since 1970 as a line's `ts`; empty if the value is no number.
-pub(super) fn time_of(ms: Option<i64>) -> String {
-    ms.filter(|ms| (0..253_402_300_800_000).contains(ms)).map(|ms| Timestamp(ms).to_string()).unwrap_or_default()
-}
-
-/// A time as it is shown in a text: `2024-03-30 10:00 UTC`.
-pub(super) fn time_in_words(seconds: i64) -> Option<String> {
-    Some(format!("{} UTC", time_of(seconds.checked_mul(1_000)).get(..16)?.replace('T', " ")))
 }

@@ -7,14 +7,18 @@ mod profiles;
 
 use std::collections::{HashMap, HashSet};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{outside_code, replace_after, until},
+};
 use serde_json::Value;
 
 use self::profiles::ProfileFields;
 use super::{
     input::{ConvertError, ExportFiles, below, split_name},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::{Mentioned, outside_code, replace_after, until},
     values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use hubbub_actors::{peers::MetadataChange, room::ImportedEvent};
+use hubbub_markup::parts;
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -36,7 +37,6 @@ use crate::{
     left_out::SkipReason,
     line::Line,
     names::{self, thread_name},
-    replay::parts,
 };
 
 /// How a line differs from its stored message.

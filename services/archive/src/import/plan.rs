@@ -6,6 +6,7 @@
 
 use std::collections::HashMap;
 
+use hubbub_actors::message_key;
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq, UserId};
 use hubbub_storage::metadata::Room;
 
@@ -139,7 +140,7 @@ pub fn plan(
             external_ids.into_iter().filter(|name| !names.messages.contains_key(name)).collect();
         names.messages.extend(external_ids.iter().map(|name| (name.clone(), (RoomId::from_raw(0), Seq(0)))));
         let id = line.id.clone();
-        let key = names::key(community, &matching::name(&line, is_apart));
+        let key = message_key::derive(community, &matching::name(&line, is_apart));
         let item = Item { line, external_ids, key, by, reply_to, reactors, voters, forwarded_from, thread };
         let place = groups.add(room, existing.is_some(), item);
         placed.entry((room, id)).or_insert(place);

@@ -3,6 +3,7 @@
 use std::{collections::HashMap, future::Future, sync::Arc, time::Duration};
 
 use hubbub_client::{Draft, RequestError};
+use hubbub_markup::parts::parts;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, MessageKey, RoomId, Seq, UserId},
@@ -15,7 +16,6 @@ use super::{
     author_clients::AuthorClients,
     files::ReplayedFiles,
     node::ReplayError,
-    parts::parts,
     recent::{RECENT_MAX, Recent},
     requests,
     tally::Tally,

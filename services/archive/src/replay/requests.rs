@@ -1,19 +1,18 @@
 //! Converts an archive line to what a client may send. Pure.
 
+use hubbub_actors::message_key;
 use hubbub_protocol::{
     emoji::Emoji,
     ids::{CommunityId, MessageKey},
 };
 
-use crate::names;
-
 /// The key of part `number` of the line `id`. The first has the key that a direct import gives the line.
 #[must_use]
 pub fn key(community: CommunityId, id: &str, number: usize) -> MessageKey {
     match number {
-        0 => names::key(community, id),
+        0 => message_key::derive(community, id),
         // No id contains a NUL, so this cannot collide with one.
-        _ => names::key(community, &format!("{id}\0{number}")),
+        _ => message_key::derive(community, &format!("{id}\0{number}")),
     }
 }
 
@@ -30,7 +29,7 @@ mod tests {
     #[test]
     fn each_part_has_a_key_of_its_own() {
         let community = CommunityId::from_raw(1);
-        assert_eq!(key(community, "a:1", 0), names::key(community, "a:1"));
+        assert_eq!(key(community, "a:1", 0), message_key::derive(community, "a:1"));
         assert_ne!(key(community, "a:1", 1), key(community, "a:1", 2));
     }
 

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use hubbub_actors::{Caller, claims::Claims, room::NewPost, secrets};
-use hubbub_archive::{names, replay::parts::parts_within};
+use hubbub_actors::{Caller, claims::Claims, message_key, room::NewPost, secrets};
+use hubbub_markup::parts::parts_within;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, EntryId, ID_CHARS, MessageKey, RoleId, RoomId, UserId},
@@ -100,7 +100,8 @@ impl Webhooks {
         let is_long = text.chars().count() > TEXT_CHARS_MAX;
         let reserve = if is_long { text.matches('@').count().min(TEXT_CHARS_MAX / 5) } else { 0 };
         for (number, part) in parts_within(text, TEXT_CHARS_MAX - reserve).into_iter().enumerate() {
-            let key = if number == 0 { key } else { names::key(community, &format!("{} {number}", key.0)) };
+            let key =
+                if number == 0 { key } else { message_key::derive(community, &format!("{} {number}", key.0)) };
             let post = NewPost::of(key, mentions::finished(&part));
             first.get_or_insert(rooms.post_and_show(Caller::without_device(by), room, post).await?.0);
         }

@@ -1,7 +1,7 @@
 //! The body that is posted to an incoming webhook, as Markdown in which the mentions that would have notified on its
 //! platform are marked. Pure.
 
-use hubbub_archive::convert::{discord, slack::markup};
+use hubbub_markup::{discord, slack};
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use serde_json::{Value, json};
 
@@ -60,9 +60,9 @@ fn list(value: &Value) -> &[Value] {
 }
 
 /// The words and the link buttons of Discord's components.
-fn component(one: &Value, mention: &mut markup::Mention<'_>) -> String {
+fn component(one: &Value, mention: &mut slack::Mention<'_>) -> String {
     if let Some(url) = one["url"].as_str() {
-        return markup::text(&format!("<{url}|{}>", one["label"].as_str().unwrap_or_default()), &mut |_| None);
+        return slack::text(&format!("<{url}|{}>", one["label"].as_str().unwrap_or_default()), &mut |_| None);
     }
     let mut parts = vec![mentions::meant(&discord::text(one["content"].as_str().unwrap_or_default(), mention))];
     parts
@@ -154,7 +154,7 @@ impl Posted {
     }
 
     /// Its text. `mention` gives the text for `@ID` or `#ID`.
-    pub(super) fn text(&self, mention: &mut markup::Mention<'_>) -> String {
+    pub(super) fn text(&self, mention: &mut slack::Mention<'_>) -> String {
         let own = self.words("markdown").map(str::to_owned);
         let own = own.or_else(|| Some(discord::text(self.words("content")?, mention)));
         let mut slack = json!({"attachments": self.0["attachments"]});
@@ -163,7 +163,7 @@ impl Posted {
             slack["text"] =
                 mentions::with_meant_words(self.words("text").unwrap_or_default(), self.bare_words()).into();
         }
-        let slack = markup::message(&slack, &mut |target| {
+        let slack = slack::message(&slack, &mut |target| {
             let text = target.strip_prefix('!').map(|word| format!("@{word}")).or_else(|| mention(target))?;
             Some(mentions::meant(&text))
         });

@@ -1,9 +1,10 @@
 //! Reads one line of an IRC log, as irssi, WeeChat, HexChat, mIRC, ZNC, The Lounge and logging bots write it.
 
+use hubbub_markup::text::replace_after;
 use time::{Date, Duration, Month, OffsetDateTime, Time};
 
 use super::months::month_named;
-use crate::convert::{html, text::replace_after};
+use crate::convert::html;
 
 /// The first words of what clients write in the form of an action.
 const CLIENT_WORDS: [&str; 18] = [

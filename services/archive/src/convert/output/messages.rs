@@ -1,5 +1,6 @@
 //! Adds messages to an [`Output`], with their files and custom emoji.
 
+use hubbub_markup::text::{link, outside_code, replace_after, stacked, until};
 use hubbub_protocol::{emoji::by_name, limits::FILES_MAX};
 
 use super::{Output, UNREADABLE};
@@ -7,7 +8,6 @@ use crate::{
     convert::{
         emoji::resolve,
         input::{ConvertError, split_name},
-        text::{link, outside_code, replace_after, stacked, until},
         values::hash_of,
     },
     line::{EmojiLine, Entry, LINE_BYTES_MAX, Line, LineFile, REACTIONS_MAX},

@@ -1,12 +1,11 @@
 //! Telegram's texts as Markdown. A text is a string, or a list of strings and entities, which do not nest.
 
-use hubbub_protocol::markdown::plain_text;
-use serde_json::Value;
-
-use crate::convert::{
-    json::Fields as _,
+use hubbub_markup::{
+    fields::Fields as _,
     text::{code_block, code_span, escaped, link, marked, push_block, quoted, signs_to_escape},
 };
+use hubbub_protocol::markdown::plain_text;
+use serde_json::Value;
 
 /// Gives the text that mentions the user with this id, if they are known.
 type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;

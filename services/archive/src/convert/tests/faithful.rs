@@ -1,9 +1,10 @@
 //! What was private stays private, and a message keeps its text and its parts.
 
+use hubbub_markup::text::literal;
 use hubbub_protocol::markdown::plain_text;
 
 use super::*;
-use crate::convert::{emoji::by_other_name, html, text::literal};
+use crate::convert::{emoji::by_other_name, html};
 
 fn file(name: &'static str, value: &Value) -> (&'static str, Vec<u8>) {
     (name, value.to_string().into_bytes())

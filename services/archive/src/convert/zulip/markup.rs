@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{literal, poll, replace_after, until},
+    times::time_in_words,
+};
 use hubbub_protocol::emoji::Emoji;
 use serde_json::Value;
 use time::{OffsetDateTime, format_description::well_known::Rfc3339};
-
-use crate::convert::{
-    json::Fields as _,
-    text::{literal, poll, replace_after, until},
-    values::time_in_words,
-};
 
 /// The emoji with these code points, such as `1f44d`.
 pub(super) fn emoji_of(code: &str) -> Option<String> {

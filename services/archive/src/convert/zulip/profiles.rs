@@ -2,9 +2,8 @@
 
 use std::collections::HashMap;
 
+use hubbub_markup::fields::Fields as _;
 use serde_json::Value;
-
-use crate::convert::json::Fields as _;
 
 /// Values of `field_type`.
 const SHORT_TEXT: u64 = 1;

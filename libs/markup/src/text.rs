@@ -5,32 +5,8 @@ use hubbub_protocol::{
     markdown::{emoji_named, plain_text},
 };
 
-/// The people and rooms that one message mentions.
-#[derive(Debug, Default)]
-pub(super) struct Mentioned(pub(super) Vec<String>);
-
-impl Mentioned {
-    fn add(&mut self, entry: String) -> String {
-        let token = format!("<{entry}>");
-        if !self.0.contains(&entry) {
-            self.0.push(entry);
-        }
-        token
-    }
-
-    /// The text that mentions the person of this name.
-    pub(super) fn person(&mut self, name: &str) -> String {
-        self.add(format!("@{name}"))
-    }
-
-    /// The text that refers to the room of this name.
-    pub(super) fn room(&mut self, name: &str) -> String {
-        self.add(format!("#{name}"))
-    }
-}
-
 /// Applies `convert` to the parts of a text that are not code.
-pub(super) fn outside_code(text: &str, convert: &mut dyn FnMut(&str) -> String) -> String {
+pub fn outside_code(text: &str, convert: &mut dyn FnMut(&str) -> String) -> String {
     let (mut out, mut rest, mut from) = (String::with_capacity(text.len()), text, 0);
     let mut unclosed = Vec::new();
     while let Some(open) = rest[from..].find('`').map(|at| from + at) {
@@ -51,7 +27,7 @@ pub(super) fn outside_code(text: &str, convert: &mut dyn FnMut(&str) -> String) 
 
 /// Replaces what begins with `sign`. `replace` gets the text after the sign, and returns how much of it to replace, and
 /// with what. With `at_word_start`, a sign inside a word or an address is left alone.
-pub(super) fn replace_after(
+pub fn replace_after(
     text: &str,
     sign: char,
     at_word_start: bool,
@@ -70,13 +46,13 @@ pub(super) fn replace_after(
 }
 
 /// The text before `end`, if that comes soon and on the same line.
-pub(super) fn until<'a>(text: &'a str, end: &str) -> Option<&'a str> {
+pub fn until<'a>(text: &'a str, end: &str) -> Option<&'a str> {
     let near = &text[..text.floor_char_boundary(4_096)];
     near.split_once(end).map(|(inner, _)| inner).filter(|inner| !inner.contains('\n'))
 }
 
 /// Replaces words that begin with `sign`, such as `@ana`. A full stop after the word is not part of it.
-pub(super) fn replace_words(text: &str, sign: char, replace: &mut dyn FnMut(&str) -> Option<String>) -> String {
+pub fn replace_words(text: &str, sign: char, replace: &mut dyn FnMut(&str) -> Option<String>) -> String {
     replace_after(text, sign, true, &mut |after| {
         let end = after.find(|char: char| !char.is_alphanumeric() && !"._-".contains(char)).unwrap_or(after.len());
         let whole = &after[..end];
@@ -87,7 +63,7 @@ pub(super) fn replace_words(text: &str, sign: char, replace: &mut dyn FnMut(&str
 }
 
 /// Replaces the names of emoji that Hubbub's Markdown does not know, such as `:+1::skin-tone-3:`, with the emoji.
-pub(super) fn with_known_emoji(text: &str) -> String {
+pub fn with_known_emoji(text: &str) -> String {
     replace_after(text, ':', true, &mut |after| {
         let name = until(after, ":").filter(|name| name.len() <= 64 && !name.contains(' '))?;
         let tone = after[name.len()..].strip_prefix("::skin-tone-").and_then(|rest| until(rest, ":"));
@@ -102,7 +78,7 @@ pub(super) fn with_known_emoji(text: &str) -> String {
 }
 
 /// Doubles single marks around words: `*bold*` and `~struck~` on platforms that write them so.
-pub(super) fn doubled_marks(text: &str) -> String {
+pub fn doubled_marks(text: &str) -> String {
     let double = |text: &str, mark: char| {
         let (mut out, mut rest) = (String::with_capacity(text.len()), text);
         let binds = |char: char| char.is_ascii_alphanumeric() || char == mark || "/\\".contains(char);
@@ -125,7 +101,7 @@ pub(super) fn doubled_marks(text: &str) -> String {
 const SIGNS: &str = "*_~`|[#>\\";
 
 /// Puts a backslash before each of `signs`, except in addresses.
-pub(super) fn escaped(text: &str, signs: &str) -> String {
+pub fn escaped(text: &str, signs: &str) -> String {
     let escape = |word: &str| -> String {
         let is_markup = |char: char| signs.contains(char) && !word.contains("://");
         word.chars().flat_map(|char| is_markup(char).then_some('\\').into_iter().chain([char])).collect()
@@ -135,7 +111,7 @@ pub(super) fn escaped(text: &str, signs: &str) -> String {
 
 /// The signs to escape so that a text is shown as typed. A backslash that prevents nothing is shown, so up to 64 sets of
 /// signs are tried.
-pub(super) fn signs_to_escape(text: &str) -> String {
+pub fn signs_to_escape(text: &str) -> String {
     let present: Vec<char> = SIGNS.chars().filter(|sign| text.contains(*sign)).collect();
     let signs_in = |text: &str| text.chars().filter(|char| SIGNS.contains(*char)).collect::<String>();
     let is_kept = |signs: &String| signs_in(&plain_text(&escaped(text, signs), |_| None)) == signs_in(text);
@@ -154,12 +130,12 @@ pub(super) fn signs_to_escape(text: &str) -> String {
 }
 
 /// A text from a platform without formatting, escaped only if it would otherwise be read as Markdown.
-pub(super) fn literal(text: &str) -> String {
+pub fn literal(text: &str) -> String {
     escaped(text, &signs_to_escape(text))
 }
 
 /// Keeps `__init__` from turning bold, for platforms on which two underscores mean nothing.
-pub(super) fn with_plain_underscores(text: &str) -> String {
+pub fn with_plain_underscores(text: &str) -> String {
     let shown = |text: &str| plain_text(text, |_| None);
     let keep = |part: &str| {
         if !part.contains("__") || shown(part).matches("__").count() >= part.matches("__").count() {
@@ -178,12 +154,12 @@ pub(super) fn with_plain_underscores(text: &str) -> String {
 
 /// Whether a character continues the word beside it. Chinese and Japanese have no spaces, and Korean adds particles to
 /// names, so theirs do not.
-pub(super) fn is_in_word(char: char) -> bool {
+pub fn is_in_word(char: char) -> bool {
     char == '_' || char.is_alphanumeric() && char < '\u{2e80}'
 }
 
 /// Replaces a platform's `@word` for everybody, unless it begins a longer name or is part of an address.
-pub(super) fn with_everyone(text: &str, word: &str) -> String {
+pub fn with_everyone(text: &str, word: &str) -> String {
     replace_after(text, '@', true, &mut |after| {
         let rest = after.strip_prefix(word)?;
         let goes_on = rest.strip_prefix(['.', ':', '-']).unwrap_or(rest).starts_with(is_in_word);
@@ -192,7 +168,7 @@ pub(super) fn with_everyone(text: &str, word: &str) -> String {
 }
 
 /// Puts `mark` around each line, inside its white space.
-pub(super) fn marked(text: &str, mark: &str) -> String {
+pub fn marked(text: &str, mark: &str) -> String {
     let line = |line: &str| match line.trim() {
         "" => line.to_owned(),
         words => line.replacen(words, &format!("{mark}{words}{mark}"), 1),
@@ -205,7 +181,7 @@ fn fence(code: &str, least: usize) -> String {
     "`".repeat(code.split(|char| char != '`').map(|run| run.len() + 1).fold(least, usize::max))
 }
 
-pub(super) fn code_span(code: &str) -> String {
+pub fn code_span(code: &str) -> String {
     let (fence, space) = (fence(code, 1), if code.contains('`') { " " } else { "" });
     let line = |line: &str| {
         if line.trim().is_empty() { line.to_owned() } else { format!("{fence}{space}{line}{space}{fence}") }
@@ -213,14 +189,14 @@ pub(super) fn code_span(code: &str) -> String {
     code.split('\n').map(line).collect::<Vec<_>>().join("\n")
 }
 
-pub(super) fn code_block(code: &str, language: &str) -> String {
+pub fn code_block(code: &str, language: &str) -> String {
     let (fence, language) =
         (fence(code, 3), language.replace(|char: char| char.is_whitespace() || char == '`', ""));
     format!("{fence}{language}\n{}\n{fence}", code.trim_matches('\n'))
 }
 
 /// Appends a quote or a code block, on lines of its own.
-pub(super) fn push_block(text: &mut String, block: &str) {
+pub fn push_block(text: &mut String, block: &str) {
     if !text.is_empty() && !text.ends_with('\n') {
         text.push('\n');
     }
@@ -228,7 +204,7 @@ pub(super) fn push_block(text: &mut String, block: &str) {
 }
 
 /// A poll with the votes for each answer.
-pub(super) fn poll(question: &str, answers: impl Iterator<Item = (String, u64)>) -> String {
+pub fn poll(question: &str, answers: impl Iterator<Item = (String, u64)>) -> String {
     let answer = |(answer, votes): (String, u64)| {
         format!("- {answer} ({votes} {})", if votes == 1 { "vote" } else { "votes" })
     };
@@ -236,7 +212,7 @@ pub(super) fn poll(question: &str, answers: impl Iterator<Item = (String, u64)>)
 }
 
 /// A link with words, or the bare address if the words add nothing.
-pub(super) fn link(words: &str, address: &str) -> String {
+pub fn link(words: &str, address: &str) -> String {
     let bare = address.split_once(':').map_or(address, |(_, rest)| rest.trim_start_matches("//"));
     if address.is_empty() {
         words.to_owned()
@@ -249,20 +225,20 @@ pub(super) fn link(words: &str, address: &str) -> String {
 }
 
 /// The parts that are not empty, one below the other.
-pub(super) fn stacked(parts: impl IntoIterator<Item = String>) -> String {
+pub fn stacked(parts: impl IntoIterator<Item = String>) -> String {
     parts.into_iter().filter(|part| !part.trim().is_empty()).collect::<Vec<_>>().join("\n")
 }
 
-pub(super) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     text.lines().map(|line| format!("> {line}")).collect::<Vec<_>>().join("\n")
 }
 
-pub(super) fn bold(text: &str) -> String {
+pub fn bold(text: &str) -> String {
     if text.trim().is_empty() { String::new() } else { format!("**{}**", text.trim()) }
 }
 
 /// Decodes the entities that chat exports use.
-pub(super) fn unescaped(html: &str) -> String {
+pub fn unescaped(html: &str) -> String {
     if !html.contains('&') {
         return html.to_owned();
     }

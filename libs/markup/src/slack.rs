@@ -1,9 +1,9 @@
-//! Slack's text, blocks and attachments as Markdown. Exports and incoming webhooks share this.
+//! Slack's text, blocks and attachments as Markdown.
 
 use serde_json::Value;
 
-use crate::convert::{
-    json::Fields as _,
+use crate::{
+    fields::Fields as _,
     text::{
         bold, doubled_marks, link, literal, quoted, replace_after, stacked, unescaped, until, with_known_emoji,
         with_plain_underscores,
