@@ -7,7 +7,7 @@ use hubbub_protocol::{
     names::{checked, folded},
     rest::CreateCommunity,
 };
-use hubbub_storage::{Effect, Store, StoreError, metadata, refusal::store_refusal};
+use hubbub_storage::{Effect, Store, metadata, placeholder_owner, refusal::store_refusal};
 
 use crate::names;
 
@@ -15,8 +15,6 @@ use crate::names;
 const OPERATOR: &str = "operator";
 /// Communities that are read at once.
 const READ_AT_ONCE: usize = 1_000;
-/// The store key for that account's id, kept until the installation has an owner.
-const PLACEHOLDER_OWNER: &str = "archive_owner";
 
 /// Finds the community with that name, or creates it for the installation's first owner.
 ///
@@ -95,8 +93,10 @@ async fn owner(hub: &Hub) -> Result<UserId, Refusal> {
     }
     let fresh = hub.next_id();
     // Imports on several nodes share one account.
-    let kept =
-        store.secret_or(PLACEHOLDER_OWNER, &fresh.to_be_bytes()).await.map_err(|error| store_refusal(&error))?;
+    let kept = store
+        .secret_or(placeholder_owner::KEY, &fresh.to_be_bytes())
+        .await
+        .map_err(|error| store_refusal(&error))?;
     let id = UserId::from_raw(kept.try_into().map_or(fresh, u64::from_be_bytes));
     if store.user(id).await.map_err(|error| store_refusal(&error))?.is_some() {
         return Ok(id);
@@ -108,24 +108,4 @@ async fn owner(hub: &Hub) -> Result<UserId, Refusal> {
     };
     store.apply(&[Effect::PutUser(Box::new(user))]).await.map_err(|error| store_refusal(&error))?;
     Ok(id)
-}
-
-/// The account that owns imported communities until the installation has an owner.
-///
-/// # Errors
-/// [`StoreError::Read`].
-pub async fn placeholder_owner(store: &dyn Store) -> Result<Option<UserId>, StoreError> {
-    let kept = store.secret(PLACEHOLDER_OWNER).await?;
-    let Some(id) = kept.and_then(|kept| Some(UserId::from_raw(u64::from_be_bytes(kept.try_into().ok()?)))) else {
-        return Ok(None);
-    };
-    Ok(store.user(id).await?.map(|user| user.id))
-}
-
-/// Forgets the placeholder account once its communities have passed to the first owner.
-///
-/// # Errors
-/// [`StoreError::Write`].
-pub async fn forget_placeholder_owner(store: &dyn Store) -> Result<(), StoreError> {
-    store.delete_secret(PLACEHOLDER_OWNER).await.map(drop)
 }

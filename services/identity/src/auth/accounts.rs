@@ -3,7 +3,6 @@
 use std::{sync::atomic::Ordering, time::Duration};
 
 use hubbub_actors::Caller;
-use hubbub_archive::import::community;
 use hubbub_base::config::values::Registration;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -13,6 +12,7 @@ use hubbub_protocol::{
 use hubbub_storage::{
     Effect, ErrorChain, StoreError,
     metadata::{Invite, User},
+    placeholder_owner,
     refusal::store_refusal,
 };
 use tokio::time::Instant;
@@ -180,7 +180,7 @@ impl Auth {
             None => None,
         };
         let placeholder =
-            if inherits { community::placeholder_owner(self.store()).await.map_err(unavailable)? } else { None };
+            if inherits { placeholder_owner::find(self.store()).await.map_err(unavailable)? } else { None };
         let user = User { id: placeholder.unwrap_or(user.id), ..user };
         let made = match placeholder {
             Some(id) => self.replace_placeholder(id, &user, hash.as_deref()).await,
@@ -211,7 +211,7 @@ impl Auth {
         if let Some(hash) = hash {
             self.store().set_password_hash(id, hash).await?;
         }
-        community::forget_placeholder_owner(self.store()).await
+        placeholder_owner::forget(self.store()).await
     }
 
     /// Registers an account; returns the invite that was used. The first account inherits previously imported
