@@ -24,7 +24,7 @@
 //! * Content is deleted only while a removal is noted for it, and is not stored while one is.
 
 mod access;
-mod archives;
+pub mod archives;
 mod background;
 mod changes;
 pub mod delivery;

@@ -1,15 +1,13 @@
 //! Files on their way into and out of archives.
 
-use std::{path::Path, sync::Arc};
+use std::path::Path;
 
-use async_trait::async_trait;
-use hubbub_archive::{files::ArchiveFiles, line::LineFile};
 use hubbub_files::{
     media_type,
     storage::{ByteStream, key, sha256_of},
 };
 use hubbub_protocol::{
-    attachment::{Attachment, FileState},
+    attachment::{Attachment, FileState, Voice},
     error::Refusal,
     file_name,
     ids::{FileId, UserId},
@@ -19,17 +17,19 @@ use tempfile::TempDir;
 
 use super::{Files, unavailable, uploads::description};
 
-impl Files {
-    /// These files, as imports and exports see them.
-    #[must_use]
-    pub fn for_archives(self: &Arc<Self>) -> Arc<dyn ArchiveFiles> {
-        self.clone()
-    }
+/// The metadata of a file that is added without an upload.
+#[derive(Debug, Clone, Copy)]
+pub struct ImportedFile<'a> {
+    pub name: &'a str,
+    /// The expected SHA-256 of the content, in hex.
+    pub sha256: &'a str,
+    pub description: Option<&'a str>,
+    pub voice: Option<&'a Voice>,
 }
 
-#[async_trait]
-impl ArchiveFiles for Files {
-    async fn read(&self, sha256: &str) -> Result<Option<ByteStream>, Refusal> {
+impl Files {
+    /// The content with this hash, if the file storage has it.
+    pub async fn export_content(&self, sha256: &str) -> Result<Option<ByteStream>, Refusal> {
         match self.storage.read(&key::content(sha256), None).await {
             Err(error) if error.is_missing() => {
                 tracing::warn!(sha256, "an export lacks a file that the file storage does not have");
@@ -39,14 +39,21 @@ impl ArchiveFiles for Files {
         }
     }
 
-    fn temp_folder(&self) -> Result<TempDir, Refusal> {
+    /// Creates a temporary folder for the content of an import.
+    pub fn import_folder(&self) -> Result<TempDir, Refusal> {
         // This creates the folder that holds it.
         self.storage.temp_file().map_err(unavailable)?;
         tempfile::tempdir_in(self.storage.temp_folder()).map_err(unavailable)
     }
 
     /// An imported file takes the same steps as an uploaded one. Quotas and a community's rules do not apply to it.
-    async fn add(&self, owner: UserId, named: &LineFile, content: &Path) -> Result<Option<Attachment>, Refusal> {
+    /// Returns `None` if the content has a different hash or is rejected.
+    pub async fn import_file(
+        &self,
+        owner: UserId,
+        named: ImportedFile<'_>,
+        content: &Path,
+    ) -> Result<Option<Attachment>, Refusal> {
         self.check_shared()?;
         let (sha256, size) = sha256_of(content).await.map_err(unavailable)?;
         if sha256 != named.sha256 || size == 0 {
@@ -54,10 +61,10 @@ impl ArchiveFiles for Files {
         }
         let id = FileId::from_raw(self.hub.next_id());
         let attachment = Attachment {
-            description: named.description.clone().and_then(|text| description(text).ok().flatten()),
-            voice: named.voice.clone().and_then(|voice| voice.checked().ok()),
+            description: named.description.and_then(|text| description(text.to_owned()).ok().flatten()),
+            voice: named.voice.cloned().and_then(|voice| voice.checked().ok()),
             state: FileState::Checking,
-            ..Attachment::new(id, file_name::shown(&named.name), media_type::UNKNOWN, size)
+            ..Attachment::new(id, file_name::shown(named.name), media_type::UNKNOWN, size)
         };
         self.storage.put(&key::part(id, 0), content, media_type::UNKNOWN).await.map_err(unavailable)?;
         let file = File { due_at: Some(self.lease_end()), ..File::new(attachment, owner, self.hub.now()) };

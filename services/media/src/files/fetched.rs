@@ -1,7 +1,6 @@
 //! Pictures that the node has fetched from elsewhere. They are decoded as warily as uploads.
 
 use data_encoding::HEXLOWER;
-use hubbub_archive::{files::ArchiveFiles, line::LineFile};
 use hubbub_files::{
     job::{Job, Variant},
     media_type,
@@ -11,7 +10,7 @@ use sha2::{Digest, Sha256};
 use tempfile::TempPath;
 use tokio::{fs::File, io::AsyncWriteExt};
 
-use super::Files;
+use super::{Files, archives::ImportedFile};
 
 /// The largest thumbnail; only an animation exceeds it.
 const THUMBNAIL_BYTES_MAX: usize = 48 * 1024;
@@ -38,16 +37,9 @@ impl Files {
     /// Stores a picture as a file that `user` may have as an avatar, and returns its id.
     pub async fn add_avatar(&self, user: UserId, picture: &[u8]) -> Option<String> {
         let given = self.temp_copy(picture).await?;
-        let named = LineFile {
-            name: "avatar".to_owned(),
-            sha256: HEXLOWER.encode(&Sha256::digest(picture)),
-            media_type: String::new(),
-            size: 0,
-            description: None,
-            voice: None,
-            stored: None,
-        };
-        let mut id = Some(self.add(user, &named, &given).await.ok()??.id.to_string());
+        let sha256 = HEXLOWER.encode(&Sha256::digest(picture));
+        let named = ImportedFile { name: "avatar", sha256: &sha256, description: None, voice: None };
+        let mut id = Some(self.import_file(user, named, &given).await.ok()??.id.to_string());
         self.reference(user, "avatar", &mut id, user.raw()).await.ok()?;
         id
     }
