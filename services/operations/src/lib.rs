@@ -4,7 +4,6 @@ pub mod backup;
 pub mod cache;
 pub mod continuity;
 pub mod formation;
-pub mod imports;
 pub mod member;
 pub mod membership;
 pub mod records;
