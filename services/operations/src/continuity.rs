@@ -28,7 +28,7 @@ use self::{
     saved::Saved,
     verdict::{Evidence, Verdict},
 };
-use crate::{backup::restored, records};
+use crate::{records, restored};
 
 /// How often a running node checks its store.
 const CHECK_EVERY: Duration = Duration::from_secs(1);

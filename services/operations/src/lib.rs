@@ -1,6 +1,5 @@
 #![doc = include_str!("../README.md")]
 
-pub mod backup;
 pub mod cache;
 pub mod continuity;
 pub mod formation;
@@ -8,6 +7,7 @@ pub mod member;
 pub mod membership;
 pub mod records;
 pub mod regions;
+pub mod restored;
 pub mod startup;
 pub mod store_cluster;
 pub mod store_upgrade;

@@ -20,7 +20,7 @@ use hubbub_storage::{
 use tempfile::TempDir;
 use tokio::sync::mpsc;
 
-use crate::{backup, store_cluster};
+use crate::store_cluster;
 
 /// The folder has a fixed name, so that the next command finds what a killed one left.
 const FOLDER: &str = "upgraded-copy";
@@ -63,7 +63,7 @@ pub async fn make(data: &DataDir, config: &NodeConfig) -> Result<TempDir, Failur
 
 async fn restore_snapshot(snapshot: Snapshot, config: &NodeConfig, file: &Path) -> Result<(), String> {
     let (sender, frames) = mpsc::channel(FRAMES_AHEAD);
-    let about = backup::about(config, SystemClock.now());
+    let about = hubbub_backup::about(config, SystemClock.now());
     let write = async move { snapshot.write(about, &sender).await };
     let read = restore(FrameReader { frames, rest: Bytes::new() }, RestoreTarget::File(file), &[], |_| {});
     match tokio::join!(write, read) {

@@ -11,12 +11,12 @@ use std::{
 
 use hubbub_base::failure::Failure;
 
-use super::{files::FileReport, folder};
+use crate::{files::FileReport, folder};
 
 const SUFFIX: &str = ".lacks-";
 
 /// The name of a backup that lacks `missing` files; `name` itself if it lacks none.
-pub(super) fn name(name: String, missing: u64) -> String {
+pub(crate) fn name(name: String, missing: u64) -> String {
     if missing == 0 { name } else { format!("{name}{SUFFIX}{missing}") }
 }
 
@@ -29,7 +29,7 @@ pub fn reason(missing: u64) -> String {
     )
 }
 
-pub(super) fn failure(file: &Path, files: &FileReport) -> Failure {
+pub(crate) fn failure(file: &Path, files: &FileReport) -> Failure {
     Failure::Failed(format!(
         "the backup is incomplete, and no older one was removed: {}. Among them: {}. Everything else is in {}",
         reason(files.missing),
@@ -39,7 +39,7 @@ pub(super) fn failure(file: &Path, files: &FileReport) -> Failure {
 }
 
 /// Removes the incomplete backups beside `made`, except the best one if it lacks fewer than `missing` files.
-pub(super) fn remove_superseded(made: &Path, missing: u64) {
+pub(crate) fn remove_superseded(made: &Path, missing: u64) {
     let entries = made.parent().and_then(|folder| fs::read_dir(folder).ok()).into_iter().flatten().flatten();
     let mut others: Vec<(u64, Reverse<PathBuf>)> = entries
         .filter(|entry| Some(entry.file_name().as_os_str()) != made.file_name())

@@ -19,15 +19,15 @@ use hubbub_storage::transfer::backup::{
 };
 use serde::Serialize;
 
-use super::sealing;
+use crate::sealing;
 
 /// Prefix and suffix of a backup's file name.
 const BEGIN: &str = "hubbub-";
 const END: &str = ".backup";
 const SEALED_END: &str = ".backup.age";
 /// Prefix and suffix of an unfinished backup's file name.
-pub(super) const PART_BEGIN: &str = ".hubbub-";
-pub(super) const PART_END: &str = ".part";
+pub(crate) const PART_BEGIN: &str = ".hubbub-";
+pub(crate) const PART_END: &str = ".part";
 /// Maximum bytes read to find the header, which lists the tables and the settings.
 const HEADER_BYTES_MAX: usize = 1024 * 1024;
 /// The last frame lies within this many bytes of the end of the file.
@@ -82,7 +82,7 @@ pub fn name(cut: Timestamp, sealed: bool) -> String {
 }
 
 /// Parses the time from a backup's file name; `None` for any other name.
-pub(super) fn moment(name: &str) -> Option<Timestamp> {
+pub(crate) fn moment(name: &str) -> Option<Timestamp> {
     let rest = name.strip_prefix(BEGIN)?;
     let time = rest.strip_suffix(SEALED_END).or_else(|| rest.strip_suffix(END))?;
     let (date, time) = time.split_once('T')?;
@@ -209,7 +209,7 @@ pub fn prune(folder: &Path, keep: usize, made: &Path) -> Result<Vec<PathBuf>, Fa
 }
 
 /// Removes files left behind by interrupted backups.
-pub(super) fn remove_unfinished(folder: &Path) {
+pub(crate) fn remove_unfinished(folder: &Path) {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let parts = entries.filter(|entry| {
         let name = entry.file_name();

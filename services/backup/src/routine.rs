@@ -5,7 +5,7 @@ use std::path::Path;
 use hubbub_base::{config::BackupSettings, failure::Failure};
 use tokio::task::spawn_blocking;
 
-use super::{folder, hook, sealing::Passphrase};
+use crate::{folder, hook, sealing::Passphrase};
 
 /// The passphrase in `backup.passphrase_file`, if that is set.
 ///

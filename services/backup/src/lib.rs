@@ -1,6 +1,6 @@
 //! Backup files: creating, finding, opening and restoring them.
 //!
-//! [`hubbub_storage::transfer::backup`] defines the contents. This module writes them atomically to a file,
+//! [`hubbub_storage::transfer::backup`] defines the contents. This crate writes them atomically to a file,
 //! optionally encrypted, in a folder that retains the newest backups.
 
 pub mod content;
@@ -10,7 +10,6 @@ pub mod hook;
 pub mod incomplete;
 pub mod opening;
 pub mod plan;
-pub mod restored;
 pub mod routine;
 pub mod sealing;
 pub mod settings;

@@ -17,7 +17,7 @@ use hubbub_storage::{
 };
 use tokio::sync::OnceCell;
 
-use super::files::FileReport;
+use crate::files::FileReport;
 
 #[derive(Debug)]
 struct FromStorage {
@@ -80,14 +80,14 @@ impl ContentSource for FromStorage {
 
 /// Counts the files in the frames of a backup, and compares included ones with their hashes.
 #[derive(Default)]
-pub(super) struct FileCounter {
-    pub(super) report: FileReport,
+pub(crate) struct FileCounter {
+    pub(crate) report: FileReport,
     /// The file whose frames are arriving, with a hasher from its first bytes on.
     current: Option<(NamedContent, Option<Hasher>)>,
 }
 
 impl FileCounter {
-    pub(super) fn add(&mut self, frame: &Frame) -> Result<(), Flaw> {
+    pub(crate) fn add(&mut self, frame: &Frame) -> Result<(), Flaw> {
         if let (Kind::Bytes, Some((_, hasher))) = (frame.kind, &mut self.current) {
             hasher.get_or_insert_default().update(&frame.content);
             return Ok(());

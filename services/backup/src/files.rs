@@ -13,7 +13,7 @@ use serde::Serialize;
 use tempfile::TempPath;
 use tokio::{fs::File, io::AsyncWriteExt, sync::mpsc, task::spawn_blocking};
 
-use super::opening::{OpenBackup, flawed};
+use crate::opening::{OpenBackup, flawed};
 
 /// Hashes of missing content that are listed; the rest are only counted.
 const LISTED_MAX: usize = 5;
@@ -32,7 +32,7 @@ pub struct FileReport {
 }
 
 impl FileReport {
-    pub(super) fn add_missing(&mut self, named: &NamedContent) {
+    pub(crate) fn add_missing(&mut self, named: &NamedContent) {
         self.missing += 1;
         if self.missing_keys.len() < LISTED_MAX {
             self.missing_keys.push(key::content(&named.sha256));

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use super::{folder::FOLDER, plan::Plan, settings::about};
+use crate::{folder::FOLDER, plan::Plan, settings::about};
 
 /// Minimum age of the last backup before an owner may request another. Each takes disk space, and a requested
 /// backup prunes no older ones.

@@ -10,7 +10,7 @@ use flate2::read::MultiGzDecoder;
 use hubbub_base::failure::Failure;
 use hubbub_storage::transfer::backup::{Flaw, Header};
 
-use super::{
+use crate::{
     folder,
     sealing::{self, OpenError, Opener, Passphrase},
 };

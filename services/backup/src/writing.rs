@@ -24,7 +24,7 @@ use hubbub_storage::transfer::backup::{
 use tempfile::NamedTempFile;
 use tokio::sync::mpsc;
 
-use super::{
+use crate::{
     content::FileCounter,
     files::FileReport,
     folder::{PART_BEGIN, PART_END, name, remove_unfinished},
