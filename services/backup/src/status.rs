@@ -8,7 +8,10 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_base::config::{BackupSettings, NodeConfig, values::time_of_day};
+use hubbub_base::{
+    config::{BackupSettings, NodeConfig, values::time_of_day},
+    store::record::Record,
+};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::NodeId,
@@ -41,12 +44,13 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The name under which the store keeps the last one.
-    const fn name(self) -> &'static str {
-        match self {
+    /// The record of the last backup of this kind.
+    const fn record(self) -> Record<LastBackup> {
+        let key = match self {
             Self::Routine => "last-backup",
             Self::Manual => "last-manual-backup",
-        }
+        };
+        Record::new(key, "the backup files are not affected, and the next backup of its kind also replaces it")
     }
 }
 
@@ -124,6 +128,7 @@ pub struct Backups {
     last_manual: Mutex<Option<LastBackup>>,
     failure: Mutex<Option<String>>,
     running: Mutex<Option<RunningBackup>>,
+    logged_damage: Mutex<Vec<String>>,
     requested: Notify,
     /// Cancelled when the node stops creating backups.
     pub stopped: CancellationToken,
@@ -148,6 +153,7 @@ impl Backups {
             last_manual: Mutex::default(),
             failure: Mutex::default(),
             running: Mutex::default(),
+            logged_damage: Mutex::default(),
             requested: Notify::new(),
             stopped: CancellationToken::new(),
         })
@@ -254,15 +260,25 @@ impl Backups {
         BackupStatus { scheduled, configured, last, due, missed, failure, running }
     }
 
-    /// Reads the last backup from the store.
+    /// Reads the last backups from the store. A damaged record is logged once and leaves the known state
+    /// unchanged: failing here would stop the backups of a store that is already damaged.
     ///
     /// # Errors
     /// [`StoreError::Read`].
     pub async fn load_last(&self, store: &dyn Store) -> Result<(), StoreError> {
+        let mut damage = Vec::new();
         for kind in [Kind::Routine, Kind::Manual] {
-            let kept = store.secret(kind.name()).await?;
-            *self.last_of(kind).lock() = kept.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+            match kind.record().read(store).await {
+                Ok(last) => *self.last_of(kind).lock() = last,
+                Err(StoreError::Damaged(sentence)) => damage.push(sentence),
+                Err(error) => return Err(error),
+            }
         }
+        let mut logged = self.logged_damage.lock();
+        for sentence in damage.iter().filter(|sentence| !logged.contains(sentence)) {
+            tracing::error!("{sentence}");
+        }
+        *logged = damage;
         Ok(())
     }
 
@@ -271,8 +287,7 @@ impl Backups {
     /// # Errors
     /// [`StoreError::Write`].
     pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
-        let bytes = serde_json::to_vec(&last).unwrap_or_default();
-        store.put_secret(kind.name(), &bytes).await?;
+        kind.record().write(store, &last).await?;
         *self.last_of(kind).lock() = Some(last);
         Ok(())
     }
@@ -280,6 +295,8 @@ impl Backups {
 
 #[cfg(test)]
 mod tests {
+    use hubbub_storage::MemStore;
+
     use super::*;
 
     #[test]
@@ -315,5 +332,19 @@ mod tests {
         let now = Timestamp(1_800_000_000_000);
         let backups = Backups::of(&config, Path::new("/data"), now.plus_ms(400 * 24 * 3_600 * 1_000));
         assert_eq!(backups.status(now).due, Some(now));
+    }
+
+    /// It silently read as "there is no backup yet".
+    #[tokio::test]
+    async fn damaged_record_is_reported_and_keeps_last_backup() {
+        let store: &dyn Store = &MemStore::new();
+        let now = Timestamp(1_800_000_000_000);
+        let backups = Backups::of(&NodeConfig::default(), Path::new("/data"), now);
+        let last = LastBackup { cut: now, file: String::new(), bytes: 1, node: NodeId(1) };
+        backups.store_last(store, Kind::Routine, last.clone()).await.expect("a write");
+        store.put_secret("last-backup", b"{").await.expect("a write");
+        backups.load_last(store).await.expect("backups continue");
+        assert_eq!(backups.status(now).last, Some(last));
+        assert!(backups.logged_damage.lock().concat().contains("`last-backup` is damaged"));
     }
 }

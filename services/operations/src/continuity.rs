@@ -18,9 +18,15 @@ use std::{
     time::Duration,
 };
 
-use hubbub_base::{clock::SystemClock, store::restored::restored_at};
+use hubbub_base::{
+    clock::SystemClock,
+    store::{record::Record, restored::restored_at},
+};
 use hubbub_protocol::{ports::Clock as _, time::Timestamp};
-use hubbub_storage::{Store, StoreError, witness::Witness};
+use hubbub_storage::{
+    Store, StoreError,
+    witness::{Lineage, Witness},
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +44,10 @@ const LOCK_MS: i64 = 15_000;
 const LOCK_EVERY: Duration = Duration::from_millis(100);
 /// How long after a rollback `doctor` warns.
 const RECENT_MS: u64 = 24 * 3_600 * 1_000;
+
+const LINEAGE: Record<Lineage> =
+    Record::new(records::LINEAGE, "a rollback of the database while all nodes were off may then go unnoticed");
+const ROLLBACK: Record<Rollback> = Record::new(records::ROLLBACK, "only the report of the last rollback is lost");
 
 /// A rollback that was marked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,7 +101,7 @@ pub async fn mark_rollback(
     if restored_at(store).await? <= before {
         let at = SystemClock.now().max(before.map_or(Timestamp(0), |before| before.plus_ms(1)));
         let rollback = Rollback { at, lost, whole_at };
-        store.put_secret(records::ROLLBACK, &records::encode(&rollback)).await?;
+        ROLLBACK.write(store, &rollback).await?;
         restored::apply(store, &restored::for_clients(at)).await?;
         tracing::error!(lost, "{rollback}. Clients are told as after a restore: see docs/backups.md");
     }
@@ -104,7 +114,7 @@ pub async fn mark_rollback(
 /// [`StoreError`].
 pub async fn accept_lineage(store: &dyn Store) -> Result<(), StoreError> {
     let lineage = store.position(&[]).await?.lineage;
-    store.put_secret(records::LINEAGE, &records::encode(&lineage)).await
+    LINEAGE.write(store, &lineage).await
 }
 
 /// One node's watch over its store.
@@ -126,7 +136,7 @@ impl Continuity {
     pub async fn begin(store: Arc<dyn Store>, data_dir: &Path, is_alone: bool) -> Result<Self, StoreError> {
         let before = Saved::read(data_dir);
         let mut marked = restored_at(&*store).await?;
-        let recorded = records::read(&*store, records::LINEAGE).await?;
+        let recorded = LINEAGE.read(&*store).await?;
         let rooms = before.as_ref().map(|saved| saved.seen.rooms()).unwrap_or_default();
         let position = store.position(&rooms).await?;
         let evidence =
@@ -142,9 +152,16 @@ impl Continuity {
         let saved = Saved::new(seen, &position, marked, SystemClock.now());
         saved.write(data_dir, true);
         if verdict != Verdict::Unknown && recorded != Some(position.lineage) {
-            store.put_secret(records::LINEAGE, &records::encode(&position.lineage)).await?;
+            LINEAGE.write(&*store, &position.lineage).await?;
         }
-        let rollback = records::read(&*store, records::ROLLBACK).await?;
+        let rollback = match ROLLBACK.read(&*store).await {
+            // No decision depends on this record, so the node can start.
+            Err(StoreError::Damaged(damage)) => {
+                tracing::error!("{damage}");
+                None
+            }
+            read => read?,
+        };
         Ok(Self { store, data_dir: data_dir.to_owned(), saved: Mutex::new(saved), rollback })
     }
 
@@ -205,5 +222,24 @@ impl Continuity {
         let mut saved = self.saved.lock();
         (saved.seen, saved.lost, saved.is_complete) = (witness.seen(), witness.lost().unwrap_or(0), true);
         saved.write(&self.data_dir, true);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_storage::MemStore;
+
+    use super::*;
+
+    /// It was taken as absent and overwritten, which could hide a rollback.
+    #[tokio::test]
+    async fn damaged_lineage_stops_start_until_removed() {
+        let store: Arc<dyn Store> = Arc::new(MemStore::new());
+        let folder = tempfile::tempdir().expect("a folder");
+        store.put_secret("lineage", b"{").await.expect("a write");
+        let started = Continuity::begin(store.clone(), folder.path(), true).await;
+        assert!(matches!(started, Err(StoreError::Damaged(_))));
+        store.delete_secret("lineage").await.expect("a write");
+        Continuity::begin(store, folder.path(), true).await.expect("the remedy works");
     }
 }

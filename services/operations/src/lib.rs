@@ -3,6 +3,7 @@
 pub mod cache;
 pub mod continuity;
 pub mod formation;
+mod last_error;
 pub mod member;
 pub mod membership;
 pub mod records;

@@ -109,8 +109,8 @@ pub fn number(data_dir: u128) -> u128 {
 /// # Errors
 /// The store cannot be read.
 pub async fn of(store: &dyn Store) -> Result<Option<u128>, Failure> {
-    let stored = store.secret(NAME).await?;
-    Ok(stored.and_then(|bytes| bytes.try_into().ok()).map(u128::from_be_bytes))
+    let advice = "stop all nodes first, and found the cluster again afterwards, which keeps its data";
+    Ok(store::record::read_bytes(store, NAME, advice).await?.map(u128::from_be_bytes))
 }
 
 /// Assigns `store`, at `url`, to `cluster`. The store must belong to no cluster, or to `instead_of`.
@@ -182,4 +182,19 @@ fn no_cluster(url: &str) -> String {
         "{display} is the database of no cluster: set `store.url` to the one that the other members have; a new cluster \
          begins with `hubbub init` in an empty --data-dir"
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_storage::MemStore;
+
+    use super::*;
+
+    /// It was taken as absent, so a node outside the cluster could serve from the store.
+    #[tokio::test]
+    async fn damaged_cluster_number_is_an_error() {
+        let store: &dyn Store = &MemStore::new();
+        store.put_secret(NAME, &[1, 2, 3]).await.expect("a write");
+        assert!(matches!(check(store, "postgres://db/chat", None).await, Err(Failure::Damaged(_))));
+    }
 }

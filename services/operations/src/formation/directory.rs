@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use hubbub_base::clock::SystemClock;
+use hubbub_base::{clock::SystemClock, store::record::Record};
 use hubbub_cluster::{
     control::{TokenId, token::USES_MAX},
     join::JoinToken,
@@ -66,6 +66,9 @@ fn derive(secret: &str, purpose: &str, cluster: u128) -> [u8; 32] {
 }
 
 impl Directory {
+    pub(crate) const RECORD: Record<Self> =
+        Record::new(records::DIRECTORY, "the cluster's leader writes a new one");
+
     /// The directory of a cluster that has listed no members yet.
     pub(super) fn new(cluster: u128, pin: [u8; 32], secret: &str, region: &str) -> Self {
         let (members, with_secret, departed) = Default::default();
@@ -134,12 +137,12 @@ pub(crate) struct Stored {
 impl Stored {
     pub(crate) async fn read(store: &dyn Store) -> Result<Self, StoreError> {
         let bytes = store.secret(records::DIRECTORY).await?;
-        Ok(Self { directory: records::decode(bytes.as_deref()), bytes })
+        Ok(Self { directory: Directory::RECORD.decode(bytes.as_deref())?, bytes })
     }
 
     /// Writes `next`, unless another node has changed the directory. Returns whether it did.
     pub(crate) async fn replace(&self, store: &dyn Store, next: &Directory) -> Result<bool, StoreError> {
-        store.swap_secret(records::DIRECTORY, self.bytes.as_deref(), &records::encode(next)).await
+        store.swap_secret(records::DIRECTORY, self.bytes.as_deref(), &Directory::RECORD.encode(next)).await
     }
 }
 
@@ -170,13 +173,15 @@ impl Renewals {
 
 #[cfg(test)]
 mod tests {
+    use hubbub_storage::MemStore;
+
     use super::*;
 
     #[test]
     fn the_record_tells_the_right_secret_without_holding_it_or_its_token() {
         let directory = Directory::new(u128::MAX, [1; 32], "open sesame", "");
-        let bytes = records::encode(&directory);
-        assert_eq!(records::decode(Some(&bytes)), Some(directory.clone()));
+        let bytes = Directory::RECORD.encode(&directory);
+        assert_eq!(Directory::RECORD.decode(Some(&bytes)).expect("valid"), Some(directory.clone()));
         assert!(directory.has_secret("open sesame") && !directory.has_secret("open sesame "));
         assert_ne!(directory.token("open sesame"), JoinToken::from_parts([1; 32], TOKEN_ID, directory.verifier));
         assert!(!String::from_utf8_lossy(&bytes).contains("sesame"));
@@ -191,5 +196,13 @@ mod tests {
         assert!(!directory.may_be_replaced());
         directory.with_secret.push(NodeId(1));
         assert!(directory.may_be_replaced());
+    }
+
+    /// It was taken as absent, which let departed members keep their places.
+    #[tokio::test]
+    async fn damaged_directory_is_an_error() {
+        let store: &dyn Store = &MemStore::new();
+        store.put_secret("cluster-directory", b"{").await.expect("a write");
+        assert!(matches!(Stored::read(store).await, Err(StoreError::Damaged(_))));
     }
 }

@@ -2,13 +2,17 @@
 
 use std::{fs, path::Path, str::FromStr as _};
 
-use hubbub_base::{config::NodeConfig, failure::Failure, store::database_url};
+use hubbub_base::{
+    config::NodeConfig,
+    failure::Failure,
+    store::{database_url, record::Record},
+};
 use hubbub_cluster::disk;
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{PostgresUrl, StoreError, postgres::Server};
 use serde::{Deserialize, Serialize};
 
-use crate::{formation::directory::Directory, records};
+use crate::{formation::directory::Directory, last_error::LastError, records};
 
 /// The file in which a waiting node keeps what it last saw of the active region.
 const FILE: &str = "other-region";
@@ -22,6 +26,13 @@ pub struct Active {
     pub generation: u64,
     /// The events that its database had when it became active.
     pub events: u64,
+}
+
+impl Active {
+    pub(super) const RECORD: Record<Self> = Record::new(
+        records::REGION,
+        "do so only in the active region, and only once the other region's database is its standby",
+    );
 }
 
 /// What a region's database showed.
@@ -43,17 +54,25 @@ impl Observation {
     /// Reads it from `server`.
     ///
     /// # Errors
-    /// [`StoreError::Open`].
+    /// [`StoreError::Open`], [`StoreError::Damaged`].
     pub async fn of(server: &mut Server) -> Result<Self, StoreError> {
+        let (observation, damage) = Self::read(server).await?;
+        damage.map_or(Ok(observation), Err)
+    }
+
+    /// Returns damage to the directory separately, because it affects only `current_to`.
+    async fn read(server: &mut Server) -> Result<(Self, Option<StoreError>), StoreError> {
         let state = server.state(&[records::REGION, records::DIRECTORY]).await?;
         let secret = |at: usize| state.secrets.get(at).and_then(Option::as_deref);
-        Ok(Self {
+        let directory = Directory::RECORD.decode(secret(1));
+        let observation = Self {
             is_standby: state.is_standby,
             is_read_only: state.is_read_only,
             events: state.events,
-            active: records::decode(secret(0)),
-            current_to: records::decode(secret(1)).map(|directory: Directory| directory.renewed_at),
-        })
+            active: Active::RECORD.decode(secret(0))?,
+            current_to: directory.as_ref().ok().and_then(Option::as_ref).map(|directory| directory.renewed_at),
+        };
+        Ok((observation, directory.err()))
     }
 
     pub(super) fn generation(&self) -> u64 {
@@ -71,11 +90,11 @@ impl Observation {
 
     pub(super) fn save(&self, data_dir: &Path) {
         // It only makes the report after a disaster more exact.
-        let _ = disk::replace(&data_dir.join(FILE), &records::encode(self));
+        let _ = disk::replace(&data_dir.join(FILE), &serde_json::to_vec(self).expect("plain data"));
     }
 
     pub(super) fn saved(data_dir: &Path) -> Option<Self> {
-        records::decode(fs::read(data_dir.join(FILE)).ok().as_deref())
+        serde_json::from_slice(&fs::read(data_dir.join(FILE)).ok()?).ok()
     }
 }
 
@@ -115,11 +134,12 @@ impl Regions {
 pub(super) struct Observer {
     url: PostgresUrl,
     server: Option<Server>,
+    last_error: LastError,
 }
 
 impl Observer {
     pub(super) fn of(url: &PostgresUrl) -> Self {
-        Self { url: url.clone(), server: None }
+        Self { url: url.clone(), server: None, last_error: LastError::default() }
     }
 
     pub(super) async fn observe(&mut self) -> Option<Observation> {
@@ -127,11 +147,30 @@ impl Observer {
             Some(server) => server,
             None => Server::connect(&self.url).await.ok()?,
         };
-        let observation = Observation::of(&mut server).await.ok()?;
+        let read = Observation::read(&mut server).await;
+        if let Some(error) = self.last_error.changed(&read) {
+            tracing::warn!(%error, "cannot read the active region from {}", self.url);
+        }
+        // A damaged directory must not stop a serving node. The cluster's upkeep reports it.
+        let (observation, _) = read.ok()?;
         // A session that began under a fence stays read-only after the fence is lifted. And among several hosts, another
         // may have become the primary.
         let is_only_standby = observation.is_standby && self.url.addresses().len() == 1;
         self.server = (!observation.is_read_only || is_only_standby).then_some(server);
         Some(observation)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// It was taken as absent, which let nodes serve without knowing which region is active.
+    #[test]
+    fn damaged_region_record_is_an_error() {
+        let active = Active { region: "east".to_owned(), generation: 2, events: 7 };
+        let bytes = Active::RECORD.encode(&active);
+        assert_eq!(bytes, br#"{"region":"east","generation":2,"events":7}"#);
+        assert!(matches!(Active::RECORD.decode(Some(&bytes[..20])), Err(StoreError::Damaged(_))));
     }
 }

@@ -123,7 +123,7 @@ impl Switch<'_> {
             continuity::accept_lineage(store).await?;
             vouch(store).await?;
             let active = Active { generation: generation + 1, events: promoted.events, ..next };
-            Ok(store.put_secret(records::REGION, &records::encode(&active)).await?)
+            Ok(Active::RECORD.write(store, &active).await?)
         })
         .await?;
         Ok(if is_planned { Switched::Planned } else { Switched::Disaster { lost_events, complete_until } })
@@ -199,7 +199,7 @@ async fn hand_over(
             ))
         });
     }
-    old.fence(records::REGION, &records::encode(next)).await?;
+    old.fence(records::REGION, &Active::RECORD.encode(next)).await?;
     let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_WITHIN);
     // A standby that fails meanwhile must not leave the old region fenced.
     let has_caught_up = async || {
@@ -211,7 +211,7 @@ async fn hand_over(
             if let Some(before) = old_state.active.as_ref().filter(|before| before.region != regions.name) {
                 // With a later generation, or the standby's copy of the fence would supersede it.
                 let back = Active { generation: next.generation + 1, ..before.clone() };
-                old.fence(records::REGION, &records::encode(&back)).await?;
+                old.fence(records::REGION, &Active::RECORD.encode(&back)).await?;
                 old.lift_fence().await?;
             }
             return Err(Failure::Failed(format!(

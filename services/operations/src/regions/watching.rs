@@ -106,7 +106,7 @@ async fn obstacle(
 
 async fn fence(server: &mut Server, successor: &Active) -> Result<(), Failure> {
     tracing::error!("the region `{}` has taken over: this region's database is made read-only", successor.region);
-    Ok(server.fence(records::REGION, &records::encode(successor)).await?)
+    Ok(server.fence(records::REGION, &Active::RECORD.encode(successor)).await?)
 }
 
 /// What a disaster would cost now.
@@ -150,7 +150,7 @@ impl RegionWatch {
                 Some(own) if own.active.is_none() => {
                     let first = Active { region: regions.name.clone(), generation: 1, events: own.events };
                     // Tried again at the next look.
-                    drop(store.secret_or(records::REGION, &records::encode(&first)).await);
+                    drop(store.secret_or(records::REGION, &Active::RECORD.encode(&first)).await);
                 }
                 Some(own) if !own.names(&regions.name) => return "its region is no longer active".to_owned(),
                 Some(own) if other.as_ref().is_some_and(|other| own.superseded_by(other).is_some()) => {
