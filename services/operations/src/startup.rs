@@ -3,12 +3,18 @@
 use std::{
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
+    time::Duration,
 };
 
 use hubbub_base::{config::NodeConfig, net::Proxies};
 use parking_lot::Mutex;
 
 use crate::member::{Member, quorum::problem};
+
+const MEMBER_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Receives what a starting node is waiting for; see [`Startup::wait_for`].
+pub type OnWait<'a> = &'a (dyn Fn(Option<String>) + Sync);
 
 /// A node that is starting.
 pub struct Startup {
@@ -56,6 +62,16 @@ impl Startup {
     #[must_use]
     pub fn member(&self) -> Option<&Arc<Member>> {
         self.member.get()
+    }
+
+    /// Waits until the node participates in its cluster.
+    pub async fn wait_for_member(&self) -> &Member {
+        loop {
+            if let Some(member) = self.member() {
+                return member;
+            }
+            tokio::time::sleep(MEMBER_POLL_INTERVAL).await;
+        }
     }
 
     /// Records what the node waits for before it opens its store, and logs it if that is new; `None` ends the wait.

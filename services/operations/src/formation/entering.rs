@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hubbub_base::{
-    config::{NodeConfig, urls},
+    config::{ClusterSettings, StoreConfig, urls},
     datadir::DataDir,
     failure::Failure,
     store::database_url,
@@ -24,7 +24,7 @@ use crate::{
         creating,
         creating::NewCluster,
     },
-    startup::Startup,
+    startup::OnWait,
     store_cluster,
 };
 
@@ -55,21 +55,21 @@ fn is_current(member: &Membership, owner: Option<u128>, directory: Option<&Direc
 ///
 /// # Errors
 /// [`Failure::Refused`] for a wrong secret, [`Failure::Conflict`] for a cluster that has none.
-pub async fn check_secret(data: &DataDir, config: &NodeConfig) -> Result<(), Failure> {
-    if config.cluster.secret.0.chars().count() < SECRET_CHARS_MIN {
+pub async fn check_secret(data: &DataDir, config: &ClusterSettings, database: &StoreConfig) -> Result<(), Failure> {
+    if config.secret.0.chars().count() < SECRET_CHARS_MIN {
         tracing::warn!(
             "`cluster.secret` is short enough to be guessed: set it to the output of `openssl rand -hex 32`"
         );
     }
-    let store = store_cluster::open_database(&config.store).await?;
+    let store = store_cluster::open_database(database).await?;
     // In this order: a founder writes the directory first.
     let read = async { Ok::<_, Failure>((store_cluster::of(&store).await?, Stored::read(&store).await?)) }.await;
     store.close().await;
     let (owner, Stored { directory, .. }) = read?;
     if !usable_membership(data)?.is_some_and(|member| is_current(&member, owner, directory.as_ref())) {
-        return check_newcomer(config, owner, directory.as_ref());
+        return check_newcomer(config, database, owner, directory.as_ref());
     }
-    if directory.is_some_and(|directory| !directory.has_secret(&config.cluster.secret.0)) {
+    if directory.is_some_and(|directory| !directory.has_secret(&config.secret.0)) {
         tracing::warn!(
             "`cluster.secret` is not the cluster's: it becomes so when this node leads, so set it on all nodes"
         );
@@ -77,10 +77,15 @@ pub async fn check_secret(data: &DataDir, config: &NodeConfig) -> Result<(), Fai
     Ok(())
 }
 
-fn check_newcomer(config: &NodeConfig, owner: Option<u128>, directory: Option<&Directory>) -> Result<(), Failure> {
-    let url = urls::display_url(&config.store.url);
+fn check_newcomer(
+    config: &ClusterSettings,
+    database: &StoreConfig,
+    owner: Option<u128>,
+    directory: Option<&Directory>,
+) -> Result<(), Failure> {
+    let url = urls::display_url(&database.url);
     match (directory, owner.map(cluster_id)) {
-        (Some(directory), _) if !directory.has_secret(&config.cluster.secret.0) => {
+        (Some(directory), _) if !directory.has_secret(&config.secret.0) => {
             let cluster = cluster_id(directory.cluster);
             Err(Failure::Refused(format!(
                 "`cluster.secret` is not the secret of the cluster {cluster}, which {url} belongs to: set it to that of the \
@@ -100,26 +105,32 @@ fn check_newcomer(config: &NodeConfig, owner: Option<u128>, directory: Option<&D
 ///
 /// # Errors
 /// A sentence with the remedy.
-pub async fn enter(data: &DataDir, startup: &Startup) -> Result<(), Failure> {
-    let store = store_cluster::open_database(&startup.config.store).await?;
+pub async fn enter(
+    data: &DataDir,
+    config: &ClusterSettings,
+    database: &StoreConfig,
+    on_wait: OnWait<'_>,
+) -> Result<(), Failure> {
+    let store = store_cluster::open_database(database).await?;
     let mut entering =
-        Entering { data, config: &startup.config, store: &store, renewals: Renewals::default(), taken_since: None };
+        Entering { data, config, database, store: &store, renewals: Renewals::default(), taken_since: None };
     let entered = loop {
         match Box::pin(entering.step()).await {
-            Ok(Step::WaitsFor(what)) => startup.wait_for(Some(format!("its cluster: {what}"))),
+            Ok(Step::WaitsFor(what)) => on_wait(Some(format!("its cluster: {what}"))),
             Ok(Step::Entered) => break Ok(()),
             Err(failure) => break Err(failure),
         }
         sleep(LOOK_EVERY).await;
     };
-    startup.wait_for(None);
+    on_wait(None);
     store.close().await;
     entered
 }
 
 struct Entering<'a> {
     data: &'a DataDir,
-    config: &'a NodeConfig,
+    config: &'a ClusterSettings,
+    database: &'a StoreConfig,
     store: &'a dyn Store,
     renewals: Renewals,
     /// Since when a running member has had this node's address or name.
@@ -130,20 +141,20 @@ impl Entering<'_> {
     async fn step(&mut self) -> Result<Step, Failure> {
         let (owner, stored) = (store_cluster::of(self.store).await?, Stored::read(self.store).await?);
         let directory = stored.directory.as_ref();
-        let cluster = &self.config.cluster;
+        let cluster = self.config;
         let is_of_other_region = !cluster.other_region.is_empty()
             && directory.is_some_and(|directory| directory.region != cluster.region);
         match Membership::load(self.data) {
             Ok(None) => {}
             Ok(Some(member)) if is_current(&member, owner, directory) => return Ok(Step::Entered),
             Ok(Some(_)) | Err(Failure::Refused(_) | Failure::Conflict(_)) => {
-                check_newcomer(self.config, owner, directory)?;
+                check_newcomer(self.config, self.database, owner, directory)?;
                 tracing::warn!("this node's membership has ended: it joins anew");
                 membership::forget(self.data)?;
             }
             Err(failure) => return Err(failure),
         }
-        check_newcomer(self.config, owner, directory)?;
+        check_newcomer(self.config, self.database, owner, directory)?;
         let Some(directory) = directory else { return self.found(&stored).await };
         self.renewals.observe(directory);
         if directory.is_abandoned
@@ -159,11 +170,11 @@ impl Entering<'_> {
     }
 
     async fn describe(&self) -> Result<NewMember, Failure> {
-        describe(&self.config.cluster, Role::Voter, &database_url(&self.config.store)?.addresses()).await
+        describe(self.config, Role::Voter, &database_url(self.database)?.addresses()).await
     }
 
     async fn found(&self, stored: &Stored) -> Result<Step, Failure> {
-        let (about, config) = (self.describe().await?, &self.config.cluster);
+        let (about, config) = (self.describe().await?, self.config);
         let (key, place) = membership::begin(self.data)?;
         let cluster = NewCluster::new(store_cluster::number(rand::random()))?;
         let mut directory =
@@ -174,13 +185,13 @@ impl Entering<'_> {
         }
         self.store.put_secret(store_cluster::NAME, &cluster.number.to_be_bytes()).await?;
         let token = directory.kept_token(&config.secret.0);
-        cluster.write_founder(self.data, (&key, &place), &about, self.config.store.shard_bits, token)?;
+        cluster.write_founder(self.data, (&key, &place), &about, self.database.shard_bits, token)?;
         tracing::info!("this node has founded the cluster {}", cluster_id(cluster.number));
         Ok(Step::Entered)
     }
 
     async fn join(&mut self, stored: &Stored, directory: &Directory) -> Result<Step, Failure> {
-        let (mut about, config) = (self.describe().await?, &self.config.cluster);
+        let (mut about, config) = (self.describe().await?, self.config);
         if config.advertise.is_empty() {
             let running =
                 directory.members.iter().filter(|entry| !entry.is_down).flat_map(|entry| &entry.addresses);

@@ -5,40 +5,46 @@ use std::{collections::BTreeMap, time::Duration};
 
 use hubbub_base::{
     clock::{SystemClock, millis},
-    config::{ClusterSettings, NodeConfig},
+    config::{ClusterSettings, StoreConfig},
     failure::Failure,
 };
 use hubbub_cluster::{
     control::{Command, MemberState},
     join::pin_of,
-    runtime::{ClusterStatus, MemberStatus},
+    runtime::{ClusterStatus, MemberStatus, OperationError},
 };
 use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use hubbub_storage::{LogStore as _, Store};
 use tokio::time::{Instant, sleep};
 
 use super::directory::{Directory, Entry, RENEW_EVERY, Renewals, Stored, TOKEN_TTL};
-use crate::{member::Member, startup::Startup, store_cluster};
+use crate::{last_error::LastError, member::Member, store_cluster};
 
 /// How long a member may be down before it is removed. One that comes back later joins anew, which takes a few seconds.
 const REMOVED_AFTER: Duration = Duration::from_secs(30);
 /// The token is replaced when it has fewer uses left.
 const USES_MIN: u32 = 100;
 
-/// Does the upkeep from the moment that the node takes part in its cluster. Returns why it must restart and join anew.
-pub async fn keep_up(startup: &Startup) -> String {
-    let (member, store) = loop {
-        if let Some(member) = startup.member()
-            && let Ok(store) = store_cluster::open_database(&startup.config.store).await
-        {
-            break (member, store);
+/// Runs the upkeep until the membership ends. Returns why the node must restart and rejoin.
+pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &StoreConfig) -> String {
+    let mut last_error = LastError::default();
+    let store = loop {
+        let opened = store_cluster::open_database(database).await;
+        if let Some(error) = last_error.changed(&opened) {
+            tracing::warn!(%error, "cluster upkeep cannot open the database; retrying");
+        }
+        if let Ok(store) = opened {
+            break store;
         }
         sleep(RENEW_EVERY / 10).await;
     };
-    let NodeConfig { cluster: config, .. } = &startup.config;
     let mut upkeep = Upkeep { member, config, store: &store, renewals: Renewals::default(), down: BTreeMap::new() };
     loop {
-        match upkeep.step().await {
+        let step = upkeep.step().await;
+        if let Some(error) = last_error.changed(&step) {
+            tracing::warn!(%error, "cluster upkeep failed; retrying");
+        }
+        match step {
             Ok(Some(ended)) => {
                 store.close().await;
                 return ended.to_owned();
@@ -149,7 +155,10 @@ impl Upkeep<'_> {
         for known in status.members.iter().filter(|known| directory.departed.contains(&known.node)) {
             tracing::info!(node.id = %known.node, "removing node {}, which has left or was replaced", known.node);
             // It goes on in the background, and is asked for again until it is done.
-            drop(self.member.cluster.remove(known.node, Duration::ZERO).await);
+            match self.member.cluster.remove(known.node, Duration::ZERO).await {
+                Ok(()) | Err(OperationError::StillGoing { .. }) => {}
+                Err(error) => tracing::warn!(node.id = %known.node, %error, "cannot remove a departed node yet"),
+            }
         }
     }
 }

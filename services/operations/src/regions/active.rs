@@ -3,7 +3,7 @@
 use std::{fs, path::Path, str::FromStr as _};
 
 use hubbub_base::{
-    config::NodeConfig,
+    config::{ClusterSettings, StoreConfig},
     failure::Failure,
     store::{database_url, record::Record},
 };
@@ -110,12 +110,11 @@ pub struct Regions {
 }
 
 impl Regions {
-    /// The regions that `config` describes; `None` if there is one only.
+    /// The configured regions; `None` if there is only one.
     ///
     /// # Errors
     /// [`Failure::Usage`] for an incomplete description.
-    pub fn of(config: &NodeConfig) -> Result<Option<Self>, Failure> {
-        let cluster = &config.cluster;
+    pub fn of(cluster: &ClusterSettings, database: &StoreConfig) -> Result<Option<Self>, Failure> {
         if cluster.other_region.is_empty() {
             return Ok(None);
         }
@@ -125,7 +124,7 @@ impl Regions {
             ));
         }
         let other = PostgresUrl::from_str(&cluster.other_region).map_err(Failure::Usage)?;
-        Ok(Some(Self { name: cluster.region.clone(), own: database_url(&config.store)?, other }))
+        Ok(Some(Self { name: cluster.region.clone(), own: database_url(database)?, other }))
     }
 }
 

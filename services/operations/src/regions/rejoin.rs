@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use hubbub_base::{clock::SystemClock, config::NodeConfig, failure::Failure};
+use hubbub_base::{clock::SystemClock, config::ClusterSettings, failure::Failure};
 use hubbub_protocol::ports::Clock as _;
 use serde::Serialize;
 use tokio::{
@@ -51,7 +51,7 @@ impl Rejoin<'_> {
     ///
     /// # Errors
     /// [`Failure::Refused`] unless the other region is active; otherwise a sentence with the remedy.
-    pub async fn run(self, regions: &Regions, config: &NodeConfig) -> Result<Rejoined, Failure> {
+    pub async fn run(self, regions: &Regions, config: &ClusterSettings) -> Result<Rejoined, Failure> {
         let (other, own) = tokio::join!(reach(&regions.other), reach(&regions.own));
         let ((_, other), own) = (other?, own.ok().map(|(_, own)| own));
         let is_later = own.as_ref().is_none_or(|own| own.generation() <= other.generation());
@@ -69,7 +69,7 @@ impl Rejoin<'_> {
         }
         rejoined.lost_events = own.map(|own| own.events.saturating_sub(active.events));
         match self {
-            Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.cluster.other_region).await?),
+            Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.other_region).await?),
             Self::Command(command) => run_shell("--command", command).await?,
         }
         let deadline = Instant::now() + FOLLOWS_WITHIN;

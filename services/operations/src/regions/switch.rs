@@ -7,7 +7,7 @@
 
 use std::{path::Path, process::Stdio, time::Duration};
 
-use hubbub_base::{config::NodeConfig, failure::Failure, store::restored::restored_at};
+use hubbub_base::{config::StoreConfig, failure::Failure, store::restored::restored_at};
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{LogStore as _, PostgresUrl, Store, postgres::Server};
 use serde::Serialize;
@@ -73,7 +73,7 @@ impl Switch<'_> {
     ///
     /// # Errors
     /// [`Failure::Refused`] if both regions might accept writes afterwards; otherwise a sentence with the remedy.
-    pub async fn run(self, regions: &Regions, config: &NodeConfig) -> Result<Switched, Failure> {
+    pub async fn run(self, regions: &Regions, config: &StoreConfig) -> Result<Switched, Failure> {
         let (own, other) = tokio::join!(reach(&regions.own), Server::connect(&regions.other));
         let (mut server, own) = own?;
         if own.active.is_none() {
@@ -226,10 +226,10 @@ async fn hand_over(
 }
 
 async fn with_store(
-    config: &NodeConfig,
+    config: &StoreConfig,
     work: impl AsyncFnOnce(&dyn Store) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let store = store_cluster::open_database(&config.store).await?;
+    let store = store_cluster::open_database(config).await?;
     let done = work(&store).await;
     store.close().await;
     done

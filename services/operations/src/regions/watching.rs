@@ -1,10 +1,11 @@
 //! A node's part: it waits while its database is away or its region stands by, and stops serving when the other region has
 //! taken over.
 
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 
 use hubbub_base::{
     clock::{SystemClock, millis},
+    config::{ClusterSettings, StoreConfig},
     failure::Failure,
     store::database_url,
 };
@@ -17,7 +18,7 @@ use tokio::{
 };
 
 use super::active::{Active, Observation, Observer, Regions};
-use crate::{formation::directory::ABANDONED_AFTER, records, startup::Startup};
+use crate::{formation::directory::ABANDONED_AFTER, records, startup::OnWait};
 
 /// The pause between two looks at a database.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -42,19 +43,24 @@ async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
 ///
 /// # Errors
 /// The database refuses the node.
-pub async fn wait_until_usable(startup: &Startup) -> Result<(), Failure> {
-    let (url, regions) = (database_url(&startup.config.store)?, Regions::of(&startup.config)?);
+pub async fn wait_until_usable(
+    data_dir: &Path,
+    config: &ClusterSettings,
+    database: &StoreConfig,
+    on_wait: OnWait<'_>,
+) -> Result<(), Failure> {
+    let (url, regions) = (database_url(database)?, Regions::of(config, database)?);
     let latest = Latest::new(None);
     let wait = async {
         loop {
             let obstacle = match Server::connect(&url).await {
-                Ok(mut server) => obstacle(&mut server, startup, regions.as_ref(), &latest).await,
+                Ok(mut server) => obstacle(&mut server, data_dir, regions.as_ref(), &latest).await,
                 Err(refusal) if !refusal.is_away => return Err(refusal.error.into()),
                 Err(away) => Err(away.error.into()),
             };
             let obstacle = obstacle.unwrap_or_else(|failure| Some(format!("its database: {failure}")));
             let is_usable = obstacle.is_none();
-            startup.wait_for(obstacle);
+            on_wait(obstacle);
             if is_usable {
                 return Ok(());
             }
@@ -70,7 +76,7 @@ pub async fn wait_until_usable(startup: &Startup) -> Result<(), Failure> {
 /// What keeps the node from using the database at `server`.
 async fn obstacle(
     server: &mut Server,
-    startup: &Startup,
+    data_dir: &Path,
     regions: Option<&Regions>,
     latest: &Latest,
 ) -> Result<Option<String>, Failure> {
@@ -80,7 +86,7 @@ async fn obstacle(
     // The sender outlives this call.
     let other = latest.subscribe().wait_for(Option::is_some).await.ok().and_then(|other| other.clone()).flatten();
     if let Some(other) = other.as_ref().filter(|other| !other.is_read_only) {
-        other.save(&startup.data_dir);
+        other.save(data_dir);
     }
     let successor = other.as_ref().and_then(|other| own.superseded_by(other));
     if let Some(successor) = successor.filter(|_| !own.is_standby) {
