@@ -1,7 +1,7 @@
 //! The export that an operator uploads through the browser: upload, preview, import.
 //!
-//! A node holds one at a time, in its data directory. Each step goes on without the browser, which only asks for the
-//! state. After a restart the file has to be uploaded again, and its import continues where it had stopped.
+//! A node holds one upload at a time, in its data directory. Each step runs in the background while the browser
+//! polls its state. After a restart the file must be uploaded again, and the import resumes where it stopped.
 
 use std::{
     io::{self, SeekFrom},
@@ -34,7 +34,7 @@ use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 use tokio::io::{AsyncSeekExt as _, AsyncWriteExt as _};
 
-/// Begins the name of the uploaded file.
+/// Name prefix of the uploaded file.
 const PREFIX: &str = "import-upload-";
 
 /// What is happening to an upload.
@@ -106,7 +106,6 @@ pub struct ImportUpload {
     pub error: Option<String>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct UploadedExport {
     folder: PathBuf,
@@ -141,16 +140,16 @@ impl UploadedExport {
         })
     }
 
-    /// Deletes what a node that was killed has left.
+    /// Deletes uploads left behind by a killed node.
     pub fn remove_leftovers(&self) {
         let entries = std::fs::read_dir(&self.folder).into_iter().flatten().flatten();
         for entry in entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(PREFIX)) {
-            // It only takes space.
+            // Best effort: a leftover only wastes space.
             let _ = std::fs::remove_file(entry.path());
         }
     }
 
-    /// The state.
+    /// The state of the current upload.
     ///
     /// # Errors
     /// `not_found` if there is no upload.
@@ -163,7 +162,7 @@ impl UploadedExport {
         self.state.lock().as_mut().map(change);
     }
 
-    /// Begins an upload in place of the last one, or continues that if it is of the same file.
+    /// Starts a new upload, or resumes the current one if it is for the same file.
     ///
     /// # Errors
     /// `conflict`, `too_large` if the disk has no room for it, `unavailable`.

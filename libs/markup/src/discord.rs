@@ -8,7 +8,7 @@ use crate::{
     times::time_in_words,
 };
 
-/// Converts what Discord writes differently. `mention` gives the text for `@ID` or `#ID`, if that is known.
+/// Converts Discord's Markdown dialect. `mention` returns the text for a known `@ID` or `#ID`.
 pub fn text(content: &str, mention: &mut dyn FnMut(&str) -> Option<String>) -> String {
     let mut tag = |after: &str| {
         let inner = until(after, ">")?;
@@ -24,7 +24,7 @@ pub fn text(content: &str, mention: &mut dyn FnMut(&str) -> Option<String>) -> S
     let content =
         outside_code(content, &mut |part| replace_after(part, '<', false, &mut tag).replace("\n-# ", "\n"));
     let content = content.strip_prefix("-# ").unwrap_or(&content);
-    // Discord takes a code block that begins and ends on the lines of its code; here the fences stand alone.
+    // Discord allows fences on the same line as the code; Hubbub needs them on their own lines.
     let (mut parts, mut rest) = (Vec::new(), content);
     while let Some((before, (block, after))) =
         rest.split_once("```").and_then(|(before, after)| Some((before, after.split_once("```")?)))

@@ -4,14 +4,14 @@ use hubbub_protocol::limits::TEXT_CHARS_MAX;
 
 /// The longest line that counts as a fence; a part leaves this much room for closing one.
 const FENCE_CHARS_MAX: usize = 100;
-/// How far before the limit a long line is cut, to cut it between words.
+/// How far back from the limit to search for a word boundary.
 const WORD_BYTES_MAX: usize = 200;
 
 /// An open code block.
 struct Fence<'a> {
     /// Its first line.
     opening: &'a str,
-    /// What its other lines begin with, in a quote or a list.
+    /// The prefix of its other lines, inside a quote or a list.
     margin: String,
     marks: &'a str,
 }
@@ -34,7 +34,7 @@ impl<'a> Fence<'a> {
         text.lines().fold(None, |open: Option<Self>, line| {
             let rest = line.trim_start_matches([' ', '\t', '>']);
             let quotes = line[..line.len() - rest.len()].matches('>').count();
-            // A block ends with the quote that it stands in.
+            // A code block ends with its enclosing quote.
             let Some(open) = open.filter(|open| quotes >= open.margin.matches('>').count()) else {
                 return Self::begun_by(line);
             };
@@ -53,7 +53,7 @@ pub fn parts(text: &str) -> Vec<String> {
     parts_within(text, TEXT_CHARS_MAX)
 }
 
-/// The same with at most `chars_max` characters in a part, which is at least half of a message.
+/// Like [`parts`], with a limit of `chars_max`, which is raised to at least half the message limit.
 #[must_use]
 pub fn parts_within(text: &str, chars_max: usize) -> Vec<String> {
     let chars_max = chars_max.max(TEXT_CHARS_MAX / 2);

@@ -14,10 +14,10 @@ use crate::{
 /// `!everyone` and `!here`.
 pub type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
-/// Stands for a link or a mention while the text around it is converted.
+/// Placeholder for a link or a mention while the surrounding text is converted.
 const HOLE: char = '\0';
 
-/// What stands between angle brackets: a link, a mention or a command.
+/// Converts the content of angle brackets: a link, a mention or a command.
 fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
     let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
     let (target, label) = (unescaped(target), unescaped(label));
@@ -56,7 +56,7 @@ fn code(text: &str) -> String {
     }))
 }
 
-/// Quotes, which need a space here, and what would become a heading.
+/// Adds the space that quotes need, and escapes lines that would become headings.
 fn lines(text: &str) -> String {
     let (mut out, mut is_quoted) = (Vec::new(), false);
     for line in text.split('\n') {
@@ -170,7 +170,7 @@ fn attachment(one: &Value, mention: &mut Mention<'_>) -> String {
     stacked([text(one.text("pretext"), mention), quoted(&stacked([body, buttons.join(" · ")]))])
 }
 
-/// The text as typed, if the blocks show that none of its signs formats anything.
+/// The text as typed, if the blocks show that it has no formatting.
 fn unformatted(blocks: &[Value], plain: &str) -> Option<String> {
     let [block] = blocks else { return None };
     let [section] = block.list("elements") else { return None };
@@ -180,7 +180,7 @@ fn unformatted(blocks: &[Value], plain: &str) -> Option<String> {
     (is_plain && only.text("text") == unescaped(plain)).then(|| literal(only.text("text")))
 }
 
-/// All that a message shows: its blocks or its text, and its attachments other than previews of links.
+/// Converts a whole message: its blocks or text, and all attachments except link previews.
 pub fn message(message: &Value, mention: &mut Mention<'_>) -> String {
     let (blocks, plain) = (message.list("blocks"), message.text("text"));
     // For what people type, `text` says the same as the blocks; for a bot's blocks it is only a summary.

@@ -1,4 +1,4 @@
-//! What the converters share for turning a platform's text into Hubbub's Markdown.
+//! Text helpers for converting a platform's markup to Hubbub's Markdown.
 
 use hubbub_protocol::{
     emoji::by_name,
@@ -45,7 +45,7 @@ pub fn replace_after(
     out + rest
 }
 
-/// The text before `end`, if that comes soon and on the same line.
+/// The text before `end`, if that is on the same line and within 4 KiB.
 pub fn until<'a>(text: &'a str, end: &str) -> Option<&'a str> {
     let near = &text[..text.floor_char_boundary(4_096)];
     near.split_once(end).map(|(inner, _)| inner).filter(|inner| !inner.contains('\n'))
@@ -100,7 +100,7 @@ pub fn doubled_marks(text: &str) -> String {
 /// The characters that can format a text.
 const SIGNS: &str = "*_~`|[#>\\";
 
-/// Puts a backslash before each of `signs`, except in addresses.
+/// Puts a backslash before each of `signs`, except in URLs.
 pub fn escaped(text: &str, signs: &str) -> String {
     let escape = |word: &str| -> String {
         let is_markup = |char: char| signs.contains(char) && !word.contains("://");
@@ -109,8 +109,8 @@ pub fn escaped(text: &str, signs: &str) -> String {
     text.split_inclusive(char::is_whitespace).map(escape).collect()
 }
 
-/// The signs to escape so that a text is shown as typed. A backslash that prevents nothing is shown, so up to 64 sets of
-/// signs are tried.
+/// The characters to escape so that a text renders as typed. An unnecessary backslash would be visible, so up to 64
+/// subsets are tried.
 pub fn signs_to_escape(text: &str) -> String {
     let present: Vec<char> = SIGNS.chars().filter(|sign| text.contains(*sign)).collect();
     let signs_in = |text: &str| text.chars().filter(|char| SIGNS.contains(*char)).collect::<String>();
@@ -176,7 +176,7 @@ pub fn marked(text: &str, mark: &str) -> String {
     text.split_inclusive('\n').map(line).collect()
 }
 
-/// More backticks than `code` has in a row, and at least `least`.
+/// A run of at least `least` backticks that is longer than any in `code`.
 fn fence(code: &str, least: usize) -> String {
     "`".repeat(code.split(|char| char != '`').map(|run| run.len() + 1).fold(least, usize::max))
 }
@@ -211,7 +211,7 @@ pub fn poll(question: &str, answers: impl Iterator<Item = (String, u64)>) -> Str
     stacked([bold(&format!("Poll: {question}"))].into_iter().chain(answers.map(answer)))
 }
 
-/// A link with words, or the bare address if the words add nothing.
+/// A labelled link, or the bare URL if the label only repeats it.
 pub fn link(words: &str, address: &str) -> String {
     let bare = address.split_once(':').map_or(address, |(_, rest)| rest.trim_start_matches("//"));
     if address.is_empty() {
@@ -224,7 +224,7 @@ pub fn link(words: &str, address: &str) -> String {
     }
 }
 
-/// The parts that are not empty, one below the other.
+/// Joins the non-empty parts with line breaks.
 pub fn stacked(parts: impl IntoIterator<Item = String>) -> String {
     parts.into_iter().filter(|part| !part.trim().is_empty()).collect::<Vec<_>>().join("\n")
 }

@@ -25,7 +25,7 @@ use crate::{
     names::hex,
 };
 
-/// Pieces that may wait for the thread that packs them.
+/// Capacity of the compression thread's queue.
 const PIECES_AHEAD: usize = 8;
 
 /// Sends what is written to it; fails once the receiver is gone.
@@ -75,7 +75,7 @@ fn pack(
         }
         match piece {
             Piece::File(path) => {
-                // Most files are packed already.
+                // Most uploads are already compressed.
                 let level = if path.starts_with(FILES) { 1 } else { 3 };
                 zip.start_file(&path, options.compression_level(Some(level)))?;
                 manifest.files.push(ManifestEntry { path, size: 0, sha256: String::new() });
@@ -93,7 +93,7 @@ fn pack(
     }
 }
 
-/// The path of a file in an export. Only what a browser shows without running anything gets an extension.
+/// The path of a file in an export. Only types that a browser displays without running code get an extension.
 #[must_use]
 pub fn file_path(sha256: &str, media_type: &str) -> String {
     let shown = ["png", "jpeg", "gif", "webp", "mp4", "webm", "ogg", "wav", "pdf"];

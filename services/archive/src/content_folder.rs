@@ -1,4 +1,4 @@
-//! Keeps the content of an archive's files on disk until their messages come.
+//! Keeps an archive's file content on disk until the messages that use it are read.
 
 use std::{io, path::PathBuf};
 
@@ -26,7 +26,7 @@ impl ContentFolder {
         file.flush().await
     }
 
-    /// The file with the pieces that have come for this hash, if any have. It takes no more from now on.
+    /// Returns the file assembled for this hash, if any. Later pieces are ignored.
     pub(crate) async fn close(&self, sha256: &str) -> io::Result<Option<PathBuf>> {
         let path = self.0.path().join(sha256);
         let whole = path.with_extension("whole");

@@ -1,4 +1,4 @@
-//! Converts an export of any known format into an archive, and says beforehand what that holds.
+//! Converts an export of any known format into an archive, with a preview of its content.
 //!
 //! The whole export is read first, and its messages are sorted in a temporary file. So a damaged export is refused before
 //! anything is imported. All of this blocks, and belongs on a thread of its own.
@@ -33,13 +33,13 @@ use crate::{
     packed::Packed,
 };
 
-/// Archives within archives that are looked into.
+/// Maximum depth of nested archives.
 const NESTING_MAX: usize = 3;
-/// Conversions of one export: one for each format and each level of archives. What is unread after them is listed.
+/// Maximum passes over an export: one per format and nesting level. Files still unread after that are listed.
 const PASSES_MAX: usize = 16;
 const NOT_UNPACKED: &str =
     "archives that are damaged, encrypted, too large or of an unknown kind; unpack them, and import again";
-/// Begins a spooled reference to a file. A line begins with `{`.
+/// First byte of a spooled file reference. A JSON line starts with `{`.
 const CONTENT: u8 = b'#';
 /// Bytes of lines that are sorted in memory at once.
 const RUN_BYTES: usize = 48 * 1024 * 1024;
@@ -77,22 +77,21 @@ fn find_export(files: &mut Packed, nesting: &mut usize) -> Result<Detected, Conv
     }
 }
 
-/// An export that has been read and found whole.
+/// An export that has been read and validated.
 #[derive(Debug)]
 pub struct Conversion {
-    /// What it holds.
     pub preview: Preview,
-    /// About how many bytes its archive has.
+    /// Approximate size of the resulting archive.
     pub bytes: u64,
     files: Packed,
     sorter: Sorter,
-    /// Archives that follow the sorted lines as they are.
+    /// Native archives, appended unchanged after the sorted lines.
     archives: Vec<String>,
 }
 
 impl Conversion {
-    /// Reads the file or folder at `path`, which its owner calls `name`. Temporary files go to `scratch`, and `lines`
-    /// counts what has been read.
+    /// Reads the file or folder at `path`, whose original name is `name`. Temporary files go to `scratch`, and
+    /// `lines` counts the lines read.
     ///
     /// # Errors
     /// A sentence with the remedy.
@@ -154,7 +153,7 @@ impl Conversion {
     /// Writes the archive.
     ///
     /// # Errors
-    /// Those of `out`, and of files that have changed since they were read.
+    /// Writing to `out` fails, or a file has changed since it was read.
     pub fn write(self, out: &mut dyn Write) -> io::Result<()> {
         let (mut written, mut text) = (HashSet::new(), Vec::new());
         for line in self.sorter.sorted()? {

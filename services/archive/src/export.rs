@@ -301,7 +301,7 @@ impl Exporter {
         };
         let mut all: Vec<Reaction> =
             reactions::order_reactions(first, &message.reactions).into_iter().map(reaction).collect();
-        // A claimant may have reacted as the person whom they have claimed did.
+        // A claimant and the claimed person may have added the same reaction.
         let mut seen = HashSet::new();
         all.retain(|one| {
             !self.is_whole || one.user.is_none() || seen.insert((emoji::resolve(&one.emoji), one.user.clone()))

@@ -10,7 +10,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Store, refusal::store_refusal};
 
 const PREFIX: &str = "hub:";
-/// Moves of one message that are followed between its id and its place.
+/// Maximum number of moves followed from a message's id to its current position.
 pub(crate) const MOVES_MAX: usize = 16;
 
 /// The id of a message.

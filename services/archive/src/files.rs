@@ -16,9 +16,9 @@ pub trait ArchiveFiles: Send + Sync + Debug {
     /// The content with this hash, if the node has it.
     async fn read(&self, sha256: &str) -> Result<Option<BoxStream<'static, io::Result<Bytes>>>, Refusal>;
 
-    /// A new folder for content that waits for its messages.
+    /// Creates a temporary folder for content whose messages have not been read yet.
     fn temp_folder(&self) -> Result<TempDir, Refusal>;
 
-    /// Makes a file of `content`, which lies in such a folder. `None` if it has another hash or is rejected.
+    /// Creates a file from `content`, which is in a temporary folder. `None` if its hash differs or it is rejected.
     async fn add(&self, owner: UserId, named: &LineFile, content: &Path) -> Result<Option<Attachment>, Refusal>;
 }

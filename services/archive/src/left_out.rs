@@ -139,7 +139,6 @@ impl SkipReasons {
         }
     }
 
-    /// All of them.
     #[must_use]
     pub fn all(&self) -> Vec<LeftOut> {
         let named =

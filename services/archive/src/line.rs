@@ -79,7 +79,6 @@ pub struct Line {
     /// The people (`@ana`) and rooms (`#general`) that the text mentions, as `<@ana>` and `<#general>`.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
     pub mentions: Vec<String>,
-    /// Its poll.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub poll: Option<Box<LinePoll>>,
     /// Whose text it forwards.
@@ -93,10 +92,10 @@ pub struct Line {
 pub struct Reaction {
     /// A shortcode without colons, or the emoji itself.
     pub emoji: String,
-    /// Who.
+    /// The user's name.
     #[serde(default, deserialize_with = "lenient::optional_text", skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// How many.
+    /// The number of anonymous users.
     #[serde(default, deserialize_with = "lenient::count", skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
 }
@@ -111,7 +110,6 @@ pub struct Title {
     /// Name of its room.
     #[serde(deserialize_with = "lenient::text")]
     pub room: String,
-    /// The title.
     #[serde(deserialize_with = "lenient::text")]
     pub title: String,
 }
@@ -119,7 +117,6 @@ pub struct Title {
 /// Any kind of line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Entry {
-    /// A message.
     Message(Box<Line>),
     /// A thread's title.
     Title(Title),
@@ -161,7 +158,7 @@ pub enum LineError {
     /// Too many reactions.
     #[error("more than {REACTIONS_MAX} reactions on one message")]
     Reactions,
-    /// A poll that could not have been held.
+    /// An invalid poll.
     #[error(
         "a `poll` has 2 to 10 `answers` and at most {REACTIONS_MAX} `votes`, each with the places of its answers in \
          ascending order, from 0"
@@ -213,8 +210,8 @@ impl Line {
         std::iter::once(self.user.as_str()).chain(reacted).chain(others.map(String::as_str))
     }
 
-    /// The people whom the text mentions, once an import has replaced their names. History calls nobody, so `@everyone`
-    /// does not count.
+    /// The mentioned users, once the import has resolved their names. Imported history notifies nobody, so
+    /// `@everyone` is ignored.
     #[must_use]
     pub fn mentioned(&self) -> Mentions {
         let users = if self.mentions.is_empty() { Vec::new() } else { Mentions::of(&self.text).users };

@@ -2,7 +2,7 @@
 //!
 //! # Invariants
 //!
-//! * A name from an archive is never used as a path: members are read where they lie, or from unnamed temporary files.
+//! * A name from an archive is never used as a path: members are read in place, or from unnamed temporary files.
 //! * Links are not followed.
 //! * An archive that unpacks to more than [`unpacked_max`] is refused.
 
@@ -36,10 +36,10 @@ use crate::convert::{
 
 /// Files of one export, at some 300 bytes of memory each.
 const FILES_MAX: usize = 500_000;
-/// Folders within each other.
+/// Maximum folder nesting depth.
 const FOLDER_DEPTH_MAX: usize = 32;
 
-/// Chat exports pack to a tenth or a thirtieth; a bomb to a thousandth.
+/// The limit on unpacked bytes. Chat exports compress 10:1 to 30:1, a zip bomb about 1000:1.
 const fn unpacked_max(packed: u64) -> u64 {
     packed.saturating_mul(200).saturating_add(256 << 20)
 }
@@ -70,7 +70,7 @@ impl Read for Checked {
 #[derive(Debug)]
 enum Member {
     Path(PathBuf),
-    /// Stretches that follow each other.
+    /// Uncompressed byte ranges, read in order.
     Plain(Vec<Stretch>),
     Zipped {
         bytes: Stretch,
@@ -84,10 +84,10 @@ enum Member {
 pub(crate) struct Packed {
     /// Where temporary files go.
     scratch: PathBuf,
-    /// One temporary file holds all that is unpacked, so the number of archives is not limited by that of open files.
+    /// A single temporary file for all unpacked data, so that many archives cannot exhaust file descriptors.
     spilled: Option<(Arc<File>, u64)>,
     names: Vec<String>,
-    /// Files whose names are not UTF-8, until the code page can be told from all of them.
+    /// Files with non-UTF-8 names, held until the code page can be guessed from all of them.
     undecoded: Vec<(Vec<u8>, u64, Member)>,
     members: HashMap<String, (u64, Member)>,
     /// Bytes that may still be unpacked.
@@ -125,7 +125,7 @@ impl ExportFiles for Packed {
 }
 
 impl Packed {
-    /// Opens the export at `path`, which its owner calls `name`.
+    /// Opens the export at `path`, whose original name is `name`.
     pub(crate) fn open(path: &Path, name: &str, scratch: &Path) -> Result<Self, ConvertError> {
         let unread = |error: io::Error| ConvertError(format!("cannot read `{name}`: {error}"));
         let mut packed = Self {
@@ -157,7 +157,7 @@ impl Packed {
         if self.members.len() + self.undecoded.len() >= FILES_MAX {
             return Err(ConvertError(format!("the export has more than {FILES_MAX} files: import it in parts")));
         }
-        // Many programs write names in UTF-8 without saying so.
+        // Many programs write UTF-8 names without setting the zip flag.
         let Ok(name) = str::from_utf8(name) else {
             self.undecoded.push((name.to_vec(), size, member));
             return Ok(());
@@ -206,7 +206,7 @@ impl Packed {
         Ok(())
     }
 
-    /// A single file may refer to what its exporter has put beside it, and to nothing else on the machine.
+    /// Adds the exporter's media folders next to a single file. No other path on the machine is reachable.
     fn add_media_beside(&mut self, file: &Path, name: &str) -> Result<(), ConvertError> {
         let (names, parent) = (self.names.clone(), file.parent().filter(|parent| !parent.as_os_str().is_empty()));
         for entry in fs::read_dir(parent.unwrap_or(Path::new("."))).into_iter().flatten().flatten() {

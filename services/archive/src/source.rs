@@ -54,14 +54,12 @@ pub struct ArchiveLine<T> {
     pub number: u64,
     /// Whether its id appeared earlier.
     pub id_seen: SeenBefore,
-    /// Its content.
     pub content: T,
 }
 
 /// Lines in the order of the archive.
 #[derive(Debug, Default)]
 pub struct Batch {
-    /// The lines.
     pub entries: Vec<ArchiveLine<Entry>>,
     /// Raw bytes read from the archive so far.
     pub bytes: u64,
@@ -77,7 +75,6 @@ pub enum SourceError {
     Line {
         /// Its number.
         line: u64,
-        /// What is wrong.
         source: LineError,
     },
     /// The text cannot be decoded.
@@ -94,7 +91,6 @@ pub enum SourceError {
     Read {
         /// The last whole line.
         line: u64,
-        /// What went wrong.
         source: io::Error,
     },
 }

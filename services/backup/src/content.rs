@@ -1,4 +1,4 @@
-//! Where a new backup gets uploaded files from, and the count of what it got.
+//! Supplies uploaded files to a new backup, and counts them.
 
 use std::{collections::HashMap, io, sync::Arc};
 
@@ -25,7 +25,7 @@ struct FromStorage {
     includes_bytes: bool,
     /// The store of a running node, where files may be deleted while the backup is made.
     live_store: Option<Arc<dyn Store>>,
-    /// The sizes of all objects by key. One listing costs a thousandth of the requests that asking for each would.
+    /// The sizes of all objects by key. A listing needs a thousandth of the requests of individual lookups.
     sizes: OnceCell<HashMap<String, u64>>,
 }
 

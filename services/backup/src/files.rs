@@ -1,4 +1,4 @@
-//! The uploaded files of an existing backup: checking them, and putting them back.
+//! Verifies and restores the uploaded files of a backup.
 
 use std::{io::Read, path::Path};
 
@@ -18,16 +18,16 @@ use crate::opening::{OpenBackup, flawed};
 /// Hashes of missing content that are listed; the rest are only counted.
 const LISTED_MAX: usize = 5;
 
-/// What has become of the files of a backup. Files with the same content count once.
+/// The result of checking a backup's files. Files with the same content count once.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct FileReport {
-    /// Those whose bytes are in the backup.
+    /// Files whose content is in the backup.
     pub included: u64,
-    /// Those that it names, and that the file storage has.
+    /// Files that the backup only references, and the file storage has.
     pub found: u64,
-    /// Those that are in neither place, or are damaged.
+    /// Files that are in neither place, or are damaged.
     pub missing: u64,
-    /// The keys of the first of these.
+    /// The keys of the first missing files.
     pub missing_keys: Vec<String>,
 }
 
@@ -45,14 +45,14 @@ impl FileReport {
 pub enum Purpose {
     /// All bytes are compared with their hashes, and nothing is written.
     Verify,
-    /// Included files are put into the storage; the others are looked for by their size.
+    /// Included files are written to the storage; the others are checked for presence and size.
     Restore,
 }
 
 /// The content that is being read.
 struct Current {
     named: NamedContent,
-    /// Present from its first bytes on.
+    /// Created when the first bytes arrive.
     hasher: Option<Hasher>,
     copy: Option<(File, TempPath)>,
 }

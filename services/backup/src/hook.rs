@@ -16,7 +16,7 @@ const STDERR_BYTES_MAX: u64 = 1_000;
 struct Group(Option<Pid>);
 
 impl Group {
-    /// The command has ended by itself: what it started in the background may go on.
+    /// Disarms the guard after the command has exited, so that its background processes survive.
     const fn release(&mut self) {
         self.0 = None;
     }

@@ -48,7 +48,7 @@ pub(crate) fn remove_superseded(made: &Path, missing: u64) {
     others.sort();
     let kept = usize::from(others.first().is_some_and(|(fewest, _)| *fewest < missing));
     for (_, Reverse(file)) in others.into_iter().skip(kept) {
-        // One that stays only takes space.
+        // Best effort: a leftover only wastes space.
         let _ = fs::remove_file(file);
     }
 }

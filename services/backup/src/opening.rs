@@ -1,4 +1,4 @@
-//! Opens a backup, sealed or not, so far that its header is known.
+//! Opens a plain or encrypted backup and reads its header.
 
 use std::{
     fs::{self, File},
@@ -18,14 +18,13 @@ use crate::{
 /// How to give a passphrase.
 const HOW: &str = "with --passphrase-file FILE or the variable HUBBUB_BACKUP_PASSPHRASE";
 
-/// How a packed file begins.
+/// The magic bytes of gzip.
 const GZIP: &[u8] = &[0x1f, 0x8b];
 
 /// A backup that can be read.
 pub struct OpenBackup {
-    /// What it says of itself.
     pub header: Header,
-    /// All of it, from its beginning.
+    /// The whole backup, including the header.
     pub content: Chain<Cursor<Vec<u8>>, Box<dyn Read + Send>>,
 }
 
@@ -35,15 +34,15 @@ impl std::fmt::Debug for OpenBackup {
     }
 }
 
-/// What is wrong with `file`, as its exit code tells.
+/// Converts a flaw in `file` to the failure with the matching exit code.
 #[must_use]
 pub fn flawed(file: &Path, flaw: &Flaw) -> Failure {
     let text = format!("{} {flaw}", file.display());
     if matches!(flaw, Flaw::Unread(_)) { Failure::Failed(text) } else { Failure::Damaged(text) }
 }
 
-/// What is wrong with a backup whose header is `flaw`. A changed byte can make it look like one of a later release, or
-/// like something else: only the sums at the end of the file tell.
+/// Finds the real cause of a header `flaw`. A corrupt byte can look like a newer release or another file type, and
+/// only the checksums at the end distinguish these.
 fn cause(flaw: Flaw, rest: &mut impl Read) -> Flaw {
     match flaw {
         Flaw::Newer(_) | Flaw::NoBackup => io::copy(rest, &mut io::sink()).map_or_else(Flaw::from, |_| flaw),
@@ -51,7 +50,7 @@ fn cause(flaw: Flaw, rest: &mut impl Read) -> Flaw {
     }
 }
 
-/// Refuses what is no file: reading a pipe could wait for ever, and a backup is read from its beginning twice.
+/// Accepts only regular files: a pipe could block forever, and a backup is read twice.
 fn ensure_file(file: &Path) -> Result<(), Failure> {
     let kind = fs::metadata(file).map_err(|error| Failure::unread(file, &error))?.file_type();
     let name = file.display();
@@ -64,7 +63,7 @@ fn ensure_file(file: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Opens `file`. Blocks, for some tenths of a second when it is sealed.
+/// Opens `file`. Blocks for a few tenths of a second if it is encrypted.
 ///
 /// # Errors
 /// A sentence with the remedy.
@@ -75,7 +74,7 @@ pub fn open(file: &Path, passphrase: Option<&Passphrase>) -> Result<OpenBackup, 
     let mut mark = Vec::new();
     (&mut sealed).take(sealing::MAGIC.len() as u64).read_to_end(&mut mark).map_err(unread)?;
     let is_sealed = mark == sealing::MAGIC;
-    // One that is cut off within these bytes begins as it should.
+    // A file truncated within the magic bytes still counts as a backup.
     if ![GZIP, sealing::MAGIC].iter().any(|begin| begin.iter().zip(&mark).all(|(one, other)| one == other)) {
         return Err(flawed(file, &Flaw::NoBackup));
     }
@@ -135,7 +134,7 @@ mod tests {
         for at in 0..whole.len() {
             let mut changed = whole.clone();
             changed[at] ^= 1;
-            // One that opens all the same is refused by who reads it to its end.
+            // Corruption that opening misses is detected when the file is read to its end.
             let Err(failure) = opened(&changed) else { continue };
             assert!(!failure.to_string().contains("newer"), "byte {at}: {failure}");
         }

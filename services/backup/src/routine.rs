@@ -1,4 +1,4 @@
-//! What `[backup]` asks for around each backup, whether the schedule, an owner or `hubbub backup create` makes it.
+//! Applies the `[backup]` settings to each backup, whether scheduled, requested or made by `hubbub backup create`.
 
 use std::path::Path;
 
@@ -32,7 +32,7 @@ pub fn keep(settings: &BackupSettings) -> usize {
 pub async fn follow_up(settings: &BackupSettings, made: &Path, keep: usize) -> Result<(), Failure> {
     let file = made.to_owned();
     let pruned = spawn_blocking(move || folder::prune(file.parent().unwrap_or(&file), keep, &file)).await;
-    // An old file that stays is no reason to go without the copy elsewhere.
+    // Run the command even if pruning failed: it may make the off-site copy.
     hook::run(&settings.command, made, settings.command_within).await?;
     pruned.map_err(|panicked| Failure::Failed(panicked.to_string()))?.map(drop)
 }

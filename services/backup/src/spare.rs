@@ -1,4 +1,4 @@
-//! Leaves room to the store on the disk that a backup shares with it: no message shall fail for a backup.
+//! Reserves disk space for the store, so that a backup on the same disk never makes a message fail.
 
 use std::{
     fs,
@@ -8,7 +8,7 @@ use std::{
 
 use hubbub_base::disk::{Disk, free_bytes};
 
-/// What a backup leaves free.
+/// The disk space that a backup must leave free.
 #[derive(Debug)]
 pub struct SpareRoom {
     folder: PathBuf,
@@ -16,8 +16,8 @@ pub struct SpareRoom {
 }
 
 impl SpareRoom {
-    /// What a backup into `folder` leaves to the store on the disk `store`: `store.space_min`, or half of what is free
-    /// when that is less. Nothing when the folder is on another disk.
+    /// The reserve for a backup into `folder`: `store.space_min` or half of the free space, whichever is less.
+    /// There is none if the store is on another disk.
     #[must_use]
     pub fn beside(store: &Disk, folder: &Path) -> Option<Self> {
         let device = |path: &Path| fs::metadata(path).map(|about| about.dev()).ok();

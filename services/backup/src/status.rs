@@ -165,13 +165,12 @@ impl Backups {
         BackupInfo { now, ..self.about.clone() }
     }
 
-    /// The backup settings.
     #[must_use]
     pub const fn settings(&self) -> &BackupSettings {
         &self.settings
     }
 
-    /// Where the node puts them: `backup.folder`, or else `backups` in its data directory.
+    /// `backup.folder`, or else `backups` in the data directory.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -222,7 +221,7 @@ impl Backups {
         *self.failure.lock() = failure;
     }
 
-    /// Lets the next one begin.
+    /// Marks the running backup as finished.
     pub fn end(&self) {
         *self.running.lock() = None;
     }
@@ -334,7 +333,7 @@ mod tests {
         assert_eq!(backups.status(now).due, Some(now));
     }
 
-    /// It silently read as "there is no backup yet".
+    /// Regression: it silently read as "there is no backup yet".
     #[tokio::test]
     async fn damaged_record_is_reported_and_keeps_last_backup() {
         let store: &dyn Store = &MemStore::new();

@@ -1,4 +1,4 @@
-//! Writes a backup into a folder: hidden and locked until it is whole and on disk, then under its name.
+//! Writes a backup to a hidden, locked file, and renames it once it is complete and synced.
 //!
 //! # Failure
 //!
@@ -34,34 +34,30 @@ use crate::{
     status::LastBackup,
 };
 
-/// Chunks that wait for the disk; the store is read no faster.
+/// Chunks queued for the disk; a full queue slows down reading from the store.
 pub const CHUNKS_AHEAD: usize = 4;
 
-/// A backup that is whole.
 #[derive(Debug)]
 pub struct FinishedBackup {
-    /// The file.
     pub file: PathBuf,
-    /// Its size.
     pub bytes: u64,
-    /// What it says of itself.
     pub header: Header,
     /// Its uploaded files.
     pub files: FileReport,
 }
 
 impl FinishedBackup {
-    /// What the store records of it, made on the machine of `node`.
+    /// The store's record of this backup, made on `node`.
     #[must_use]
     pub fn record(&self, node: NodeId) -> LastBackup {
         LastBackup { cut: self.header.cut, file: self.file.display().to_string(), bytes: self.bytes, node }
     }
 }
 
-/// How far a backup is: rows done, and rows in all.
+/// Progress callback: rows done and total rows.
 pub type Step<'a> = &'a mut (dyn FnMut(u64, u64) + Send);
 
-/// What the packed backup is written to.
+/// The destination of the compressed backup.
 enum Output {
     Plain(BufWriter<File>),
     Sealed(Box<Sealer<BufWriter<File>>>),
@@ -108,7 +104,7 @@ fn failed(folder: &Path, error: &io::Error) -> Failure {
     })
 }
 
-/// Writes `chunks` to the end, and leaves room to the store on the disk `store`. Blocks.
+/// Writes all `chunks`, leaving space for the store on the disk `store`. Blocks.
 ///
 /// # Errors
 /// A sentence with the remedy; there is no complete backup then.
@@ -146,7 +142,7 @@ pub fn write(
 enum Stop {
     Disk(io::Error),
     Source(String),
-    /// The rest of the disk is the store's.
+    /// The remaining space is reserved for the store.
     Store,
 }
 
@@ -185,7 +181,7 @@ fn fill(
             files.add(&frame).map_err(|flaw| source(&flaw))?;
             rows += frame.rows();
             step(rows, header.as_ref().map_or(0, |header| header.rows));
-            // Most uploaded files are compressed already, and `folder::list` looks for the end as it is.
+            // Most uploads are already compressed, and `folder::list` needs the end frame uncompressed.
             if frame.kind == Kind::End || frame.kind == Kind::Bytes && std::mem::take(&mut is_packing) {
                 out = GzEncoder::new(out.finish()?, Compression::none());
             }
@@ -201,7 +197,7 @@ fn fill(
     Ok((header.ok_or_else(cut)?, files.report))
 }
 
-/// Renames the file. Two of one second differ by the time of the later one.
+/// Gives the file its final name. If two backups share a second, the later one's time is advanced.
 fn publish(
     mut part: NamedTempFile,
     folder: &Path,

@@ -101,7 +101,7 @@ pub struct AuthConfig {
     pub registration: Registration,
     /// Whether cookies are restricted to encrypted connections.
     pub cookies_secure: bool,
-    /// Whether new passwords may not be common ones.
+    /// Whether common passwords are rejected.
     pub refuse_common_passwords: bool,
     /// How long entries stay in the security log.
     pub log_kept: Duration,
@@ -184,7 +184,7 @@ struct Parts {
     sign_out: Arc<dyn SignOut>,
     /// Held from reading an account to writing it back, so that no change undoes another.
     account_lock: Mutex<()>,
-    /// Set once an account was found, so that they are not counted for every new one.
+    /// Set once any account is known to exist, which saves a count on each registration.
     has_accounts: AtomicBool,
 }
 
@@ -226,13 +226,11 @@ impl Auth {
         Ok(Self { parts: Arc::new(parts) })
     }
 
-    /// The settings.
     #[must_use]
     pub fn config(&self) -> &AuthConfig {
         &self.parts.config
     }
 
-    /// The security log.
     #[must_use]
     pub fn log(&self) -> &SecurityLog {
         &self.parts.log
@@ -285,7 +283,7 @@ impl Auth {
         let parts = &*self.parts;
         let unread = |error| VerifyError::Store(BatchLoadError::Store(Arc::new(error)));
         let mut keys = parts.keys.at(self.now()).await.map_err(unread)?;
-        // With the generation, so that a revoked key's tokens are verified again.
+        // The cache key includes the key generation, so that tokens of a revoked key are verified again.
         let digest: [u8; 32] =
             Sha256::new_with_prefix(keys.generation().to_be_bytes()).chain_update(token).finalize().into();
         if let Some(claims) = parts.verified.get(&digest) {

@@ -1,4 +1,4 @@
-//! Typed access to the store's credentials. One that has ended is never returned.
+//! Typed access to the store's credentials. Expired ones are never returned.
 
 use std::{sync::Arc, time::Duration};
 
@@ -29,13 +29,11 @@ pub trait Kind: Serialize + DeserializeOwned + Send + Sync {
 /// A credential as it was read.
 #[derive(Debug)]
 pub struct Stored<T> {
-    /// Its body.
     pub value: T,
-    /// Its row.
     pub row: Credential,
 }
 
-/// See the module. Every method fails with `unavailable`.
+/// Every method can fail with `unavailable`.
 #[derive(Debug, Clone)]
 pub struct Credentials {
     store: Arc<dyn Store>,

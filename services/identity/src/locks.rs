@@ -10,13 +10,13 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{OrUnavailable as _, Store};
 
-/// Attempts at something that others keep getting first, and the pause between two attempts at a lock.
+/// Maximum attempts under contention, and the pause between attempts at a lock.
 const TRIES_MAX: usize = 50;
 const PAUSE: Duration = Duration::from_millis(100);
-/// How long the lock of a node that has died keeps others from [`Locks::with`].
+/// How long a dead node's lock blocks [`Locks::with`].
 const HELD_FOR: Duration = Duration::from_secs(30);
 
-/// See the module. Every method fails with `unavailable`. Names of locks are stored as hashes, so they may be secret.
+/// Lock names are stored as hashes, so they may contain secrets. Every method can fail with `unavailable`.
 #[derive(Debug, Clone)]
 pub struct Locks {
     store: Arc<dyn Store>,
@@ -32,7 +32,7 @@ impl Locks {
         Self { store, clock }
     }
 
-    /// Returns `true` for only the first who asks for `name` within `life`. A lock that is kept makes a ticket single-use.
+    /// Returns `true` only to the first caller for `name` within `life`. Never unlocking makes a ticket single-use.
     pub(crate) async fn try_lock(&self, name: &str, life: Duration) -> Result<bool, Refusal> {
         let now = self.clock.now();
         self.store

@@ -1,13 +1,13 @@
 //! Mail to members, by SMTP.
 //!
-//! `addresses` confirms addresses, `links` sends what leads into an account or a community, and `digests` tells absent
-//! members what they have missed and `mailed` does not list. `letter` lays a mail out, and `texts` has its words. `smtp`
-//! talks to the server, `failure` reads its refusals, and `pace` keeps bulk mail within its quota.
+//! `addresses` confirms addresses, `links` sends reset, invite and claim links, and `digests` sends missed messages
+//! that `mailed` has not recorded. `letter` has the layout and `texts` the wording. `smtp` talks to the server,
+//! `failure` classifies its errors, and `pace` keeps bulk mail within its quota.
 //!
 //! # Invariant
 //!
-//! A job says which mail is wanted, and the mail is written when it is sent. So its link is fresh however long it has
-//! waited, it quotes nothing that was deleted meanwhile, and it is dropped if its reason is gone.
+//! A job only identifies a mail, which is rendered when it is sent. Its link is therefore always fresh, it quotes
+//! no deleted message, and it is dropped if it is no longer needed.
 
 mod addresses;
 mod digests;
@@ -39,11 +39,11 @@ use self::{letter::Letter, payloads::Requested, smtp::Smtp};
 pub use self::{payloads::LinkRequest, texts::Language};
 use crate::auth::Auth;
 
-/// Mails of one kind that may wait.
+/// Maximum queued mails of one kind.
 const WAITING_MAX: u64 = 5_000;
-/// Mails that anybody can cause to one address: five at once, then one every ten minutes.
+/// Rate limit per recipient: a burst of five, then one every ten minutes.
 const TO_ONE_ADDRESS: Limit = Limit { burst: 5, every_ms: 600_000 };
-/// Mails that one member can cause to others: 30 at once, then one every three minutes.
+/// Rate limit per sending member: a burst of 30, then one every three minutes.
 const BY_ONE_USER: Limit = Limit { burst: 30, every_ms: 180_000 };
 
 /// A node's mail.
@@ -92,7 +92,7 @@ impl Mailer {
         self.smtp.is_some()
     }
 
-    /// The server; without one, a refusal that names the way `instead`.
+    /// The SMTP server, or a refusal that suggests the alternative `instead`.
     pub fn server(&self, instead: &str) -> Result<&Smtp, Refusal> {
         self.smtp
             .as_ref()
@@ -120,7 +120,7 @@ impl Mailer {
         jobs.enqueue(vec![Job { user, ..jobs.job(payload) }]).await.or_unavailable()
     }
 
-    /// Stores the job for a mail that somebody has asked for on behalf of `user`.
+    /// Enqueues a requested mail on behalf of `user`.
     async fn request(&self, user: UserId, to: &str, mail: &Requested) -> Result<(), Refusal> {
         if !smtp::is_address(to) {
             return Err(Refusal::field("email", "no mail can be sent to this address: correct it"));
@@ -141,7 +141,7 @@ impl Mailer {
         self.send(written).await
     }
 
-    /// Sends a mail to its address. A final refusal means that its reason is gone.
+    /// Sends a mail. A permanent refusal means that the mail is no longer needed.
     async fn send(&self, written: Result<(String, Letter), Refusal>) -> Result<(), JobError> {
         match hubbub_actors::answer::unless_refused(written)? {
             Some((to, letter)) => Ok(self.smtp()?.send(&to, &letter).await?),

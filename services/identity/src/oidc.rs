@@ -8,9 +8,9 @@
 //! | `flow` | the code flow with PKCE, state and nonce |
 //! | `errors` | its reasons for refusing |
 //! | `identities`, `profile` | finds, makes and links accounts |
-//! | `roles` | gives and takes roles |
+//! | `roles` | grants and revokes roles |
 //! | `sessions`, `logout` | accepts its access tokens, and ends sessions when it says so |
-//! | `check` | says what is wrong at a provider |
+//! | `check` | diagnoses a provider's configuration |
 //!
 //! # Invariants
 //!
@@ -77,7 +77,7 @@ struct Parts {
     hub: Hub,
     mail: Arc<Mailer>,
     avatars: Arc<dyn Avatars>,
-    /// For pictures, whose addresses people choose.
+    /// The client for profile pictures, whose URLs are user-controlled.
     outgoing: OutgoingClient,
     verified: BoundedCache<[u8; 32], Verified>,
     /// By the name of the provider's session, each with the time before which tokens are refused.
@@ -87,15 +87,15 @@ struct Parts {
 /// How a flow has ended.
 #[derive(Debug)]
 pub enum Outcome {
-    /// With a session.
+    /// A session has started.
     SignedIn(Box<SignedIn>),
     /// With a ticket for [`Oidc::finish_with_code`], since the account has a second factor.
     NeedsCode(Secret),
-    /// With a link to the account that asked for it.
+    /// The identity was linked to the requesting account.
     Linked,
 }
 
-/// Somebody at a provider, as a verified token describes them.
+/// A provider's user, as described by a verified token.
 #[derive(Debug, Clone)]
 struct Subject {
     provider: Arc<Provider>,
@@ -151,7 +151,7 @@ impl Oidc {
         })))
     }
 
-    /// The providers that have a button.
+    /// The providers shown on the sign-in page.
     #[must_use]
     pub fn offered(&self) -> Vec<SignInProvider> {
         let settings = self

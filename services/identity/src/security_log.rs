@@ -6,8 +6,8 @@
 //!
 //! # Failure
 //!
-//! No request fails because of the log. Events wait in memory while the store is away; the log says how many did not
-//! fit.
+//! Logging never fails a request. Events are buffered while the store is unavailable, and the number dropped is
+//! logged.
 
 mod verifying;
 
@@ -29,7 +29,7 @@ use sha2::{Digest, Sha256};
 
 /// The file in the data directory with the newest entry that this node wrote.
 pub const HEAD_FILE: &str = "security-log-head";
-/// Events that wait for the store: 2 MB.
+/// Maximum buffered events: 2 MB.
 const PENDING_MAX: usize = 10_000;
 /// How long a request waits for its event to be written.
 const WRITTEN_WITHIN: Duration = Duration::from_secs(1);
@@ -60,7 +60,7 @@ fn head_of(entry: &SecurityEntry) -> String {
     format!("{}:{}", entry.seq, entry.hash)
 }
 
-/// See the module. Cheap to clone.
+/// Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct SecurityLog(Arc<Parts>);
 
@@ -69,7 +69,7 @@ struct Parts {
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     head_file: Option<PathBuf>,
-    /// Events that wait, and how many did not fit.
+    /// Buffered events, and the number dropped.
     pending: Mutex<(Vec<SecurityEvent>, u64)>,
     writing: tokio::sync::Mutex<()>,
 }
@@ -85,7 +85,7 @@ impl SecurityLog {
         }))
     }
 
-    /// An event of this moment that was not refused and has no address.
+    /// Creates a successful event with the current time and no client address.
     #[must_use]
     pub fn event(&self, action: &str, user: Option<UserId>, detail: &str) -> SecurityEvent {
         let detail = detail.chars().filter(|char| !char.is_control()).take(300).collect();
@@ -113,7 +113,7 @@ impl SecurityLog {
         drop(tokio::time::timeout(WRITTEN_WITHIN, tokio::spawn(async move { log.flush().await })).await);
     }
 
-    /// Writes the events that wait. If the store is away, they go on waiting.
+    /// Writes the buffered events. They stay buffered if the store is unavailable.
     pub async fn flush(&self) {
         let Ok(_one_at_a_time) = tokio::time::timeout(WRITTEN_WITHIN, self.0.writing.lock()).await else { return };
         let (mut events, lost) = self.0.pending.lock().clone();
@@ -142,7 +142,7 @@ impl SecurityLog {
     }
 
     async fn append(&self, events: &[SecurityEvent], delete_through: u64) -> Result<(), StoreError> {
-        // The file is about to be overwritten, so what it proves goes into the log.
+        // The head file is about to be overwritten, so record any mismatch in the log first.
         let replaced = match self.own_head().await {
             Some(head) if !self.contains(&head).await? => {
                 Some(self.event(REPLACED, None, &format!("entry {head} is gone")))
@@ -161,7 +161,7 @@ impl SecurityLog {
             };
             let entries: Vec<SecurityEntry> = replaced.iter().chain(events).map(chained).collect();
             match self.0.store.add_security_entries(&entries, delete_through).await {
-                // Another node was first.
+                // Another node won the race.
                 Err(StoreError::Taken { .. }) if tries < 20 => tries += 1,
                 Err(error) => return Err(error),
                 Ok(()) => {
@@ -183,7 +183,7 @@ impl SecurityLog {
     /// Deletes the entries that are older than `kept`, and records where the chain begins now.
     ///
     /// # Errors
-    /// Those of the store.
+    /// The store fails.
     pub async fn prune(&self, kept: Duration) -> Result<(), StoreError> {
         let is_old = |entry: &&SecurityEntry| {
             body_of(entry).is_some_and(|body| self.0.clock.now().ms_since(body.event.ts) > millis(kept))
@@ -197,7 +197,7 @@ impl SecurityLog {
     /// Up to `limit` entries after `after`, oldest first.
     ///
     /// # Errors
-    /// Those of the store.
+    /// The store fails.
     pub async fn entries(&self, after: u64, limit: usize) -> Result<Vec<SecurityLogEntry>, StoreError> {
         let shown = |entry: SecurityEntry| SecurityLogEntry {
             event: body_of(&entry).map(|body| body.event),

@@ -34,13 +34,13 @@ use tokio::sync::OnceCell;
 use self::vapid::Vapid;
 use crate::rejection::Rejection;
 
-/// How often the store is asked what is due.
+/// How often the store is polled for due pushes.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// No further push of a batch is begun after this time, so that all end before their lease does.
+/// No push in a batch starts after this time, so that all finish within their lease.
 const BATCH_TIME: Duration = Duration::from_millis(LEASE_MS.unsigned_abs() / 2);
-/// Users who are sent to at the same time.
+/// Users notified concurrently.
 const USERS_AT_ONCE: usize = 64;
-/// Devices of one user that are sent to, the newest.
+/// Maximum devices notified per user, newest first.
 const DEVICES_MAX: usize = 10;
 /// The shortest pause before a push is tried again. It grows with the age of the notification.
 const RETRY_MS_MIN: u64 = 30_000;
@@ -162,7 +162,7 @@ impl WebPush {
             .header(header::CONTENT_TYPE, "application/octet-stream")
             .header("TTL", TTL_S)
             .header("Urgency", "high");
-        // The address is a secret of the browser's, and must not reach the log.
+        // The endpoint URL is secret, and must not be logged.
         let response = request
             .body(body)
             .send()
@@ -184,7 +184,7 @@ impl WebPush {
         }
     }
 
-    /// Sends to the devices of one user. Returns the earliest time to try again, only if no device has got it.
+    /// Sends to one user's devices. Returns the earliest retry time if none accepted the push.
     async fn send_to_devices(&self, vapid: &Vapid, push: &mut DuePush) -> Option<Timestamp> {
         push.subscriptions.sort_by_key(|subscription| std::cmp::Reverse(subscription.device));
         let content = json!(push.content).to_string();
@@ -196,7 +196,7 @@ impl WebPush {
             .collect();
         let (results, meter) = (join_all(sending).await, self.hub.jobs().meter(WEB_PUSH));
         let (has_arrived, mut retry_at) = (results.iter().any(Result::is_ok), None);
-        // Each device counts, or one service that accepts pushes would hide another that refuses them all.
+        // Count each device, or a working push service would mask a failing one.
         for (to, result) in push.subscriptions.iter().zip(&results) {
             let url = Url::parse(&to.endpoint).ok();
             let service = url.as_ref().and_then(Url::host_str).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! What another service says when it does not accept a request: why, and when to ask again.
+//! Parses another service's error response: the reason, and when to retry.
 
 use std::{
     fmt,
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 const BODY_BYTES_MAX: usize = 4 * 1024;
 const REASON_CHARS_MAX: usize = 160;
-/// A longer `Retry-After` counts as this.
+/// Upper bound for `Retry-After`.
 const WAIT_MAX: Duration = Duration::from_hours(24);
 /// Where services put their reason in JSON: Apple, Mozilla, Google, and most others.
 const REASON_FIELDS: [&str; 5] = ["/reason", "/message", "/error/message", "/detail", "/error"];

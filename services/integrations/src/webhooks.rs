@@ -3,12 +3,12 @@
 //! | file | job |
 //! |---|---|
 //! | `posted`, `github` | read Slack's, Discord's and GitHub's bodies |
-//! | `mentions` | silences the mentions in them that are not meant |
+//! | `mentions` | silences their unintended mentions |
 //! | `incoming` | turns them into messages |
 //! | `following` | turns the events of this node's shards into deliveries |
 //! | `delivering` | sends deliveries, and repeats those that fail |
 //! | `signing` | signs and sends one request |
-//! | `commands` | takes a slash command to its bot, and the answer back |
+//! | `commands` | sends a slash command to its bot, and relays the response |
 //!
 //! # Invariants
 //!
@@ -42,7 +42,7 @@ use tokio::sync::OnceCell;
 
 /// The kind of job that follows the log.
 const FOLLOWER: &str = "webhook_events";
-/// How often the store is asked for due deliveries.
+/// How often the store is polled for due deliveries.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// How long the log of deliveries is kept.
 const KEPT: Duration = Duration::from_hours(7 * 24);
@@ -54,13 +54,13 @@ pub struct Webhooks {
     placement: Arc<dyn Placement>,
     client: OutgoingClient,
     feed: Feed,
-    /// Until when receivers have asked this node to wait. A webhook has one entry, which is removed once it has passed.
+    /// The `Retry-After` deadline of each webhook, removed once it has passed.
     waits: Mutex<HashMap<EntryId, Timestamp>>,
-    /// Signs the addresses for answers to commands.
+    /// Signs the response URLs of commands.
     answer_key: OnceCell<Vec<u8>>,
 }
 
-/// Whether a refusal means "no", and not "cannot tell now".
+/// Distinguishes a denied permission from a transient failure.
 fn is_allowed(asked: Result<bool, Refusal>) -> Result<bool, Refusal> {
     asked.or_else(|refusal| if refusal.retryable { Err(refusal) } else { Ok(false) })
 }
@@ -105,7 +105,7 @@ impl Webhooks {
         self.hub.integrations().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
     }
 
-    /// Registers the following of the logs, the sending of deliveries, and the removal of old ones.
+    /// Registers the jobs that follow the logs, send deliveries and prune old ones.
     pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
         runner.repeat(FOLLOWER, self, |this| async move { this.feed.round(&*this).await });
         runner.repeat(WEBHOOK_DELIVERY, self, |this| async move {
@@ -116,7 +116,7 @@ impl Webhooks {
             .prune("prune_webhook_deliveries", KEPT, |store, before, limit| store.prune_deliveries(before, limit));
     }
 
-    /// Makes one attempt at everything that has happened and is due.
+    /// Processes all new events, and attempts each due delivery once.
     #[cfg(feature = "testing")]
     pub async fn catch_up(&self) -> Result<(), Refusal> {
         self.feed.catch_up(self).await?;

@@ -1,4 +1,4 @@
-//! Uploaded files, from the slot to their removal.
+//! The life cycle of uploaded files.
 //!
 //! ```text
 //! uploading ─► checking ─► scanning ─► processing ─► ready
@@ -8,12 +8,12 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `uploads` | slots, quotas, and taking bytes in |
+//! | `uploads` | slots, quotas, and receiving content |
 //! | `pipeline` | the steps from a complete upload to a ready file |
 //! | `scanning` | the virus scanner's verdict |
 //! | `access`, [`delivery`] | who may read a file, and where they get it |
 //! | `changes`, `holders` | descriptions, avatars, removal and later scans |
-//! | [`sweeping`] | removes what nothing uses |
+//! | [`sweeping`] | removes unused files |
 //! | [`health`] | whether the storage has the files, and is the same on all nodes |
 //! | `background` | retries, and events for rooms |
 //!
@@ -21,7 +21,7 @@
 //!
 //! * Only the content of a ready file is served, and it is a copy of the very bytes that were checked.
 //! * Every step is recorded in the store and can be repeated, so any node continues after a crash.
-//! * Content is deleted only while a removal is noted for it, and is not stored while one is.
+//! * Content is deleted only while a removal is recorded for it, and is never stored during that time.
 
 mod access;
 pub mod archives;
@@ -67,7 +67,7 @@ use tokio::{
 
 use self::{signing::Signer, transfers::Transfers};
 
-/// The kind of job that tells rooms the states of their files.
+/// The job kind that notifies rooms of file state changes.
 const ANNOUNCE_FILE: &str = "announce_file";
 
 /// Files that a node works on at once; the others wait in the store.
@@ -76,14 +76,12 @@ const JOBS_MAX: usize = 16;
 /// Requests that wait for a variant to be made; the next is `busy`.
 const WAITING_FOR_VARIANTS_MAX: usize = 256;
 
-/// What has become of files on this node since it started.
+/// File outcomes on this node since it started.
 #[derive(Debug, Default)]
 pub struct FileCounts {
-    /// Made ready.
     pub ready: AtomicU64,
-    /// Rejected.
     pub rejected: AtomicU64,
-    /// Attempts that found the scanner away.
+    /// Attempts during which the scanner was unavailable.
     pub quarantined: AtomicU64,
     /// Attempts that failed for another reason.
     pub delayed: AtomicU64,
@@ -95,7 +93,7 @@ pub struct Files {
     hub: Hub,
     placement: Arc<dyn Placement>,
     settings: FileSettings,
-    /// The room on the disk that is left to the store.
+    /// Disk space reserved for the store.
     space_min_bytes: u64,
     storage: Arc<Storage>,
     decoder: Decoder,
@@ -104,11 +102,11 @@ pub struct Files {
     signer: Signer,
     transfers: Transfers,
     jobs: Arc<Semaphore>,
-    /// Wakes those who wait for a file.
+    /// Wakes requests that are waiting for a file.
     advanced: Notify,
-    /// When the bucket last took a write, or why it did not.
+    /// The time and result of the bucket's last write probe.
     probed: Mutex<Option<(Instant, Result<(), Refusal>)>>,
-    /// A variant is made once, however many ask for it at the same time.
+    /// Ensures that concurrent requests generate a variant only once.
     variant_locks: [Mutex<()>; 16],
     waiting_for_variants: Semaphore,
     /// For the metrics.
@@ -161,7 +159,6 @@ impl Files {
         self.scanner.as_ref()
     }
 
-    /// The settings.
     #[must_use]
     pub const fn settings(&self) -> &FileSettings {
         &self.settings
@@ -182,7 +179,7 @@ impl Files {
         &**self.hub.store()
     }
 
-    /// The bucket, if clients reach it themselves.
+    /// The bucket, if clients access it directly.
     fn direct_bucket(&self) -> Option<&Bucket> {
         self.storage.bucket().filter(|_| self.settings.direct)
     }
@@ -201,7 +198,7 @@ impl Files {
         }
     }
 
-    /// Tells the uploader's devices, the requests that wait and the rooms that a file has changed.
+    /// Notifies the uploader's devices, waiting requests and rooms that a file has changed.
     fn announce(&self, file: &File) {
         self.hub.push(file.owner, &Push::File { file: Box::new(shown(file)) });
         self.advanced.notify_waiters();
@@ -228,7 +225,7 @@ pub fn shown(file: &File) -> rest::File {
     }
 }
 
-/// Logs a failure of the file storage, and gives the client its sentence.
+/// Logs a file storage failure, and converts it to a refusal.
 fn unavailable(error: impl Into<StorageError>) -> Refusal {
     let error = error.into();
     tracing::warn!(error = %ErrorChain(&error), "the file storage failed");

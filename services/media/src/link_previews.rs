@@ -31,10 +31,9 @@ const PICTURE_BYTES_MAX: usize = 4 << 20;
 /// Pages that are fetched at once: with their pictures, 40 MiB at most.
 const FETCHES_MAX: usize = 8;
 const CACHE_BYTES: u64 = 32 << 20;
-/// Pages that one reader makes the node fetch: 60 at once, then one a second.
+/// Rate limit on fetches per reader: a burst of 60, then one per second.
 const FETCHES_BY_USER: Limit = Limit { burst: 60, every_ms: 1_000 };
 
-/// See the module.
 #[derive(Debug)]
 pub struct LinkPreviews {
     hub: Hub,
@@ -42,7 +41,7 @@ pub struct LinkPreviews {
     client: OutgoingClient,
     is_on: bool,
     found: BoundedCache<String, LinkPreview>,
-    /// Fetches that are running or have failed lately, so that many readers cause one.
+    /// Running and recently failed fetches, so that many readers trigger only one.
     tried: BoundedCache<String, Arc<OnceCell<()>>>,
     fetches: Semaphore,
     limit: UserLimit,

@@ -1,4 +1,4 @@
-//! Makes a store that has gone back in time look like a restored one to everybody.
+//! Detects a store rollback, and presents it to nodes and clients as a restore.
 //!
 //! The store's [`Witness`] stops the node's writes, and the node restarts. What the
 //! witness knew is kept in the data directory, so one check at each start covers both a node that was running and one that
@@ -38,7 +38,7 @@ use crate::{records, restored};
 
 /// How often a running node checks its store.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// The lock under which a rollback is marked, how long it lasts, and how often it is asked for.
+/// The lock for marking a rollback, its lifetime, and the retry interval.
 const LOCK: &str = "mark a rollback";
 const LOCK_MS: i64 = 15_000;
 const LOCK_EVERY: Duration = Duration::from_millis(100);
@@ -52,16 +52,16 @@ const ROLLBACK: Record<Rollback> = Record::new(records::ROLLBACK, "only the repo
 /// A rollback that was marked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rollback {
-    /// When.
+    /// When it was detected.
     pub at: Timestamp,
-    /// How many acknowledged events are known to be lost. With 0, nobody could tell.
+    /// How many acknowledged events are known to be lost; 0 if unknown.
     pub lost: u64,
-    /// When the store was last known to be whole.
+    /// When the store was last known to be complete.
     pub whole_at: Option<Timestamp>,
 }
 
 impl Rollback {
-    /// Whether operators are still told of it at `now`.
+    /// Whether it is still reported to operators at `now`.
     #[must_use]
     pub fn is_recent(&self, now: Timestamp) -> bool {
         now.ms_since(self.at) < RECENT_MS
@@ -117,7 +117,7 @@ pub async fn accept_lineage(store: &dyn Store) -> Result<(), StoreError> {
     LINEAGE.write(store, &lineage).await
 }
 
-/// One node's watch over its store.
+/// Monitors a node's store for rollbacks.
 #[derive(Debug)]
 pub struct Continuity {
     store: Arc<dyn Store>,
@@ -165,7 +165,7 @@ impl Continuity {
         Ok(Self { store, data_dir: data_dir.to_owned(), saved: Mutex::new(saved), rollback })
     }
 
-    /// Returns once the store has gone back in time.
+    /// Returns once a rollback is detected.
     pub async fn watch(self: &Arc<Self>) {
         let Some(witness) = self.store.witness() else { return std::future::pending().await };
         let check = async {
@@ -212,11 +212,11 @@ impl Continuity {
                 saved.write(&this.data_dir, false);
             }
         };
-        // It fails only when the runtime stops.
+        // This fails only at runtime shutdown.
         drop(tokio::task::spawn_blocking(write).await);
     }
 
-    /// Keeps all that the witness knows. To be called once nothing is appended any more.
+    /// Saves the witness's final state. Call it after the last append.
     pub fn end(&self) {
         let Some(witness) = self.store.witness() else { return };
         let mut saved = self.saved.lock();
@@ -231,7 +231,7 @@ mod tests {
 
     use super::*;
 
-    /// It was taken as absent and overwritten, which could hide a rollback.
+    /// Regression: it was read as absent and overwritten, which could hide a rollback.
     #[tokio::test]
     async fn damaged_lineage_stops_start_until_removed() {
         let store: Arc<dyn Store> = Arc::new(MemStore::new());

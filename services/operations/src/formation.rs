@@ -1,8 +1,8 @@
-//! A cluster that forms by itself, from a database and `cluster.secret`.
+//! Automatic cluster formation from a database and `cluster.secret`.
 //!
-//! Nodes meet in the [`Directory`], a record in the database that is changed only by compare-and-swap. The first node
-//! to write it founds the cluster. The leader renews it every second, with the members' addresses; a new node joins at
-//! those, with a token that the secret stands for.
+//! Nodes discover each other through the [`Directory`], a database record changed only by compare-and-swap. The
+//! first node to write it founds the cluster. The leader renews it every second with the members' addresses, where
+//! new nodes join with a token derived from the secret.
 //!
 //! A membership is disposable, since all data is in the database and the fence keeps appends safe. A node whose membership
 //! has ended deletes it and joins anew. When no leader has renewed the directory for [`ABANDONED_AFTER`], the nodes that

@@ -31,7 +31,6 @@ use tokio::task::JoinHandle;
 
 use crate::membership::{FORMATS, FoundingFile, Membership, address::behind_name};
 
-/// A member.
 pub struct Member {
     /// This node's handle to the cluster.
     pub cluster: Arc<Cluster>,

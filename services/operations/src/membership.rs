@@ -82,7 +82,6 @@ pub struct Membership {
     pub data_dir: u128,
     /// The root certificates it trusts.
     pub roots: Vec<CertificateDer<'static>>,
-    /// Its certificate.
     pub certificate: CertificateDer<'static>,
     /// The key that unseals the authority's key, on a node that may vote.
     pub sealing: Option<SealingKey>,

@@ -1,8 +1,8 @@
 //! The keys of this crate's [records](hubbub_base::store::record). Each record is declared beside its type.
 
-/// Which members a cluster has that formed by itself; see [`formation`](crate::formation).
+/// The members of an automatically formed cluster; see [`formation`](crate::formation).
 pub const DIRECTORY: &str = "cluster-directory";
-/// The lineage of the store when a node last found it whole; see [`continuity`](crate::continuity).
+/// The store's lineage when a node last verified it; see [`continuity`](crate::continuity).
 pub const LINEAGE: &str = "lineage";
 /// The last rollback that a node has noticed.
 pub const ROLLBACK: &str = "rollback";

@@ -26,7 +26,8 @@ pub fn changes(now: Timestamp, cluster: Option<u128>) -> Vec<SecretChange> {
     changes
 }
 
-/// The changes that tell clients and caches. The time comes last: a node that reads it gets the new keys.
+/// The changes that invalidate client sessions and caches. The time is written last, so a node that reads it gets
+/// the new keys.
 #[must_use]
 pub fn for_clients(now: Timestamp) -> [SecretChange; 3] {
     [

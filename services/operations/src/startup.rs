@@ -18,9 +18,7 @@ pub type OnWait<'a> = &'a (dyn Fn(Option<String>) + Sync);
 
 /// A node that is starting.
 pub struct Startup {
-    /// Where its data is.
     pub data_dir: PathBuf,
-    /// Its configuration.
     pub config: NodeConfig,
     /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
@@ -54,7 +52,7 @@ impl Startup {
 
     /// Records that the node has started participating in its cluster, and may have to wait for it.
     pub fn set_member(&self, member: Arc<Member>) {
-        // A node comes up once.
+        // It is only set once.
         let _ = self.member.set(member);
     }
 
@@ -89,7 +87,6 @@ impl Startup {
         self.waiting.lock().is_some()
     }
 
-    /// What it waits for.
     #[must_use]
     pub fn waits_for(&self) -> String {
         if let Some(what) = &*self.waiting.lock() {

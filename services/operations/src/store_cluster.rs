@@ -190,7 +190,7 @@ mod tests {
 
     use super::*;
 
-    /// It was taken as absent, so a node outside the cluster could serve from the store.
+    /// Regression: it was read as absent, so a node outside the cluster could serve from the store.
     #[tokio::test]
     async fn damaged_cluster_number_is_an_error() {
         let store: &dyn Store = &MemStore::new();

@@ -25,7 +25,7 @@ use hubbub_storage::{PostgresStore, SqliteStore};
 
 use crate::{membership, membership::Membership, store_cluster};
 
-/// What `serve` does before it opens its store, on a node without `cluster.secret`.
+/// Upgrades the store before `serve` opens it, on a node without `cluster.secret`.
 ///
 /// # Errors
 /// A sentence with the remedy.

@@ -1,4 +1,4 @@
-//! Tells what the files of an export are by their content, and runs their converters.
+//! Detects an export's formats from the content of its files, and runs their converters.
 //!
 //! An attachment can look like an export, and must not become a room. So [`detect`] begins with one format, and
 //! [`Detected::widen`] adds to it only files that its conversion has left unread.
@@ -18,7 +18,7 @@ use super::{
 };
 use crate::line::Entry;
 
-/// How much of a file is looked at.
+/// Bytes of a file that are inspected.
 const BEGINNING: u64 = 8 * 1024;
 
 /// The formats, in the order in which they are converted.
@@ -66,9 +66,8 @@ pub struct Detected(BTreeSet<(Format, String)>);
 /// The result of a conversion, besides its spooled lines.
 #[derive(Debug)]
 pub struct Converted {
-    /// What the export holds.
     pub preview: Preview,
-    /// Archives that follow the spooled lines as they are.
+    /// Native archives, appended unchanged after the spooled lines.
     pub archives: Vec<String>,
     /// The files that no converter has opened.
     pub unread: Vec<String>,
@@ -78,12 +77,12 @@ pub struct Converted {
 
 fn beginning(files: &dyn ExportFiles, name: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
-    // What cannot be read is reported by the converter, if the rest tells the format.
+    // Read errors are ignored here; the converter reports them.
     drop(text_of(files, name).map(|text| text.take(BEGINNING).read_to_end(&mut bytes)));
     bytes
 }
 
-/// The format that a file's name shows, and the folder of that export.
+/// The format implied by a file's name, and that export's folder.
 fn by_name<'a>(files: &dyn ExportFiles, name: &'a str) -> Option<(Format, &'a str)> {
     let (folder, file) = split_name(name);
     let has = |words: &str| decoded(&beginning(files, name)).contains(words);
@@ -137,7 +136,7 @@ fn source_of(files: &dyn ExportFiles, name: &str) -> Option<(Format, String)> {
     Some((format, place.to_owned()))
 }
 
-/// Finds the first format among the files; `None` if they are nothing known.
+/// Finds the first known format among the files.
 #[must_use]
 pub fn detect(files: &dyn ExportFiles) -> Option<Detected> {
     let among = |in_media: bool| {

@@ -41,7 +41,7 @@ const NOTICES: [&str; 12] = [
 /// A channel or a thread.
 #[derive(Debug, Default)]
 struct Place {
-    /// The folder of its file, against which the paths of media are read.
+    /// The folder of its file; media paths are relative to it.
     folder: String,
     room: String,
     thread: Option<String>,
@@ -53,7 +53,7 @@ fn media(folder: &str, path: &str) -> String {
 }
 
 fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
-    // A webhook has one id, and any name for each message.
+    // A webhook has one id, but can use a different name for each message.
     let is_webhook = user.flag("isBot") && user.text("discriminator") == "0000" && user.list("roles").is_empty();
     let suffix = if is_webhook { format!("/{}", digest(user.text("name"))) } else { String::new() };
     out.person(&format!("discord:{}{suffix}", user.id("id")), |out| PersonLine {
@@ -180,7 +180,7 @@ fn place(
     };
     let (room, thread) = match kind {
         "DirectTextChat" | "DirectGroupTextChat" => (out.conversation(&id, Vec::new()), None),
-        // A thread here is as open as its room.
+        // Hubbub has no private threads, so this becomes a private room.
         "GuildPrivateThread" => (out.room(&id, RoomLine { private: true, ..line }), None),
         _ if kind.ends_with("Thread") => {
             let (parent, called) = (format!("discord:{}", channel.id("categoryId")), channel.text("category"));
@@ -196,7 +196,6 @@ fn place(
     Ok(Place { folder: split_name(file).0.to_owned(), room, thread })
 }
 
-/// Converts these files.
 pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
     out.has_titles = true;
     let (files, mut heads) = (out.files, Vec::new());

@@ -53,7 +53,6 @@ fn message(out: &mut Output<'_>, room: &str, message: &Value) -> Result<(), Conv
     })
 }
 
-/// Converts these files.
 pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
     // A mention has no display name, so the authors come first.
     for name in names {

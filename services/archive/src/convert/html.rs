@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use html5gum::{Token, Tokenizer};
 use hubbub_markup::text::{code_block, code_span, link, literal, marked, push_block, quoted};
 
-/// Elements within each other; deeper tags are dropped.
+/// Maximum nesting depth; deeper tags are dropped.
 const DEPTH_MAX: usize = 64;
 
 type Attributes = BTreeMap<String, String>;

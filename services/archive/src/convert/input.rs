@@ -42,7 +42,7 @@ pub trait ExportFiles {
     fn open(&self, name: &str) -> io::Result<Box<dyn Read>>;
 }
 
-/// Notes which files are opened, so that no converter can pass over one unnoticed.
+/// Tracks which files are opened, so that unread ones can be reported.
 pub(super) struct Tracked<'a> {
     files: &'a dyn ExportFiles,
     opened: RefCell<HashSet<String>>,
@@ -121,7 +121,7 @@ pub(crate) fn is_media_of(file: &str, folder: &str) -> bool {
     COMMON.contains(&folder) || folder.ends_with("_Files") || file == "result.json" && TELEGRAM.contains(&folder)
 }
 
-/// Whether the name is in a folder in which some exporter puts what people have uploaded.
+/// Whether the file is in a folder that some exporter uses for uploads.
 pub(crate) fn is_media(name: &str) -> bool {
     split_name(name).0.split('/').any(|folder| {
         is_media_of("result.json", folder)

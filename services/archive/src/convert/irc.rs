@@ -30,12 +30,12 @@ use crate::line::{Line, RoomLine};
 
 /// Longer lines are not from IRC, which allows 512 bytes. A message of several lines ends at this length too.
 const LINE_BYTES_MAX: usize = 64 * 1024;
-/// How much of a log is read to tell its form.
+/// Bytes of a log that are read to detect its format.
 const BEGINNING: u64 = 8 * 1024;
-/// Whose logs may hold passwords.
+/// IRC services, whose logs may contain passwords.
 const SERVICES: [&str; 7] = ["nickserv", "chanserv", "hostserv", "memoserv", "operserv", "authserv", "saslserv"];
 
-/// Whether a line is part of a web page around its log.
+/// Whether a line belongs to the HTML page around a log.
 fn is_markup(line: &str) -> bool {
     line.trim_start().starts_with('<') && line.trim_end().ends_with('>')
 }
@@ -76,10 +76,10 @@ fn each_line(
     Ok(())
 }
 
-/// Who is in a log, which tells its messages from the client's lines.
+/// The participants of a log, used to distinguish messages from client output.
 #[derive(Debug, Default)]
 struct Speakers {
-    /// Those who wrote, joined or left.
+    /// Nicks that wrote, joined or left.
     nicks: HashSet<String>,
     /// Whether any message has the form `<nick> text`.
     has_brackets: bool,
@@ -101,12 +101,12 @@ impl Speakers {
     }
 }
 
-/// Follows the time through a log whose lines have only the hour.
+/// Tracks the date through a log whose lines have only a time of day.
 #[derive(Debug, Default)]
 struct Clock {
     date: Option<Date>,
     last: Option<Time>,
-    /// What has to be added to the hours since `date`.
+    /// Offset accumulated from clock wrap-arounds since `date`.
     passed: Duration,
 }
 
@@ -122,7 +122,7 @@ impl Clock {
             *self = Self { date: Some(date), ..Self::default() };
         }
         if let Some((last, time)) = self.last.zip(line.time).filter(|(last, time)| *last - *time > Duration::HOUR) {
-            // From 12:59 to 01:00 is a clock of twelve hours; any other step back is midnight.
+            // A step from 12:59 to 01:00 means a 12-hour clock; any other step back means midnight.
             self.passed += Duration::hours(if last.hour() == 12 && time.hour() > 0 { 12 } else { 24 });
         }
         self.last = line.time.or(self.last);
@@ -223,7 +223,6 @@ fn beginning(files: &dyn ExportFiles, name: &str) -> Result<String, ConvertError
     Ok(decoded(&bytes).into_owned())
 }
 
-/// Converts these files.
 pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
     let (files, mut queries) = (out.files, BTreeSet::new());
     let owned = names.iter().map(|name| Ok((owner_of(name, &beginning(files, name)?), *name)));

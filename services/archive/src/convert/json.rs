@@ -12,7 +12,7 @@ use super::input::{ConvertError, ExportFiles, decoded, text_of};
 /// The largest element, such as a message with its replies.
 const VALUE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// What reads an element. It gets `Null` for one that is not valid JSON.
+/// Callback for each element. It receives `Null` for invalid JSON.
 pub(super) type EachItem<'a> = dyn FnMut(Value) -> Result<(), ConvertError> + 'a;
 
 /// A position in a JSON file.
@@ -50,7 +50,7 @@ impl Scanner {
     }
 }
 
-/// Parses a value, also if it is in a code page, or has half an emoji where a program has cut a text short.
+/// Parses a value, tolerating legacy code pages and the lone surrogates of truncated text.
 fn parse(raw: &[u8]) -> Value {
     let mended = || serde_json::from_str(&without_lone_surrogates(&decoded(raw)));
     serde_json::from_slice(raw).or_else(|_| mended()).unwrap_or_default()
@@ -184,7 +184,7 @@ impl JsonReader {
         Ok(())
     }
 
-    /// Reads the fields of an object other than `list`. It stops there if the field `wanted` has come.
+    /// Reads an object's fields other than `list`. Stops at `list` if the field `wanted` has been read.
     pub(super) fn head(mut self, list: &str, wanted: &str) -> Result<Value, ConvertError> {
         let mut head = serde_json::Map::new();
         self.take(b'{')?;

@@ -67,7 +67,6 @@ impl Place {
 }
 
 impl<R: BufRead> Objects<R> {
-    /// Creates a reader over `from`.
     pub const fn new(from: R) -> Self {
         Self { from, line: 1 }
     }

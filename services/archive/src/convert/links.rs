@@ -1,4 +1,4 @@
-//! Reads links to messages on the platforms that communities come from.
+//! Parses links to messages on other platforms.
 
 /// The ids under which the message that `link` leads to may have been imported. The host is ignored where the rest
 /// tells the platform, so that a path alone is enough.

@@ -22,12 +22,12 @@ use super::{
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
-/// What later events say about a room and its messages.
+/// The state of a room and its messages, collected in the first pass.
 #[derive(Debug, Default)]
 struct Room {
     id: String,
     is_public: bool,
-    /// Whether at some time people could not read what was written before they came.
+    /// Whether history was ever hidden from new members.
     hid_history: bool,
     /// Whether each person is in the room at the end.
     members: BTreeMap<String, bool>,

@@ -21,7 +21,7 @@ use super::{
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
-/// What the lines before the posts say.
+/// The data from the lines that precede the posts.
 #[derive(Debug, Default)]
 struct Server {
     /// The folder of the export's main file.
@@ -45,7 +45,7 @@ impl Server {
     fn add_person(&mut self, out: &mut Output<'_>, user: &Value, bot: bool) -> String {
         let (name, full) =
             (user.text("username"), format!("{} {}", user.text("first_name"), user.text("last_name")));
-        // The address outlasts a change of the name.
+        // The email address survives a rename.
         let id = format!("mattermost:{}", digest(user.any_text(&["email", "username"])));
         let display =
             [user.any_text(&["display_name", "nickname"]), full.trim()].into_iter().find(|name| !name.is_empty());
@@ -199,7 +199,7 @@ fn read_server(out: &mut Output<'_>, name: &str) -> Result<Server, ConvertError>
             topic: channel.any_text(&["purpose", "header"]).to_owned(),
             category: teams.get(channel.text("team")).filter(|_| teams.len() > 1).cloned(),
             archived: channel["deleted_at"].as_i64() > Some(0),
-            // An open channel was as open as its team.
+            // An open channel in a closed team was not public.
             private: channel.text("type") != "O" || teams.len() > 1 && !open_teams.contains(channel.text("team")),
             members: members.remove(&id).unwrap_or_default(),
             ..RoomLine::default()

@@ -26,25 +26,25 @@ use crate::line::{Entry, PersonLine, RoomLine, Title};
 /// The reason for an element that is not valid, or lacks its time or its room.
 pub(super) const UNREADABLE: &str = "messages that cannot be read, or lack their time or room";
 
-/// Takes the parts of an archive in any order, each with a key. The archive has them in the order of their keys.
+/// Accepts the parts of an archive in any order, and sorts them by key.
 pub trait Spool {
     /// Adds a line.
     ///
     /// # Errors
-    /// When it cannot be kept.
+    /// The line cannot be stored.
     fn line(&mut self, key: Vec<u8>, line: Vec<u8>) -> io::Result<()>;
 
     /// Adds the content of a file of the export.
     ///
     /// # Errors
-    /// When it cannot be kept.
+    /// The content cannot be stored.
     fn content(&mut self, key: Vec<u8>, sha256: &str, file: &str) -> io::Result<()>;
 }
 
-/// What an export does not say, and the operator does.
+/// Options with which the operator supplies information that an export lacks.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Options {
-    /// Rooms and categories to make private, for those who wrote there; `*` stands for all.
+    /// Rooms and categories to make private, with their authors as members; `*` means all.
     pub private: Vec<String>,
     /// The day on which an IRC log without dates begins, as `2024-03-30`.
     pub date: Option<String>,
@@ -65,7 +65,7 @@ pub(super) struct Output<'a> {
     /// The members of the rooms whose authors count as members.
     authors: HashMap<String, BTreeSet<String>>,
     conversations: HashSet<String>,
-    /// Open rooms of which the export does not say who could read them.
+    /// Open rooms for which the export has no access information.
     unstated: BTreeSet<String>,
     /// The entries of [`Options::private`] that have matched a room.
     matched: HashSet<&'a String>,
@@ -76,7 +76,7 @@ pub(super) struct Output<'a> {
     /// The hash of each file that has been read, and where its content is spooled.
     hashes: HashMap<String, (String, Vec<u8>)>,
     count: u64,
-    /// Whether the format names its threads. Otherwise a thread is called as its first message begins.
+    /// Whether the format has thread titles. Otherwise the start of the first message is used.
     pub(super) has_titles: bool,
 }
 
@@ -152,7 +152,7 @@ impl<'a> Output<'a> {
         self.people.entry(id.to_owned()).or_insert(line).person.clone()
     }
 
-    /// Adds a person of whom only a name is known.
+    /// Adds a person who is known only by name.
     pub(super) fn named_person(&mut self, id: &str, name: &str) -> String {
         self.person(id, |_| PersonLine { person: name.to_owned(), ..PersonLine::default() })
     }
@@ -197,7 +197,7 @@ impl<'a> Output<'a> {
         self.rooms.entry(line.room.clone()).or_insert(line).room.clone()
     }
 
-    /// Adds a room of which the export does not say who could read it. If it stays open, the preview warns.
+    /// Adds a room for which the export has no access information. The preview warns if it stays open.
     pub(super) fn room_of_unknown_access(&mut self, id: &str, line: RoomLine) -> String {
         let name = self.room(id, line);
         if self.rooms.get(&name).is_some_and(|room| !room.private) && !self.unstated.contains(&name) {
@@ -221,7 +221,7 @@ impl<'a> Output<'a> {
         self.room_names.get(id).map(String::as_str)
     }
 
-    /// The name of the room that is called exactly so, unless it is a conversation.
+    /// The room with exactly this name, unless it is a conversation.
     pub(super) fn room_called(&self, name: &str) -> Option<&str> {
         self.rooms.get(name).filter(|room| !room.is_conversation()).map(|room| room.room.as_str())
     }

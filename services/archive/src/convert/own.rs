@@ -26,11 +26,10 @@ pub const FILES: &str = "files/";
 pub struct Manifest {
     /// `hubbub-export` for a community, `hubbub-personal-data` for an account.
     pub format: String,
-    /// 1.
+    /// The format version, currently 1.
     pub version: u32,
     /// The name of the community or the account.
     pub name: String,
-    /// When it was made.
     pub created_at: Timestamp,
     /// Every other file.
     pub files: Vec<ManifestEntry>,
@@ -43,7 +42,6 @@ pub struct ManifestEntry {
     pub path: String,
     /// Its size in bytes.
     pub size: u64,
-    /// Its SHA-256.
     pub sha256: String,
 }
 
@@ -81,7 +79,7 @@ pub(super) fn verify(out: &mut Output<'_>, root: &str) -> Result<String, Convert
     Ok(format!("{root}{ARCHIVE}"))
 }
 
-/// Counts what archives hold.
+/// Counts the content of archives for the preview.
 pub(super) fn count(files: &dyn ExportFiles, names: &[String], preview: &mut Preview) -> Result<(), ConvertError> {
     let (mut counter, mut rooms, mut people, mut text) =
         (Counter::default(), BTreeMap::new(), HashSet::new(), Vec::new());

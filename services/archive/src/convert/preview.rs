@@ -1,4 +1,4 @@
-//! What an export holds, and what of it cannot be imported.
+//! A summary of an export's content, and of the parts that cannot be imported.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
@@ -77,12 +77,12 @@ pub struct Omission {
 }
 
 impl Preview {
-    /// Notes that something at `place` will not come along.
+    /// Records that something at `place` will not be imported.
     pub(crate) fn leave_out(&mut self, why: &str, place: &str) {
         self.list(why, place, PLACES_MAX);
     }
 
-    /// Notes that a whole file will not come along. A long name keeps its end.
+    /// Records that a whole file will not be imported. A long name is truncated at the front.
     pub(crate) fn leave_out_file(&mut self, why: &str, name: &str) {
         let start = name.char_indices().rev().nth(NAME_CHARS_MAX - 1).map_or(0, |(at, _)| at);
         self.list(why, &name[start..], FILES_LISTED_MAX);

@@ -45,12 +45,12 @@ pub(crate) fn grid_files(
     })
 }
 
-/// What the collections other than the messages say.
+/// The data from all collections except the messages.
 #[derive(Debug, Default)]
 struct Server<'a> {
     /// Ids of people by their user names.
     people: HashMap<String, String>,
-    /// The files of the export by their last names.
+    /// The export's files by base name.
     files: HashMap<&'a str, &'a str>,
 }
 
@@ -58,7 +58,7 @@ fn id_of(id: &str) -> String {
     format!("rocketchat:{id}")
 }
 
-/// The words for a message that Rocket.Chat writes itself, whose text is only a name or a value.
+/// The text for a system message, for which Rocket.Chat stores only a name or a value.
 fn notice(kind: &str, text: &str) -> String {
     match kind {
         "uj" | "ujt" | "ut" => "has joined".to_owned(),
@@ -82,7 +82,7 @@ fn own_emoji(out: &Output<'_>, name: &str) -> Option<&'static str> {
     if out.is_custom_emoji(name) || by_name(name).is_some() { None } else { by_other_name(name) }
 }
 
-/// What integrations and quotes show below the text, which has the form of Slack's attachments and blocks.
+/// Converts the cards of integrations and quotes, which use Slack's attachment and block format.
 fn cards(message: &Value) -> String {
     let is_upload =
         |one: &&Value| one.text("type") == "file" || one.text("title_link").starts_with("/file-upload/");
@@ -212,7 +212,7 @@ pub(super) fn convert(out: &mut Output<'_>, root: &str) -> Result<(), ConvertErr
         Ok(())
     })?;
     read("rocketchat_subscription", &mut |subscription| {
-        // These are more reliable than the lists of the users.
+        // Subscriptions are more reliable than the users' own room lists.
         if !std::mem::replace(&mut has_subscriptions, true) {
             members.clear();
         }

@@ -24,7 +24,7 @@ const LISTS: [(&str, bool); 4] =
 const WRITTEN: [&str; 7] =
     ["", "bot_message", "file_share", "file_comment", "file_mention", "thread_broadcast", "reply_broadcast"];
 
-/// What a day's messages need to know of their channel.
+/// The channel context for converting one day's messages.
 #[derive(Debug, Clone, Default)]
 struct Channel {
     id: String,
@@ -217,7 +217,7 @@ pub(super) fn convert(out: &mut Output<'_>, root: &str) -> Result<(), ConvertErr
     for (name, private) in LISTS {
         list(name, &mut |listed| {
             if listed.is_object() {
-                // A folder's name may be stored in another form of Unicode than the list has.
+                // The folder name and the list may use different Unicode normalisation forms.
                 channels.insert(folded(listed.any_text(&["name", "id"])), channel(out, name, private, &listed));
             }
             Ok(())

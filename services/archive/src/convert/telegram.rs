@@ -96,7 +96,7 @@ fn role(message: &Value) -> &'static str {
     if message.get("actor_id").is_some() { "actor" } else { "from" }
 }
 
-/// The kind and the words of a message that Telegram writes itself.
+/// The kind and text of a service message.
 fn notice(message: &Value) -> (&'static str, String) {
     let members: Vec<&str> =
         message.list("members").iter().map(|name| name.as_str().unwrap_or("a deleted account")).collect();
@@ -224,7 +224,7 @@ impl Chat {
         }
         let members = self.authors.values().map(|author| person(out, author, "from")).collect();
         if ["personal_chat", "bot_chat"].contains(&self.kind.as_str()) {
-            // Its id is only that of the other person, with whom other accounts have chats too.
+            // The chat's id is just the other person's, so it is not unique across exported accounts.
             let peer = format!("user{}", self.id);
             let people: BTreeSet<&String> = self.authors.keys().chain(owner).chain([&peer]).collect();
             self.id = digest(&people.into_iter().map(String::as_str).collect::<Vec<_>>().join(" "));

@@ -54,7 +54,7 @@ impl Spool for BTreeMap<Vec<u8>, Value> {
 struct Converted(Preview, Vec<Value>);
 
 impl Converted {
-    /// These fields of each line that has the first of them.
+    /// The given fields of each line that has the first field.
     fn columns(&self, fields: &[&str]) -> Value {
         let lines = self.1.iter().filter(|line| !line[fields[0]].is_null());
         lines.map(|line| fields.iter().map(|field| line[field].clone()).collect::<Value>()).collect()

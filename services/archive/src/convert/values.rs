@@ -29,7 +29,7 @@ pub(super) fn hash_of(files: &dyn ExportFiles, name: &str) -> Result<(String, u6
     }
 }
 
-/// Reactions with one emoji: by the `named` people, and by unknown ones up to `count`, or else by one.
+/// Reactions with one emoji: one per `named` user, plus anonymous ones up to `count` (default 1).
 pub(super) fn reactions(emoji: &str, named: Vec<String>, count: Option<u64>) -> Vec<Reaction> {
     let unnamed =
         u32::try_from(count.unwrap_or(1).saturating_sub(named.len() as u64)).ok().filter(|count| *count > 0);

@@ -27,7 +27,7 @@ use crate::line::{Line, PersonLine, RoomLine};
 #[derive(Debug, Default)]
 struct Realm {
     root: String,
-    /// What begins the ids of everything in it.
+    /// The prefix of all ids from this realm.
     prefix: String,
     /// Each recipient's type (1 a person, 2 a channel, 3 a group) and the id of that.
     recipients: HashMap<i64, (i64, i64)>,
@@ -124,7 +124,7 @@ impl Realm {
                         serde_json::from_str(row.text("content")).unwrap_or_default(),
                     )),
                     "userprofile" | "userprofile_mirrordummy" | "userprofile_crossrealm" => {
-                        // A row has a hundred settings besides.
+                        // Drop the row's hundred or so other settings.
                         let kept =
                             ["id", "full_name", "email", "delivery_email", "is_bot", "is_active", "timezone"];
                         row.as_object_mut()

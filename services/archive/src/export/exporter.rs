@@ -23,12 +23,12 @@ pub struct Exporter {
     /// Rooms that have messages, or threads that do.
     pub(super) rooms_with_messages: HashSet<RoomId>,
     pub(super) files: Option<Arc<dyn ArchiveFiles>>,
-    /// The media types of the content that has been named, by hash, some 100 bytes each.
+    /// Media types of the referenced content by hash, about 100 bytes each.
     pub(super) written_content: BTreeMap<String, String>,
     /// Whether private rooms, and the addresses of imported people, are included.
     pub(super) private: bool,
     /// Whether this is part of a whole export, in which nothing depends on this installation's ids.
     pub(super) is_whole: bool,
-    /// Everybody who has been named, and so gets a line.
+    /// All referenced users; each gets a line.
     pub(super) people: BTreeSet<UserId>,
 }

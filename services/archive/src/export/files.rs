@@ -40,7 +40,7 @@ impl Exporter {
         Ok(named)
     }
 
-    /// The same for one file.
+    /// Writes the content of one file.
     pub(super) async fn write_file(
         &mut self,
         id: FileId,

@@ -14,14 +14,14 @@ use crate::{
 };
 
 impl Exporter {
-    /// A moved message keeps the id of its first place, so that whoever imported an earlier export does not get it twice.
+    /// A moved message keeps its original id, so that it is not duplicated where an earlier export was imported.
     pub(super) async fn id_of(&self, message: &MessageState) -> Result<String, Refusal> {
         if let Some(imported) = &message.imported {
             return Ok(imported.id.clone());
         }
         let (mut room, mut seq, mut moved) = (message.room, message.seq, message.moved);
         for _ in 0..MOVES_MAX {
-            // An import into this very community recognises only places that still exist.
+            // A re-import into this community recognises only rooms that still exist.
             let Some(from) = moved.filter(|from| self.rooms.contains_key(&from.room)) else { break };
             let Some(earlier) = or_unavailable(self.store.message(from.room, from.seq).await)? else { break };
             (room, seq, moved) = (earlier.room, earlier.seq, earlier.moved);
@@ -46,7 +46,8 @@ impl Exporter {
         } else {
             [line.ts.as_bytes(), b"\0", line.id.as_bytes()].concat()
         };
-        // An import begins a thread with its first line, so an older message that was moved into it has to wait for that.
+        // An import starts a thread with its first line, so an older message moved into the thread must sort after
+        // that.
         let is_early = (self.is_whole || message.moved.is_some()) && key.as_slice() < first_key;
         if is_early { [first_key, b"\0", &key].concat() } else { key }
     }

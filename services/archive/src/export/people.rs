@@ -114,7 +114,7 @@ impl Exporter {
 
     async fn picture(&mut self, id: Option<&str>, out: &mpsc::Sender<Bytes>) -> Result<Option<LineFile>, Refusal> {
         let Some(id) = id.and_then(|id| id.parse().ok()) else { return Ok(None) };
-        // Nobody chose to show what the picture was called.
+        // The picture's original file name was never meant to be public.
         Ok(self.write_file(id, out).await?.map(|file| LineFile {
             name: "picture".to_owned(),
             description: None,
@@ -204,7 +204,7 @@ impl Exporter {
     pub(super) async fn head_lines(&mut self, out: &mpsc::Sender<Bytes>) -> Result<Vec<Entry>, Refusal> {
         let community = or_unavailable(self.store.community(self.community).await)?
             .ok_or_else(|| Refusal::not_found("community"))?;
-        // Every import has an owner, who would otherwise be one more person in each export of it.
+        // Omit an inactive owner, or each round trip would add one more person.
         let silent_owner = Some(community.owner).filter(|owner| !self.people.contains(owner));
         let mut lines: Vec<Entry> = self
             .person_lines(silent_owner, out)

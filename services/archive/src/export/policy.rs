@@ -25,10 +25,10 @@ use crate::{
 /// Members or notes read at once.
 const PAGE: usize = 1_000;
 
-/// Who can be named.
+/// The roles and members that policy lines can refer to.
 struct Subjects {
     roles: HashMap<RoleId, String>,
-    /// Incoming webhooks, and an owner who is no person of the export.
+    /// Incoming webhooks, and the owner unless exported as a person.
     left_out: HashSet<UserId>,
 }
 

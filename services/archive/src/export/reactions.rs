@@ -7,7 +7,6 @@ use hubbub_protocol::{emoji::Emoji, ids::UserId, message::EmojiReactions};
 /// Who reacted: a user, or a number of anonymous users.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReactionBy {
-    /// A user.
     User(UserId),
     /// A number of anonymous users.
     Unnamed(u32),
@@ -16,11 +15,9 @@ pub enum ReactionBy {
 /// A reaction that came with a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedReaction {
-    /// The emoji.
     pub emoji: Emoji,
     /// What the archive calls it.
     pub name: String,
-    /// Who reacted.
     pub by: ReactionBy,
 }
 

@@ -83,7 +83,7 @@ fn immutable_difference(
     if existing.user.as_ref().is_some_and(|user| *user != line.user) && !line.is_deleted() {
         return Some(SkipReason::Author);
     }
-    // Its place was decided here.
+    // A local move takes precedence over the archive.
     if state.moved.is_some() {
         return None;
     }

@@ -49,7 +49,7 @@ impl Importer {
         self.make_rooms(rooms, unknown.users).await
     }
 
-    /// `name`, or its beginning if a room cannot have all of it. That is reported to the operator.
+    /// `name`, truncated to the limit for room names. Truncation is reported to the operator.
     pub(super) fn allowed_name(&mut self, name: &str) -> String {
         names::checked("name", name.to_owned()).unwrap_or_else(|refusal| {
             let here = beginning_of(name, "room");

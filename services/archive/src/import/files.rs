@@ -1,4 +1,4 @@
-//! Makes files of an archive's content when their messages come.
+//! Creates files from an archive's content when their messages are imported.
 
 use std::{io, sync::Arc};
 
@@ -54,7 +54,7 @@ impl ImportedFiles {
         Ok(or_unavailable(store.hold_file(picture.id, holder).await)?.then(|| picture.id.to_string()))
     }
 
-    /// Makes the files of a line, and says whether all could be made.
+    /// Creates a line's files, and returns whether all succeeded.
     pub(super) async fn store(&self, line: &mut Line, owner: UserId) -> Result<bool, Refusal> {
         if line.is_deleted() {
             return Ok(true);

@@ -121,7 +121,7 @@ impl Messages {
                 }
                 continue;
             };
-            // Archives know a moved message by the room that it came into.
+            // Archives identify a moved message by the room that it was imported into.
             let metadata = rooms.get(&place.0);
             let is_elsewhere = metadata.is_none_or(|metadata| metadata.community != Some(community));
             if ours && (state.imported.is_some() || is_elsewhere) {
@@ -137,7 +137,7 @@ impl Messages {
     }
 }
 
-/// Replaces a message that was moved here with what it has become, so that a later archive can edit or delete it.
+/// Follows local moves to the current message, so that a later archive can edit or delete it.
 async fn follow_moves(store: &dyn Store, state: &mut MessageState) -> Result<(), Refusal> {
     for _ in 0..export_names::MOVES_MAX {
         let Some(to) = state.moved_to else { break };

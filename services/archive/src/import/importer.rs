@@ -68,9 +68,9 @@ pub struct Importer {
     pub(super) left_out: SkipReasons,
     pub(super) deferred_changes: Vec<room_change::Change>,
     pub(super) files: ImportedFiles,
-    /// Names in the archive of people who are known here by another.
+    /// Maps archive names to local names, where they differ.
     pub(super) aliases: HashMap<String, String>,
-    /// The same for names that were removed here, by their hashes.
+    /// Aliases for names that were removed here, keyed by hash.
     pub(super) removed_names: HashMap<String, String>,
     /// People whose messages were removed here.
     pub(super) removed_authors: HashSet<UserId>,
@@ -85,7 +85,7 @@ pub struct Importer {
     pub(super) has_members: Option<bool>,
 }
 
-/// Rewords a failure of the store, whose usual message is meant for a client that sends.
+/// Rewords a store failure for the operator; the usual message is meant for chat clients.
 fn for_operator(refusal: Refusal) -> Refusal {
     if refusal != unavailable() && refusal != store_unavailable() {
         return refusal;
@@ -125,7 +125,6 @@ impl Importer {
         importer.load_people().await.map(|()| importer)
     }
 
-    /// The community.
     #[must_use]
     pub const fn community(&self) -> CommunityId {
         self.community.id
@@ -171,7 +170,7 @@ impl Importer {
         Self::import_batches(hub, None, community, batches, &mut report).await
     }
 
-    /// The same with the archive's files, which are otherwise left out.
+    /// Like [`Importer::import`], but also imports the archive's files.
     ///
     /// # Errors
     /// As [`Importer::import`].
@@ -193,7 +192,7 @@ impl Importer {
         report: &mut (dyn FnMut(Progress) + Send),
     ) -> Result<Progress, Refusal> {
         let ((reports, mut reported), community) = (mpsc::channel(1), community.to_owned());
-        // On a thread of its own: planning a batch takes 20 ms, for which it would hold up everybody's messages.
+        // Use a blocking thread: planning a batch takes 20 ms, which would delay live messages.
         let import = tokio::task::spawn_blocking(move || {
             Handle::current().block_on(async {
                 tokio::select! {

@@ -22,7 +22,6 @@ pub struct Incoming {
     pub number: u64,
     /// Whether its id appeared earlier in the archive.
     pub id_seen: SeenBefore,
-    /// The line.
     pub line: Line,
 }
 
@@ -88,7 +87,7 @@ pub fn name(line: &Line, is_apart: bool) -> String {
     is_apart.then(|| distinct_names(line, None).pop()).flatten().unwrap_or_else(|| line.id.clone())
 }
 
-/// What a message has in common with a line, and what may have changed.
+/// The result of comparing a message with a line.
 struct Other<'a> {
     same_room: bool,
     same_time: bool,
@@ -133,7 +132,6 @@ impl ExistingMessage {
 /// The stored messages that lines are compared with.
 #[derive(Debug, Default)]
 pub struct KnownMessages {
-    /// The messages.
     pub messages: Vec<ExistingMessage>,
     /// Their indexes by external id.
     pub by_name: HashMap<String, usize>,

@@ -17,13 +17,11 @@ use crate::{convert::emoji, line::Line};
 /// The state of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ArchivedState {
-    /// Its text.
     pub text: String,
     /// Whether it is marked as edited.
     pub edited: bool,
     /// Whether it was deleted; the rest is empty then.
     pub deleted: bool,
-    /// Whether it is pinned.
     pub pinned: bool,
     /// Who reacted with what.
     pub reactions: BTreeSet<(Emoji, String)>,

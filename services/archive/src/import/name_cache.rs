@@ -25,7 +25,6 @@ const REMEMBERED_MAX: usize = 100_000;
 /// What is cached between batches.
 #[derive(Debug)]
 pub struct NameCache {
-    /// The community.
     pub community: CommunityId,
     /// Its rooms by local name.
     local_rooms: HashMap<String, RoomId>,
@@ -166,7 +165,7 @@ impl NameCache {
         self.rooms.insert(name, room);
     }
 
-    /// Makes `name` stand for a room that is yet to be created, whichever room had it before.
+    /// Reserves `name` for a room that is yet to be created, even if it resolved to another room before.
     pub fn set_apart(&mut self, name: &str) {
         self.rooms.remove(name);
         self.apart.insert(name.to_owned());

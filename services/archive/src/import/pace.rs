@@ -22,7 +22,7 @@ impl Pace {
         Self { live_appends: 0, shared_until: Instant::now() + SHARED_FOR }
     }
 
-    /// The most messages to have in flight, given the node's count of other appends.
+    /// Maximum messages in flight, given the node's count of other appends.
     pub(super) fn messages_max(&mut self, live_appends: u64) -> usize {
         if std::mem::replace(&mut self.live_appends, live_appends) != live_appends {
             self.shared_until = Instant::now() + SHARED_FOR;

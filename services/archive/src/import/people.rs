@@ -1,4 +1,4 @@
-//! The details of people in an archive, and who is who across archives.
+//! Imports people's details, and matches people across archives.
 //!
 //! A person keeps the name under which they first came. If a later archive has another name for the same id, or the same
 //! name for another id, its lines are read with an alias.
@@ -27,14 +27,14 @@ use super::{
 use crate::{export_names, line::PersonLine, refusals::or_unavailable};
 
 impl Importer {
-    /// The name here of somebody whom the archive calls `name`.
+    /// The local name for the archive's `name`.
     pub(super) fn alias_of(&self, name: &str) -> Option<&String> {
         self.aliases.get(name).or_else(|| {
             if self.removed_names.is_empty() { None } else { self.removed_names.get(&secrets::hash(name)) }
         })
     }
 
-    /// Loads what has been decided about people here: removed names and messages, and claims.
+    /// Loads local decisions about people: removed names, removed messages and claims.
     pub(super) async fn load_people(&mut self) -> Result<(), Refusal> {
         let (store, id) = (self.hub.store().clone(), self.community.id);
         let removed = or_unavailable(store.all_imported(id, ImportKind::RemovedName).await)?;
@@ -54,7 +54,7 @@ impl Importer {
         }
     }
 
-    /// Whether the line is of an account of this very community, as in its own export.
+    /// Whether the line describes a local account, as in this community's own export.
     async fn is_local(&mut self, line: &PersonLine) -> Result<bool, Refusal> {
         let Some(user) = line.source_id.as_deref().and_then(export_names::parse_source) else { return Ok(false) };
         let user = UserId::from_raw(user);

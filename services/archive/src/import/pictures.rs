@@ -1,4 +1,4 @@
-//! Custom emoji, and the community's description and picture. What the community has already is kept.
+//! Imports custom emoji, and the community's description and picture. Existing ones are kept.
 
 use hubbub_actors::{Caller, communities::Action};
 use hubbub_protocol::{

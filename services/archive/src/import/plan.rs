@@ -37,11 +37,9 @@ pub struct NewThread {
 /// A message to store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
-    /// The line.
     pub line: Line,
     /// Its external ids.
     pub external_ids: Vec<String>,
-    /// Its key.
     pub key: MessageKey,
     /// Its author.
     pub by: UserId,
@@ -60,9 +58,7 @@ pub struct Item {
 /// The messages for one room.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Group {
-    /// The community.
     pub community: CommunityId,
-    /// The room.
     pub room: RoomId,
     /// The messages, in order.
     pub items: Vec<Item>,

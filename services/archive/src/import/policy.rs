@@ -145,7 +145,7 @@ impl Importer {
         Ok((user, changes.into_iter().map(|change| change.of(id)).collect()))
     }
 
-    /// Each step can be repeated, since its note is written later.
+    /// Each step is idempotent, because it is recorded as applied only afterwards.
     async fn apply_setting(&mut self, line: PolicyLine) -> Result<(), Refusal> {
         let (hub, action) = (self.hub.clone(), self.action());
         let owner = Caller::without_device(action.by);

@@ -1,4 +1,4 @@
-//! The nicknames and profiles of imported people. What is too long is cut, and what a member could not enter is left out.
+//! Nicknames and profiles of imported people. Overlong values are truncated, and invalid ones dropped.
 
 use hubbub_actors::profiles::{checked_nickname, checked_profile};
 use hubbub_protocol::{
@@ -13,7 +13,7 @@ pub(super) fn nickname_of(line: &PersonLine) -> Option<String> {
     checked_nickname(&beginning_of(line.nickname.as_ref()?, "")).ok().flatten()
 }
 
-/// Each field is checked alone, so that an unknown time zone does not cost the bio.
+/// Validates each field separately, so that an unknown time zone does not discard the bio.
 pub(super) fn profile_of(line: &PersonLine) -> Profile {
     let cut = |text: &String, most| text.chars().filter(|char| *char != '\r').take(most).collect();
     let checked = |profile| checked_profile(profile).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Reads the names in messages as they are meant here: aliases of people, and mentions.
+//! Resolves aliases and mentions in messages to local names and ids.
 
 use hubbub_protocol::error::Refusal;
 

@@ -1,4 +1,4 @@
-//! Keeps the messages of people whose messages were removed here out of later imports.
+//! Prevents later imports from adding messages by authors whose messages were removed here.
 
 use hubbub_protocol::thread_title::is_beginning_of;
 

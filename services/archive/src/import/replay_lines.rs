@@ -30,13 +30,11 @@ use crate::{
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReplayLine {
-    /// A message.
     Message {
         /// Its number in the archive.
         number: u64,
         /// Where its id appeared earlier.
         id_seen: SeenBefore,
-        /// The line.
         line: Box<Line>,
     },
     /// A title for an existing thread.
@@ -88,7 +86,6 @@ pub struct ReplayAnswer {
 /// A line that was sent.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct SentLine {
-    /// The line.
     pub line: Line,
     /// The name that its key was derived from.
     pub name: String,

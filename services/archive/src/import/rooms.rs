@@ -43,7 +43,7 @@ const PAGE: usize = 1_000;
 const POSITION_MAX: u32 = 100_000;
 const SLOW_MODE_S_MAX: u32 = 21_600;
 
-/// `line` with settings that could be saved by hand.
+/// `line` with its settings clamped to the API's limits.
 fn within_limits(line: &RoomLine) -> RoomLine {
     let is_allowed = |char: &char| !char.is_control() || ['\n', '\t'].contains(char);
     let category =
@@ -108,7 +108,7 @@ impl Importer {
         Ok(())
     }
 
-    /// Finds rooms by their ids on their platform: one that has another name now, and one that has taken an old name.
+    /// Matches rooms by source id, to detect renamed rooms and reused names.
     async fn identify_rooms(&mut self, lines: &[(u64, RoomLine)]) -> Result<(), Refusal> {
         let (store, id) = (self.hub.store().clone(), self.community.id);
         for (number, line) in lines.iter().filter(|(_, line)| !line.is_conversation()) {

@@ -30,7 +30,7 @@ use crate::{line::Title, names::thread_name};
 /// Few enough that other writers hardly wait for the commit.
 const TITLES_PER_COMMIT: usize = 25;
 
-/// A thread with the title that it is to have, and the facts that say so.
+/// A thread's new title, with the facts that record it.
 struct NewTitle {
     room: metadata::Room,
     is_new: bool,

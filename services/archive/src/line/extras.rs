@@ -1,4 +1,4 @@
-//! What a message shows besides its text and files: a poll, or whose words it forwards.
+//! Polls and forwards in archive lines.
 
 use std::fmt::Write as _;
 
@@ -9,14 +9,12 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LinePoll {
-    /// Its answers.
     pub answers: Vec<String>,
     /// Whether a vote may choose several.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub multiple: bool,
     /// When it closes, or has closed.
     pub closes_at: Timestamp,
-    /// Its votes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub votes: Vec<LineVote>,
 }
@@ -25,9 +23,9 @@ pub struct LinePoll {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LineVote {
-    /// Who.
+    /// The voter's name.
     pub user: String,
-    /// The places of the chosen answers, from 0.
+    /// Zero-based indexes of the chosen answers.
     pub answers: Vec<u32>,
 }
 
@@ -42,7 +40,7 @@ pub struct LineForward {
 }
 
 impl LinePoll {
-    /// Whether it could have been held, apart from the number of its votes.
+    /// Whether the poll is valid, ignoring the number of votes.
     pub(super) fn is_valid(&self) -> bool {
         let Self { answers, multiple, votes, .. } = self;
         let is_valid = |vote: &LineVote| {

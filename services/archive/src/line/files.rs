@@ -11,7 +11,6 @@ pub(crate) const PIECE_BYTES: u64 = 768 * 1024;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LineFile {
-    /// Its name.
     pub name: String,
     /// Its media type, for readers of the archive; an import determines it again.
     #[serde(default, rename = "type")]
@@ -22,13 +21,13 @@ pub struct LineFile {
     /// The SHA-256 of its content.
     #[serde(deserialize_with = "sha256")]
     pub sha256: String,
-    /// What it shows.
+    /// Alternative text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// Its length and waveform, if it is a voice message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub voice: Option<Voice>,
-    /// What an import has made of it.
+    /// The attachment that an import has created from it.
     #[serde(skip)]
     pub stored: Option<Attachment>,
 }
@@ -48,7 +47,7 @@ pub struct ContentLine {
     pub data: Vec<u8>,
 }
 
-/// An import names temporary files by these, so nothing but hexadecimal digits passes.
+/// Accepts only hexadecimal digits, because imports use the hash as a file name.
 fn sha256<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let text = String::deserialize(deserializer)?.to_ascii_lowercase();
     let is_hash = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());

@@ -32,7 +32,7 @@ pub(super) fn count<'de, D: Deserializer<'de>>(from: D) -> Result<Option<u32>, D
     whole.parse().map(Some).map_err(|_| D::Error::custom(format!("`{text}` is no whole number")))
 }
 
-/// The same, and 0 for `null`.
+/// Like [`count`], but 0 for `null`.
 pub(super) fn number<'de, D: Deserializer<'de>>(from: D) -> Result<u32, D::Error> {
     Ok(count(from)?.unwrap_or_default())
 }

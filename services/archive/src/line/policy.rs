@@ -13,7 +13,6 @@ pub const EVERYONE: &str = "everyone";
 pub enum PolicyLine {
     /// What all members may do.
     Everyone { permissions: Permissions },
-    /// A role.
     Role {
         name: String,
         permissions: Permissions,
@@ -29,7 +28,8 @@ pub enum PolicyLine {
     Member { name: String, roles: Vec<String>, permissions: Permissions },
     /// A category that was created or given overwrites.
     Category { name: String, overwrites: Vec<LineOverwrite> },
-    /// What a room's own line does not say. That line makes every restricted room private; `private` is the truth.
+    /// Settings that a room's own line lacks. That line marks every restricted room private; `private` is the real
+    /// value.
     Room {
         name: String,
         private: bool,
@@ -69,23 +69,18 @@ pub struct LineNote {
     pub by: Option<String>,
     /// Whether the person is shown it.
     pub warning: bool,
-    /// The moderator's words.
     pub text: String,
-    /// When it was made.
     pub created_at: Timestamp,
     /// When the person acknowledged a warning.
     pub acknowledged_at: Option<Timestamp>,
 }
 
-/// An overwrite.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LineOverwrite {
     /// Whom it applies to.
     pub of: LineSubject,
-    /// What they gain.
     pub allow: Permissions,
-    /// What they lose.
     pub deny: Permissions,
 }
 
@@ -95,6 +90,5 @@ pub struct LineOverwrite {
 pub enum LineSubject {
     /// A role, or [`EVERYONE`].
     Role(String),
-    /// A member.
     Member(String),
 }

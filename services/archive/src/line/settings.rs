@@ -15,7 +15,6 @@ pub struct RoomLine {
     /// `announcement` or `forum`, or `dm` or `group` for a conversation; none for an ordinary text room.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<RoomKind>,
-    /// Its topic.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "String::is_empty")]
     pub topic: String,
     /// The category it is listed under.
@@ -36,7 +35,7 @@ pub struct RoomLine {
     /// Names of the members of a private room.
     #[serde(default, deserialize_with = "lenient::null_as_default", skip_serializing_if = "Vec::is_empty")]
     pub members: Vec<String>,
-    /// Its id on the platform that it comes from, by which it is recognised under another name.
+    /// Its id on the source platform, which identifies it after a rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source_id: Option<String>,
 }
@@ -60,22 +59,19 @@ impl RoomLine {
 pub struct PersonLine {
     /// Their name, as `user` and `members` have it.
     pub person: String,
-    /// The name that is shown, if it is another.
+    /// The display name, if different.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display: Option<String>,
     /// Their name in this community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nickname: Option<String>,
-    /// What they say about themselves.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bio: Option<String>,
-    /// Their pronouns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pronouns: Option<String>,
     /// Their IANA time zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
-    /// Their mail address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
     /// Whether it is a bot.
@@ -84,10 +80,9 @@ pub struct PersonLine {
     /// Whether the account was deactivated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled: bool,
-    /// Their picture.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avatar: Option<LineFile>,
-    /// Their id on the platform that they come from, by which they are recognised under another name.
+    /// Their id on the source platform, which identifies them after a rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source_id: Option<String>,
 }
@@ -98,7 +93,6 @@ pub struct PersonLine {
 pub struct EmojiLine {
     /// Its name, without colons.
     pub emoji: String,
-    /// Its picture.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image: Option<LineFile>,
 }
@@ -107,9 +101,7 @@ pub struct EmojiLine {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CommunityLine {
-    /// Its description.
     pub description: String,
-    /// Its picture.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avatar: Option<LineFile>,
 }

@@ -46,7 +46,8 @@ fn is_whole(name: &str) -> bool {
 }
 
 impl CodePage {
-    /// The code page in which most `names` are among the `listed` ones, which are folded; else in which most are likely.
+    /// Picks the code page that matches the most `names` with the case-folded `listed` ones, or else yields the
+    /// most plausible names.
     pub(super) fn of<'a>(names: impl Iterator<Item = &'a [u8]>, listed: &HashSet<String>) -> Self {
         let candidates: [(Self, IsLikely); 12] = [
             (Self::Other(encoding_rs::SHIFT_JIS), has_kana),

@@ -1,4 +1,4 @@
-//! Parts of open files, read like files of their own.
+//! Byte ranges of open files, readable as separate files.
 
 use std::{
     collections::VecDeque,
@@ -8,7 +8,7 @@ use std::{
     sync::Arc,
 };
 
-/// A stretch of an open file.
+/// A byte range of an open file.
 #[derive(Debug, Clone)]
 pub(super) struct Stretch {
     file: Arc<File>,
@@ -65,7 +65,7 @@ impl Seek for Stretch {
     }
 }
 
-/// Stretches that follow each other.
+/// Concatenated byte ranges.
 pub(super) struct Joined(pub(super) VecDeque<Stretch>);
 
 impl Read for Joined {

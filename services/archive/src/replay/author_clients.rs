@@ -58,13 +58,12 @@ pub struct ClientLease {
 }
 
 impl ClientLease {
-    /// The author's client.
     #[must_use]
     pub const fn client(&self) -> &Client {
         &self.client
     }
 
-    /// REST as the author.
+    /// A REST client signed in as the author.
     ///
     /// # Errors
     /// The author's token cannot be renewed.

@@ -51,9 +51,7 @@ pub struct LineSender {
 /// A line, with its names looked up.
 #[derive(Debug)]
 pub struct ReplayedLine {
-    /// The names.
     pub resolved: NewLine,
-    /// The line.
     pub line: Line,
 }
 

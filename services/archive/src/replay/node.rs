@@ -1,4 +1,4 @@
-//! What a replay needs from the operators' interface of a node, and how a replay fails.
+//! The port from a replay to a node's admin API, and a replay's errors.
 
 use std::{error::Error, fmt::Debug};
 

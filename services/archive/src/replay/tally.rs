@@ -4,7 +4,6 @@ use serde::Serialize;
 
 use crate::{import::replay_lines::ReplayAnswer, left_out::LeftOut};
 
-/// Counts of a replay.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Tally {
     /// Lines processed, including titles.

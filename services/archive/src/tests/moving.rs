@@ -1,4 +1,4 @@
-//! Other platforms' exports, imported: the real ones, and a later one of the same community.
+//! Imports of other platforms' exports: real ones, and successive exports of one community.
 
 use std::{
     collections::BTreeMap,
@@ -22,7 +22,7 @@ async fn import_sample(world: &World, sample: &Sample) -> Progress {
     import(world, &converted(&zipped(sample, "")).expect("an export"), 3).await.expect("an import")
 }
 
-/// These fields of each exported line that has the first of them.
+/// The given fields of each exported line that has the first field.
 async fn columns(world: &World, fields: &[&str]) -> Value {
     let archive = exported(world, COMMUNITY, true).await;
     let lines = serde_json::Deserializer::from_slice(&archive).into_iter::<Value>().map(|line| line.expect("JSON"));
@@ -74,7 +74,7 @@ async fn a_later_export_knows_renamed_people_and_rooms_and_tells_namesakes_apart
     assert_eq!(messages[5], json!(["Hi <@ana>", people[1][0], "general"]));
 }
 
-/// Exports with the counts that they hold: the sample of Slack, and real ones where they are present.
+/// Exports with their expected counts: the Slack sample, and real ones if available.
 fn counted_exports(scratch: &Path) -> Vec<(PathBuf, Value)> {
     let sample = scratch.join("slack.zip");
     fs::write(&sample, zipped(&samples::slack(), "")).expect("a file");

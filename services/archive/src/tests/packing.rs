@@ -1,4 +1,4 @@
-//! Exports as they arrive: in folders, zip and tar files, within each other, and made to do harm.
+//! Export containers: folders, zip and tar files, nested archives and malicious ones.
 
 use std::{fs, io::Write as _, path::Path, sync::atomic::AtomicU64};
 

@@ -28,13 +28,11 @@ use super::{
 /// An account to create.
 #[derive(Clone, Default)]
 pub struct NewAccount {
-    /// Its name.
     pub name: String,
     /// Its password; without one nobody can sign in by password.
     pub password: Option<String>,
     /// The display name; defaults to `name`.
     pub display: Option<String>,
-    /// An email address.
     pub email: Option<String>,
     /// Whether it owns the installation.
     pub owner: bool,
@@ -314,7 +312,7 @@ impl Auth {
     /// Signs in by name and password, and by `code` if the account has a second factor.
     ///
     /// # Errors
-    /// Those of [`Auth::authenticate`] and [`Auth::begin`].
+    /// The errors of [`Auth::authenticate`] and [`Auth::begin`].
     pub async fn sign_in(
         &self,
         name: &str,

@@ -26,7 +26,7 @@ impl Auth {
     /// comes from the node's own machine. No session is started.
     ///
     /// # Errors
-    /// Those of [`Auth::register`], and of joining.
+    /// The errors of [`Auth::register`], and of joining.
     pub async fn admit(
         &self,
         members: Members,

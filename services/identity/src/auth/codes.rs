@@ -1,5 +1,5 @@
-//! Random codes that are read out and typed: one-time passwords, recovery codes and invites. Capitals, blanks and
-//! dashes make no difference to any of them.
+//! Random codes for people to type: one-time passwords, recovery codes and invites. Case, spaces and dashes are
+//! ignored.
 
 use rand::RngExt;
 
@@ -9,7 +9,7 @@ use super::password::normalized;
 const ALPHABET: &[u8] = b"23456789abcdefghijkmnpqrstuvwxyz";
 /// 80 bits.
 const PASSWORD_CHARS: usize = 16;
-/// 60 bits, which are beyond guessing at any rate that a node answers.
+/// 60 bits: too many to guess at any request rate that a node can serve.
 const INVITE_CHARS: usize = 12;
 
 fn random(chars: usize) -> String {
@@ -17,12 +17,12 @@ fn random(chars: usize) -> String {
     (0..chars).map(|_| char::from(ALPHABET[rng.random_range(0..ALPHABET.len())])).collect()
 }
 
-/// A code without the blanks, dashes and capitals that people type.
+/// Lowercases a code and strips spaces and dashes.
 pub(super) fn plain(typed: &str) -> String {
     normalized(typed).chars().filter(char::is_ascii_alphanumeric).collect::<String>().to_ascii_lowercase()
 }
 
-/// The plain form of what was typed, if that can be a code of this length.
+/// Normalises the input, if it can be a code of this length.
 fn read(typed: &str, chars: usize) -> Option<String> {
     Some(plain(typed)).filter(|code| code.len() == chars && code.bytes().all(|byte| ALPHABET.contains(&byte)))
 }
@@ -36,7 +36,7 @@ pub(super) fn generate_password() -> String {
     in_groups(&random(PASSWORD_CHARS))
 }
 
-/// What was typed as [`generate_password`] would have written it, if it can be such a password.
+/// Normalises the input to the form of [`generate_password`], if it can be such a password.
 pub(super) fn read_password(typed: &str) -> Option<String> {
     read(typed, PASSWORD_CHARS).as_deref().map(in_groups)
 }
@@ -47,7 +47,7 @@ pub fn generate_invite() -> String {
     random(INVITE_CHARS)
 }
 
-/// The invite code that was meant. Anything that cannot be one stays as it is.
+/// Normalises a typed invite code. Other input is returned unchanged.
 #[must_use]
 pub fn read_invite(typed: &str) -> String {
     read(typed, INVITE_CHARS).unwrap_or_else(|| typed.to_owned())

@@ -1,4 +1,5 @@
-//! Changes to the ways of signing in need a recent proof, so that an open laptop or a stolen token is not enough.
+//! Changing sign-in methods requires recent authentication, so that an unlocked laptop or a stolen token is not
+//! enough.
 
 use std::time::Duration;
 
@@ -30,7 +31,7 @@ impl Auth {
         Ok(self.store().password_hash(user).await.or_unavailable()?.is_some())
     }
 
-    /// Makes the caller's session recent. Fails with `forbidden` for the field `password`.
+    /// Re-authenticates the caller's session. Fails with `forbidden` for the field `password`.
     pub async fn confirm_password(&self, caller: Caller, password: &str) -> Result<(), Refusal> {
         let hash = self.store().password_hash(caller.user).await.or_unavailable()?;
         if !self.parts.passwords.verify(password, hash).await? {
@@ -40,7 +41,8 @@ impl Auth {
         self.credentials().put(&caller.device.to_string(), Some(caller.user), &Confirmed, Some(RECENT)).await
     }
 
-    /// Fails with `confirmation_required` unless the session is recent. A program's token never is by its age.
+    /// Fails with `confirmation_required` unless the session authenticated recently. Being new does not qualify a
+    /// program's token.
     pub async fn require_recent(&self, caller: Caller) -> Result<(), Refusal> {
         let session = self.store().session(caller.device).await.or_unavailable()?;
         let is_new = session

@@ -4,7 +4,7 @@
 //!
 //! * An account has a second factor exactly while it has a [`SecondFactor`]. Then no session begins without a code or a
 //!   passkey, whatever else was proved.
-//! * A code is accepted once, on whichever node.
+//! * A code is accepted only once across all nodes.
 //! * A factor and the [`SecondFactor`] change in one transaction, under a lock on the account's factors.
 
 use hubbub_actors::{Caller, secrets};
@@ -98,7 +98,7 @@ impl Auth {
         self.store().reset_rate_limit(&guesses_of(user)).await.or_unavailable()
     }
 
-    /// Makes a key for an app. It counts once [`Auth::confirm_totp`] has seen a code of it.
+    /// Generates a TOTP secret, which is inactive until [`Auth::confirm_totp`] accepts a code.
     pub async fn enroll_totp(&self, user: UserId, site: &str) -> Result<TotpEnrollment, Refusal> {
         let (totp, account) = (Totp::generate(), self.enabled(user).await?.name);
         let enroll = async {
@@ -144,7 +144,8 @@ impl Auth {
         self.with_factors_locked(caller.user, confirm).await
     }
 
-    /// Stores a factor, under the lock. The first brings recovery codes, and signs out the devices that never gave one.
+    /// Stores a factor, under the lock. The first factor also creates recovery codes, and signs out devices that
+    /// signed in without one.
     pub(super) async fn add_factor(
         &self,
         caller: Caller,

@@ -1,4 +1,4 @@
-//! What an account may be called, and what a password may look like.
+//! Validates account names, passwords, display names and email addresses.
 //!
 //! # Invariants
 //!
@@ -14,7 +14,7 @@ pub const NAME_CHARS_MIN: usize = 3;
 pub const ACCOUNT_NAME_CHARS_MAX: usize = 32;
 /// Shortest password, in characters.
 pub const PASSWORD_CHARS_MIN: usize = 10;
-/// Longest password, in characters: long enough for any sentence, short enough to hash at once.
+/// Longest password, in characters: enough for a passphrase, and still quick to hash.
 pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Longest mail address, in bytes (RFC 5321 allows 254 between the angle brackets).
 pub const EMAIL_BYTES_MAX: usize = 254;
@@ -46,7 +46,7 @@ pub fn check_password(password: &str) -> Result<(), Refusal> {
     Err(Refusal::field("password", rule))
 }
 
-/// Checks a display name and takes the white space around it away.
+/// Validates and trims a display name.
 ///
 /// # Errors
 /// `bad_request` for `display`.
@@ -54,8 +54,8 @@ pub fn check_display(display: &str) -> Result<String, Refusal> {
     names::checked("display", display.trim().to_owned())
 }
 
-/// Checks that a text may be a mail address: something, an `@`, something, without white space.
-/// Only a message sent there would tell more.
+/// Checks that an email address has text on both sides of an `@`, and no whitespace. Only sending mail can verify
+/// more.
 ///
 /// # Errors
 /// `bad_request` for `email`.

@@ -1,4 +1,4 @@
-//! Which passwords may be chosen, and who may choose one.
+//! Validates and authorises password changes.
 
 use hubbub_actors::Caller;
 use hubbub_protocol::{

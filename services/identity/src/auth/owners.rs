@@ -1,4 +1,4 @@
-//! Operators' changes of accounts: who may sign in, and who owns the installation.
+//! Operator actions on accounts: disabling, enabling, and ownership of the installation.
 //!
 //! # Invariants
 //!
@@ -13,7 +13,7 @@ use hubbub_storage::metadata::User;
 
 use super::{Auth, accounts::unavailable};
 
-/// The field that names who is next.
+/// The request field that names the successor.
 const SUCCESSOR: &str = "successor";
 
 /// `conflict`: a successor has to be named.
@@ -34,7 +34,7 @@ impl Auth {
         Ok(user)
     }
 
-    /// Lets the person of an account that was disabled sign in again.
+    /// Re-enables a disabled account.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.
@@ -66,7 +66,7 @@ impl Auth {
         Ok(user)
     }
 
-    /// Takes the installation from an owner. If it is the only one, `next` becomes one first.
+    /// Revokes ownership of the installation. If this is the only owner, `next` becomes one first.
     ///
     /// # Errors
     /// As [`Auth::disable`].
@@ -95,7 +95,7 @@ impl Auth {
         }
     }
 
-    /// Removes what lets an account own the installation, unless it is the last owner.
+    /// Applies a change that ends an account's ownership, unless it is the last owner.
     async fn take_from_owner(
         &self,
         id: UserId,
@@ -126,7 +126,7 @@ fn no_owner_left() -> Refusal {
     needs_successor("this is the only owner of the installation: name the next one (`successor`)".to_owned())
 }
 
-/// Refuses accounts to which nobody signs in.
+/// Rejects accounts that cannot sign in.
 pub(super) fn can_sign_in(user: &User) -> Result<(), Refusal> {
     let why = match (user.imported, user.disabled) {
         (true, _) => "stands for an author of an archive, and nobody signs in to it",

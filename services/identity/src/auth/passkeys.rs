@@ -104,7 +104,7 @@ impl Auth {
             .await?
             .ok_or_else(refused)?;
         let signed = [&data[..], &Sha256::digest(&client_data)].concat();
-        // A counter that does not grow shows a copied key.
+        // A counter that does not increase indicates a cloned key.
         let is_valid = found.value.key.verifies_assertion(&signed, &bytes(&assertion.signature))
             && (count > found.value.count || count == 0 && found.value.count == 0)
             && self.locks().try_lock(&challenge, 3 * CHALLENGE_LIFE).await?

@@ -2,11 +2,10 @@
 //!
 //! # Invariants
 //!
-//! * At most one hash a core is computed at once; at most [`WAITING_MAX`] more wait, and the next
-//!   is refused as `busy`.
-//! * Checking a password for a name that is not there costs what checking a real one costs, so the
-//!   time of an answer does not tell which names exist.
-//! * A password is hashed in one normal form (NFKC), so it fits however a device writes its characters.
+//! * At most one hash per core runs at once; up to [`WAITING_MAX`] more wait, and the next is refused as `busy`.
+//! * Checking a password takes as long for an unknown name as for a real one, so timing does not reveal which names
+//!   exist.
+//! * Passwords are normalised to NFKC, so they match however a device encodes them.
 //! * Neither a password nor its hash is ever shown by `Debug` or logged.
 
 use std::{borrow::Cow, sync::Arc};
@@ -26,7 +25,7 @@ const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 /// Hashes that may wait for a core.
 const WAITING_MAX: usize = 128;
-/// What a caller is told to wait when too many wait already.
+/// The retry delay sent to callers when the queue is full.
 const BUSY_RETRY_MS: u64 = 2_000;
 
 /// Hashes and checks passwords.
@@ -60,7 +59,7 @@ fn forms(password: &str) -> Vec<Cow<'_, str>> {
     forms
 }
 
-/// Computes a hash here and now, with a fresh salt.
+/// Hashes on the current thread, with a fresh salt.
 fn hash_now(password: &str) -> Result<String, Refusal> {
     let failed = |_| Refusal::new(ErrorCode::Internal, "the password could not be hashed");
     let salt: [u8; 16] = rand::random();
@@ -91,7 +90,7 @@ impl Passwords {
         let busy = || Refusal::new(ErrorCode::Busy, "too many people sign in at once").after_ms(BUSY_RETRY_MS);
         let place = Arc::clone(&self.queue).try_acquire_owned().map_err(|_| busy())?;
         let core = Arc::clone(&self.cores).acquire_owned().await.map_err(|_| busy())?;
-        // The work keeps its permits when its caller is gone.
+        // The task holds its permits even if the caller is cancelled.
         let work = move || {
             let done = work();
             drop((place, core));
@@ -111,7 +110,7 @@ impl Passwords {
         self.run_hash(move || hash_now(&normalized(&password))).await?
     }
 
-    /// Whether `password` is the one of `hash`; without a hash, false after the same time.
+    /// Whether `password` matches `hash`. Without a hash, it takes as long and returns false.
     ///
     /// # Errors
     /// `busy` when too many wait already.
@@ -184,7 +183,7 @@ mod tests {
         let dummy = PasswordHash::new(&dummy_hash()).expect("a hash");
         assert_eq!((dummy.algorithm, dummy.version, &dummy.params), (real.algorithm, real.version, &real.params));
         assert!(dummy.salt.is_some() && dummy.hash.is_some());
-        // Any other error would come before the work.
+        // Any other error would be returned before hashing.
         assert_eq!(
             argon2().verify_password(b"a guess", &dummy),
             Err(argon2::password_hash::Error::PasswordInvalid)

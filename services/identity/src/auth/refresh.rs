@@ -68,7 +68,7 @@ impl fmt::Debug for RefreshTokens {
 }
 
 impl RefreshTokens {
-    /// Takes the key; any length will do, 32 bytes are best.
+    /// Accepts a key of any length; 32 bytes is best.
     #[must_use]
     pub fn new(key: &[u8]) -> Self {
         Self { key: hmac(key) }
@@ -118,7 +118,7 @@ impl RefreshTokens {
     }
 }
 
-/// What is to be done with a refresh token that was presented.
+/// How to handle a presented refresh token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// It is the current token: replace it.

@@ -1,4 +1,4 @@
-//! Lets a client repeat a renewal at any later time, as long as it has not got the answer.
+//! Lets a client retry a token refresh at any later time if the response was lost.
 //!
 //! A used refresh token is otherwise accepted for only 30 seconds. A client may send a random key with it, which it
 //! keeps until the answer arrives. Somebody who has stolen only the token does not have that key.

@@ -1,13 +1,13 @@
 //! Passwords that an operator resets, and one-time passwords.
 //!
-//! Two people know a password that is handed over, so it only lets its user choose another: signing in with it is
-//! refused as `password_change_required`, and [`Auth::replace_password`] takes it together with the new one. The
-//! store keeps its hash as that of any password, and beside it, as a secret, when it expires.
+//! A password set by an operator is known to two people, so it only allows choosing a new one: signing in with it
+//! fails with `password_change_required`, and [`Auth::replace_password`] takes it together with the new one. Its
+//! hash is stored like any other, and its expiry as a named secret.
 //!
 //! # Order of effects
 //!
-//! The mark of a one-time password is written before the password, and removed before the next one is set: of two who
-//! use it at once, one finds no mark and is refused.
+//! The one-time marker is written before the password, and deleted before the next password is set. Of two
+//! concurrent uses, one finds no marker and is refused.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -25,15 +25,12 @@ use super::{
     unauthorized,
 };
 
-/// How long a one-time password is good for: a day and a night, in milliseconds.
+/// Lifetime of a one-time password: 24 hours.
 const GOOD_FOR_MS: i64 = 24 * 3_600 * 1_000;
 
-/// A password that is good once.
 #[derive(Clone)]
 pub struct OneTimePassword {
-    /// The password.
     pub password: String,
-    /// When it ends.
     pub expires_at: Timestamp,
 }
 
@@ -85,7 +82,7 @@ impl Auth {
         Ok((user, once))
     }
 
-    /// Whether the password of an account is good once.
+    /// Whether the account has a one-time password.
     async fn is_one_time(&self, user: UserId) -> Result<bool, Refusal> {
         let Some(kept) = self.store().secret(&one_time_key(user)).await.map_err(unavailable)? else {
             return Ok(false);
@@ -94,8 +91,8 @@ impl Auth {
         if self.now().0 < expires_at { Ok(true) } else { Err(unauthorized()) }
     }
 
-    /// What was typed as an account's one-time password, in the form in which that was hashed. `None` if the account
-    /// has a chosen password, which must be typed exactly.
+    /// Normalises the input as a one-time password. `None` if the account has a regular password, which must match
+    /// exactly.
     pub(super) async fn as_one_time(&self, user: UserId, typed: &str) -> Result<Option<String>, Refusal> {
         let Some(password) = read_password(typed) else { return Ok(None) };
         Ok(self.store().secret(&one_time_key(user)).await.map_err(unavailable)?.map(|_| password))
@@ -114,7 +111,7 @@ impl Auth {
         Err(Refusal { field: Some("new_password".to_owned()), ..refusal })
     }
 
-    /// Replaces the password of whoever knows the one so far, one-time or not, and ends their sessions.
+    /// Replaces a regular or one-time password, given the current one, and ends the account's sessions.
     ///
     /// # Errors
     /// `unauthorized` whatever was wrong, `bad_request` for a new password that will not do, `busy`, `unavailable`.
@@ -142,7 +139,7 @@ impl Auth {
         Ok(user)
     }
 
-    /// Keeps a password that its person has chosen.
+    /// Stores a password chosen by the user.
     pub(super) async fn set_password(&self, user: UserId, hash: &str) -> Result<(), Refusal> {
         self.store().delete_secret(&one_time_key(user)).await.map_err(unavailable)?;
         self.store().set_password_hash(user, hash).await.map_err(unavailable)

@@ -1,4 +1,4 @@
-//! Tokens with which a client session is resumed: sealed, not secret.
+//! Tokens for resuming a client session. They are authenticated, but not encrypted.
 //!
 //! A token is the session's number, its user and an HMAC-SHA256 over both under a key that all nodes
 //! share through the store; it outlives a restart of any node, but not a restore, which replaces the key.
@@ -32,7 +32,7 @@ impl fmt::Debug for ResumeTokens {
 }
 
 impl ResumeTokens {
-    /// Takes the cluster's key from the store, making it at the first start.
+    /// Loads the cluster's key from the store, generating it on the first start.
     ///
     /// # Errors
     /// [`StoreError::Read`], [`StoreError::Write`].
@@ -41,7 +41,6 @@ impl ResumeTokens {
         Ok(Self::new(&store.secret_or(KEY, &fresh).await?))
     }
 
-    /// Takes the key.
     #[must_use]
     pub fn new(key: &[u8]) -> Self {
         Self { key: hmac(key) }

@@ -1,7 +1,7 @@
 //! The record of `hubbub keys rotate`.
 //!
-//! Each rotation begins a generation with keys of its own. The earlier ones sign nothing more, and are accepted for as
-//! long as a token of theirs can last. Refresh tokens do not depend on these keys, so nobody is signed out.
+//! Each rotation starts a new generation of keys. Earlier keys stop signing, and are accepted until their tokens
+//! have expired. Refresh tokens do not depend on these keys, so nobody is signed out.
 
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{Store, StoreError};
@@ -25,7 +25,7 @@ impl Kind for Rotations {
 }
 
 impl Rotations {
-    /// Reads the record, without the keys that have ended.
+    /// Reads the record, dropping expired keys.
     pub(super) async fn read(store: &dyn Store, now: Timestamp) -> Result<Self, StoreError> {
         let Some(row) = store.credential(Self::KIND, NAME).await? else { return Ok(Self::default()) };
         let unread =

@@ -108,7 +108,7 @@ impl Auth {
         self.start(user, self.new_session(device)).await.map(|(_, signed)| signed)
     }
 
-    /// The same, with the session's id.
+    /// Like [`Auth::begin`], but also returns the session's id.
     pub(crate) async fn begin_session(
         &self,
         user: &User,

@@ -5,8 +5,7 @@
 //!
 //! # Invariants
 //!
-//! * Of many requests with the right token one makes an owner: [`claim`] is a removal, and only one
-//!   can remove.
+//! * Only one of several concurrent requests creates an owner, because [`claim`] deletes the token atomically.
 //! * Once [`close`] has returned, no node gives out a token again.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -27,7 +26,7 @@ pub async fn token(store: &dyn Store) -> Result<Option<String>, StoreError> {
     if stored == DONE {
         return Ok(None);
     }
-    // An account that was there already can be made the owner, too.
+    // An existing account may have been promoted instead.
     if !store.owners(None, 1).await?.is_empty() {
         close(store).await?;
         return Ok(None);
@@ -35,8 +34,8 @@ pub async fn token(store: &dyn Store) -> Result<Option<String>, StoreError> {
     Ok(Some(URL_SAFE_NO_PAD.encode(stored)))
 }
 
-/// Takes the token away if `offered` is the one; whoever is answered `true` makes the owner, then
-/// calls [`close`], or [`reopen`] when that failed.
+/// Consumes the token if `offered` matches. On `true`, the caller creates the owner and calls [`close`], or
+/// [`reopen`] on failure.
 ///
 /// # Errors
 /// [`StoreError::Read`], [`StoreError::Write`].

@@ -1,6 +1,7 @@
-//! Tickets: signed, expiring values that a browser or a mail carries, so that strangers cause no writes.
+//! Tickets: signed, expiring values carried by a browser or a mail, so that unauthenticated requests cause no
+//! writes.
 //!
-//! Its holder can read a ticket. One that was issued for one purpose is refused for any other.
+//! Tickets are not encrypted. Each is valid only for the purpose that it was issued for.
 
 use std::time::Duration;
 

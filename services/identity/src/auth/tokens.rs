@@ -1,4 +1,4 @@
-//! Tokens for programs: sessions with a name and an end, which nobody refreshes past it.
+//! Tokens for programs: named sessions with a fixed expiry.
 
 use std::time::Duration;
 
@@ -16,12 +16,12 @@ use super::{
     sessions::{Device, NewSession},
 };
 
-/// Tokens that a person may have at once; operators make as many as they like.
+/// Maximum tokens per user; operators can create more.
 const TOKENS_MAX: usize = 100;
-/// Life of a token whose end is not given.
+/// Lifetime of a token without an explicit expiry.
 pub const DEFAULT_LIFE: Duration = Duration::from_secs(90 * 24 * 3_600);
 
-/// How long a token lives that ends at `expires_at`.
+/// The lifetime of a token that expires at `expires_at`.
 ///
 /// # Errors
 /// `bad_request` for one that would be over, or last for longer than [`LASTING_TTL_MAX`].
@@ -37,7 +37,7 @@ pub fn life_until(expires_at: Timestamp, now: Timestamp) -> Result<Duration, Ref
 }
 
 impl Auth {
-    /// Makes a token of `user` that is called `name` and lives for `life`.
+    /// Creates a token for `user` with this `name` and lifetime.
     ///
     /// # Errors
     /// `bad_request` for what is no name, and those of [`Auth::begin`].
@@ -52,7 +52,7 @@ impl Auth {
         self.start(user, made).await
     }
 
-    /// Makes a token for oneself.
+    /// Creates a token for the caller.
     ///
     /// # Errors
     /// `forbidden` for a program, `conflict` for who has very many, and those of [`Auth::make_token`].
@@ -77,7 +77,7 @@ impl Auth {
         self.make_token(&user, &name, life, device).await
     }
 
-    /// Tokens that are good, of one user or of all, by id after `after`, at most `limit`.
+    /// Lists up to `limit` valid tokens with ids after `after`, for one user or for all.
     ///
     /// # Errors
     /// `unavailable`.
@@ -90,7 +90,7 @@ impl Auth {
         self.store().tokens(user, self.now(), after, limit).await.map_err(unavailable)
     }
 
-    /// Revokes a token, of `user` alone if somebody is named.
+    /// Revokes a token. If `user` is given, the token must be theirs.
     ///
     /// # Errors
     /// `not_found` for one that is unknown or over, `unavailable`.

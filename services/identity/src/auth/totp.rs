@@ -42,7 +42,7 @@ impl Totp {
     /// The state after `code`, if that is right and newer than the last one.
     pub(super) fn after(&self, code: &str, now: Timestamp) -> Option<Self> {
         let (key, step) = (BASE32_NOPAD.decode(self.secret.as_bytes()).ok()?, now.0.div_euclid(STEP_MS));
-        // Also without the drift, since the wrong clock may have been set right.
+        // Also try without the drift, since the clock may have been corrected.
         let offsets: Vec<i64> = match self.used {
             Some(_) => [0, self.drift].into_iter().flat_map(|drift| drift - 1..=drift + 1).collect(),
             None => (-DRIFT_STEPS_MAX..=DRIFT_STEPS_MAX).collect(),
@@ -50,7 +50,7 @@ impl Totp {
         let fits =
             |offset: &i64| Some(step + offset) > self.used && constant_time_eq(&code_at(&key, step + offset), code);
         let offset = offsets.into_iter().find(fits)?;
-        // One step is the time that typing takes.
+        // An offset of one step may just be typing delay.
         let drift = if self.used.is_some() {
             self.drift
         } else if offset.abs() > 1 {

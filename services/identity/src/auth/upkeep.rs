@@ -1,4 +1,4 @@
-//! Replaces the signing keys, and removes what has expired.
+//! Rotates the signing keys, and removes expired data.
 
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ impl Auth {
         let now = self.now();
         let rotate = |rotations: &mut Rotations| {
             let [keys, lasting] = KeyRing::names_at(now, rotations.generation);
-            // Twice the life, for nodes whose clocks are off.
+            // Twice the token lifetime, to allow for clock skew.
             let (soon, later) = (millis(2 * ACCESS_TTL_MAX), millis(LASTING_TTL_MAX + ACCESS_TTL_MAX));
             rotations.retired.extend(keys.map(|name| (name, now.plus_ms(soon.cast_signed()))));
             rotations.retired.extend(lasting.map(|name| (name, now.plus_ms(later.cast_signed()))));
@@ -44,7 +44,7 @@ impl Auth {
         Ok(self.parts.keys.reload(now).await.or_unavailable()?.current().kid.clone())
     }
 
-    /// Registers the following of rotations, the writing of what the security log still holds, and the clean-ups.
+    /// Registers the jobs that reload keys, flush the security log and remove expired data.
     pub fn register_jobs(&self, runner: &mut Runner) {
         runner.repeat("reload_keys", self, |auth| async move {
             auth.parts.keys.reload(auth.now()).await?;

@@ -40,7 +40,7 @@ pub fn rp_id(origin: &str) -> String {
     origin.parse::<Url>().ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// The challenge in client data of this type that a page at `origin` has made.
+/// Extracts the challenge from client data, if its type and `origin` match.
 #[must_use]
 pub fn challenge(client_data: &[u8], kind: &str, origin: &str) -> Option<String> {
     let data: serde_json::Value = serde_json::from_slice(client_data).ok()?;
@@ -72,7 +72,7 @@ pub fn credential(attestation: &[u8], origin: &str) -> Option<(Vec<u8>, PublicKe
     let object = cbor(attestation)?;
     let data = field(&object, "authData")?.as_bytes()?;
     let count = counter(data, origin).filter(|_| data[32] & HAS_CREDENTIAL != 0)?;
-    // The authenticator's model comes first.
+    // Skip the authenticator's AAGUID.
     let (length, rest) = data.get(37 + 16..)?.split_first_chunk()?;
     let (id, key) =
         rest.split_at_checked(usize::from(u16::from_be_bytes(*length))).filter(|(id, _)| id.len() < 1_024)?;

@@ -1,4 +1,4 @@
-//! Confirmed addresses. One counts only while it is still the account's.
+//! Address confirmation. A confirmation lapses when the account's address changes.
 
 use std::time::Duration;
 
@@ -61,8 +61,8 @@ impl Mailer {
         .await
     }
 
-    /// [`Self::send_confirmation`] as part of another request, which only a failure of the store may fail: there may
-    /// be no mail server or address, and a link that a limit has held back can be asked for again.
+    /// Best-effort [`Self::send_confirmation`] within another request. Only store failures are returned: there may
+    /// be no mail server or address, and a rate-limited link can be requested again.
     pub async fn offer_confirmation(&self, user: UserId, language: Language) -> Result<(), Refusal> {
         match self.send_confirmation(user, language).await {
             Err(refusal) if refusal.code == ErrorCode::Unavailable => {
@@ -126,7 +126,7 @@ impl Mailer {
     pub async fn stop_digests(&self, ticket: &str) -> Result<(), Refusal> {
         match self.change(self.auth.redeem(STOP, ticket).ok_or_else(link_is_over)?, Some(false), None).await {
             Err(refusal) if refusal.retryable => Err(refusal),
-            // An account that is gone, or has no confirmed address, gets none either.
+            // A deleted account, or one without a confirmed address, gets no digests anyway.
             _ => Ok(()),
         }
     }

@@ -30,7 +30,7 @@ use super::{
 };
 
 const QUOTES_MAX: usize = 20;
-/// Quotes from all conversations, and from each.
+/// Limits on quotes, overall and per conversation.
 const CONVERSATIONS_MAX: usize = 10;
 const OF_CONVERSATION_MAX: usize = 3;
 const STOP_LIFE: Duration = Duration::from_secs(5 * 365 * 24 * 3_600);
@@ -42,7 +42,7 @@ impl Mailer {
     /// Adds a job for each member who has been absent for long enough, and has missed something.
     pub async fn find_digests(self: Arc<Self>) -> Result<Option<Duration>, JobError> {
         let long_ago = self.hub.now().plus_ms(-millis(self.digest_after).cast_signed());
-        // Those who do not fit stay due.
+        // Members who do not fit in the queue remain due.
         while self.has_space::<Digest>(PAGE).await? {
             let due = self.hub.store().due_digests(long_ago, PAGE).await?;
             for address in &due {
@@ -60,7 +60,7 @@ impl Mailer {
         let seen = self.auth.sessions(user).await?.iter().filter(|one| !one.token).map(|one| one.used_at).max();
         if let Some(seen) = seen.filter(|seen| *seen > long_ago) {
             self.change_mailed(user, |mailed| mailed.since = mailed.since.max(seen)).await?;
-            // Not looked at again before they can have been absent for long enough.
+            // Skip the member until they could have been absent for long enough.
             return store.set_digested(user, seen, None).await.or_unavailable();
         }
         self.begin_mailed(user, address.digested_at).await?;
@@ -83,7 +83,7 @@ impl Mailer {
                 return Ok(Ok(()));
             };
             let sent = smtp.send(&to, &letter).await;
-            // An address that does not exist is not offered the same messages every day.
+            // Also record a rejected recipient, or the same digest would be retried every day.
             if matches!(sent, Ok(()) | Err(NotSent { cause: Cause::Recipient, .. })) {
                 self.change_mailed(digest.user, |mailed| mailed.add(quoted.iter().copied())).await?;
             }
@@ -121,7 +121,7 @@ impl Mailer {
         Ok((to.address, Letter { quotes, ..letter }, quoted))
     }
 
-    /// What the user has neither read nor been mailed until the end of `time`, and can still read.
+    /// Messages up to the end of `time` that the user can access, and has neither read nor been mailed.
     async fn missed(
         &self,
         user: UserId,

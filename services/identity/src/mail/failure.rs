@@ -1,4 +1,4 @@
-//! Why the server has not taken a mail, and what the operator can do about it. Pure.
+//! Classifies SMTP failures, with a remedy for the operator. Pure.
 
 use hubbub_jobs::JobError;
 use lettre::transport::smtp::Error;
@@ -6,20 +6,20 @@ use lettre::transport::smtp::Error;
 /// Characters that are kept of a server's reply.
 const REPLY_CHARS_MAX: usize = 240;
 
-/// What is in the way of a mail.
+/// Why a mail was not accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cause {
     /// The server wants an encrypted connection.
     NeedsTls,
     /// It does not accept the node's user and password.
     SignIn,
-    /// It takes no more mail from the node for the time being.
+    /// The sending quota is exhausted.
     Quota,
-    /// It will never take mail for this address.
+    /// The recipient is rejected permanently.
     Recipient,
-    /// It refuses the mail for good, for another reason.
+    /// Any other permanent rejection.
     Refused,
-    /// Anything else, which may pass.
+    /// Anything else, possibly transient.
     Other,
 }
 
@@ -31,7 +31,7 @@ pub(super) struct NotSent {
     pub(super) message: String,
 }
 
-/// Servers agree on neither the codes nor the words, and several give a quota a code that means "never".
+/// Heuristic: servers differ in codes and wording, and several report a quota with a permanent error code.
 fn cause_of(code: u16, reply: &str) -> Cause {
     let reply = reply.to_lowercase();
     let says = |words: &[&str]| words.iter().any(|word| reply.contains(word));

@@ -1,4 +1,4 @@
-//! One mail's content, as plain text and as HTML. Pure. Everything in it is text, whoever wrote it.
+//! Renders a mail as plain text and as HTML, escaping all content. Pure.
 
 /// A message that a digest quotes.
 #[derive(Debug, Clone)]
@@ -18,7 +18,7 @@ pub(super) struct Letter {
     /// The label and the address of its button.
     pub(super) action: (String, String),
     pub(super) footer: String,
-    /// The label and the address of the link that stops such mails, and the address for a mail program's own button.
+    /// The label and URL of the unsubscribe link, and the URL for one-click unsubscribe.
     pub(super) stop: Option<[String; 3]>,
 }
 

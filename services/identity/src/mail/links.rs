@@ -1,4 +1,4 @@
-//! Mails with a link that lets somebody in: a new password, an invite, an imported person's history.
+//! Mails with an access link: password resets, invites, and claims of an imported person's history.
 
 use std::{sync::Arc, time::Duration};
 
@@ -30,16 +30,16 @@ const RESET: &str = "reset";
 const RESET_LIFE: Duration = Duration::from_secs(3_600);
 const CLAIM: &str = "claim";
 const CLAIM_LIFE: Duration = Duration::from_secs(24 * 3_600);
-/// Accounts and imported people with one address that are looked at.
+/// Maximum accounts or imported people considered per address.
 const SHARING_MAX: usize = 50;
 
 impl Mailer {
-    /// The ways without mail.
+    /// The alternatives that are suggested when mail is off.
     pub const RESET_BY_LINK: &str = "ask the operator for a link, which `hubbub user reset-password` makes";
     pub const CLAIM_BY_LINK: &str = "the community's owner can hand out personal links";
 
-    /// What a link to reset a password rests on: it ends when the password or the address changes. An account that
-    /// signs in only through a provider gets none, which would outlast its access there.
+    /// The state that a reset link is bound to, so that changing the password or address invalidates it.
+    /// Provider-only accounts get no link, since a password would outlive their access at the provider.
     async fn reset_state(&self, user: &User) -> Result<Option<(MailAddress, String)>, Refusal> {
         let (address, hash) =
             (self.confirmed(user).await?, self.hub.store().password_hash(user.id).await.or_unavailable()?);
@@ -50,7 +50,7 @@ impl Mailer {
         Ok(address.zip(hash).map(with_state))
     }
 
-    /// Stores a request for links. Whether the address is known makes no difference to it.
+    /// Enqueues a request for links, without revealing whether the address is known.
     pub async fn request_links(&self, request: &LinkRequest) -> Result<(), Refusal> {
         self.enqueue(None, request).await
     }
@@ -154,7 +154,7 @@ impl Mailer {
         self.has_space::<ClaimLink>(count).await?.then_some(()).ok_or(busy.after_ms(5_000))
     }
 
-    /// Mails personal links to the addresses in the export. One whose address is unfit is left out.
+    /// Mails personal links to the addresses in the export, skipping invalid ones.
     pub async fn mail_claim_links(
         &self,
         links: &mut Vec<rest::ClaimLink>,
@@ -194,7 +194,7 @@ impl Mailer {
         Ok((to, language.claim(site, &person.display, &community.name, format!("{origin}{path}"))))
     }
 
-    /// Turns such a link into the path of a personal one.
+    /// Exchanges a mailed claim ticket for the path of a personal link.
     pub async fn open_claim(&self, ticket: &str) -> Result<String, Refusal> {
         let person = self.account(self.auth.redeem(CLAIM, ticket).ok_or_else(link_is_over)?).await?;
         let community = self.claimable_in(&person).await?.ok_or_else(link_is_over)?;

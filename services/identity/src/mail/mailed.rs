@@ -1,5 +1,5 @@
-//! Which messages a member has been mailed. A time alone cannot say that: a mention reaches the inbox a while after
-//! it was written, and a digest may never be accepted.
+//! Tracks which messages a member has been mailed. A timestamp is not enough: mentions reach the inbox with a
+//! delay, and a digest may fail.
 
 use hubbub_protocol::{
     ids::{RoomId, Seq},
@@ -12,13 +12,13 @@ use crate::credentials::Kind;
 /// More than a digest chooses from. Beyond it the oldest are forgotten, and `since` moves past them.
 const QUOTED_MAX: usize = 200;
 
-/// A message, with the time at which it came to concern the member.
+/// A message, with the time at which it became relevant to the member.
 pub(super) type Quoted = (Timestamp, RoomId, Seq);
 
 /// One member's record, named by their id.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Mailed {
-    /// Earlier messages are in no further digest.
+    /// Earlier messages are excluded from future digests.
     pub(super) since: Timestamp,
     /// The messages in digests that the server has accepted.
     quoted: Vec<Quoted>,

@@ -1,5 +1,5 @@
-//! Holds bulk mail back while the server's quota is used up. Otherwise thousands of waiting mails would each be offered
-//! in vain, and would take what the quota frees from mails that somebody waits for.
+//! Pauses bulk mail while the server's quota is exhausted. Otherwise thousands of queued mails would each fail, and
+//! compete for the quota with mails that a user is waiting for.
 
 use std::time::Duration;
 
@@ -7,10 +7,10 @@ use hubbub_jobs::Backoff;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// A limit for each second costs a second, and a daily one an attempt every five minutes.
+/// Backoff from one second, for per-second quotas, to five minutes, for daily ones.
 const PAUSES: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_mins(5) };
 
-/// The refusals since the server last took a mail, and when the pause after them ends.
+/// The number of consecutive refusals, and the end of the current pause.
 #[derive(Debug, Default)]
 pub(super) struct Pace(Mutex<Option<(u32, Instant)>>);
 

@@ -1,4 +1,4 @@
-//! The jobs of mail. Each kind has a queue of its own, so that bulk mail delays none that somebody waits for.
+//! Mail job payloads. Each kind has its own queue, so that bulk mail never delays requested mail.
 
 use std::{ops::Range, time::Duration};
 
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::texts::Language;
 
-/// For how long a mail is tried.
+/// How long a mail is retried.
 const TRIED_FOR: Duration = Duration::from_hours(3 * 24);
 
 /// A mail that somebody waits for.
@@ -25,25 +25,19 @@ impl Payload for Requested {
     const QUEUE: Queue = Queue::new("mail", 2).giving_up_after(TRIED_FOR);
 }
 
-/// A stranger's request for links. The address is looked up by the job, so that neither the time nor the status of
-/// the response says who has it.
+/// An unauthenticated request for links. The job looks up the address, so that the response's timing and status do
+/// not reveal whether it is known.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LinkRequest {
     /// For a new password.
     Reset {
-        /// The address.
         email: String,
         /// The language, unless it is the account's.
         language: Option<Language>,
     },
     /// For an imported person's history.
-    Claim {
-        /// The address.
-        email: String,
-        /// The language.
-        language: Language,
-    },
+    Claim { email: String, language: Language },
 }
 
 impl Payload for LinkRequest {
@@ -62,7 +56,7 @@ impl Payload for ClaimLink {
     const QUEUE: Queue = Queue::new("claim_mail", 1).giving_up_after(TRIED_FOR);
 }
 
-/// What a member has missed within a time, and before it if that was never mailed.
+/// A digest of the messages missed in a period, plus earlier ones that were never mailed.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Digest {
     pub(super) user: UserId,

@@ -1,4 +1,4 @@
-//! The SMTP server, and the form in which it gets a mail.
+//! The SMTP client and message encoding.
 
 use std::{net::IpAddr, time::Duration};
 
@@ -27,7 +27,7 @@ use super::{
 };
 use crate::auth::webauthn::rp_id;
 
-/// The time for one mail, with connecting.
+/// Timeout for one mail, including the connection.
 const SENT_WITHIN: Duration = Duration::from_secs(30);
 
 type Transport = AsyncSmtpTransport<Tokio1Executor>;
@@ -72,7 +72,7 @@ impl Smtp {
     /// The configured server, if there is one.
     ///
     /// # Errors
-    /// What the settings lack.
+    /// The settings are incomplete.
     pub fn of(config: &MailConfig) -> Result<Option<Self>, String> {
         let Ok(url) = config.settings.url.parse::<Url>() else { return Ok(None) };
         let origin = config.link_url.clone();
@@ -91,7 +91,7 @@ impl Smtp {
         }
         let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
         let is_tls_optional = is_local && url.scheme() == "smtp" && url.query().is_none();
-        // Where plain text will do, any certificate will; that of a local server seldom names `localhost`.
+        // If plaintext is acceptable, so is any certificate; a local server's seldom names `localhost`.
         let tls = tls.dangerous_accept_invalid_certs(is_tls_optional);
         let tls =
             || tls.build_rustls().map_err(|error| format!("TLS to the mail server cannot be set up: {error}"));

@@ -7,11 +7,9 @@ use super::letter::Letter;
 /// A language that mails are written in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Language {
-    /// English.
     #[default]
     #[serde(rename = "en")]
     English,
-    /// German.
     #[serde(rename = "de")]
     German,
 }
@@ -28,7 +26,6 @@ impl Language {
         tags.split(',').find_map(known).unwrap_or_default()
     }
 
-    /// Its tag.
     pub(super) fn tag(self) -> &'static str {
         self.pick("en", "de")
     }

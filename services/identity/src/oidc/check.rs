@@ -1,4 +1,4 @@
-//! Asks a provider what a sign-in would, and says what is wrong there: `hubbub config check`.
+//! Diagnoses a provider by making the requests of a sign-in, for `hubbub config check`.
 
 use hubbub_actors::secrets;
 use hubbub_base::config::OidcConfig;
@@ -14,7 +14,7 @@ use super::{
     tokens::text,
 };
 
-/// The difference between the clocks that is worth a word.
+/// Clock skew above this is reported.
 const SKEW_MS_MAX: u64 = 60_000;
 
 /// Checks the provider `name`, and returns what its operator should know. With `is_offline`, it is not contacted.

@@ -10,7 +10,7 @@ use super::{provider::Provider, tokens::text};
 const CODE_CHARS_MAX: usize = 64;
 const DESCRIPTION_CHARS_MAX: usize = 400;
 
-/// A provider's reason, cut down to what is safe in a log: anybody can put one into a callback's address.
+/// A provider's error, sanitised for logging: anyone can put one in a callback URL.
 #[derive(Debug)]
 pub struct ProviderError {
     pub(super) code: String,
@@ -48,8 +48,8 @@ impl fmt::Display for ProviderError {
 }
 
 impl Provider {
-    /// Logs the provider's reason, and returns the refusal for people. Its field is `provider` if only the operator
-    /// can help.
+    /// Logs the provider's error, and returns the user-facing refusal. Its field is `provider` if only the operator
+    /// can fix it.
     pub(super) fn refusal(&self, error: &ProviderError) -> Refusal {
         let (name, label, code) = (&self.settings.name, &self.settings.label, &error.code);
         tracing::warn!("sign-in through {name}: the provider refuses with {error}");

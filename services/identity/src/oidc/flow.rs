@@ -21,15 +21,15 @@ use super::{
 };
 use crate::{auth::sessions::Device, mail::Language};
 
-/// How long somebody may take at the provider.
+/// Time limit for signing in at the provider.
 pub const FLOW_LIFE: Duration = Duration::from_secs(900);
 /// How far the times of an ID token may be off. Its nonce shows that it is fresh.
 const LEEWAY_MS: i64 = 360_000;
 
-/// What a browser wants of a sign-in.
+/// The browser's parameters for a sign-in.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Purpose {
-    /// The path to go on to.
+    /// The path to redirect to afterwards.
     pub next: String,
     /// An invite for a new account.
     pub invite: Option<String>,
@@ -53,7 +53,7 @@ impl Flow {
     }
 }
 
-/// What a provider sends back with the browser.
+/// The parameters of the provider's redirect.
 #[derive(Clone, Copy)]
 #[expect(missing_debug_implementations, reason = "the code is a secret")]
 pub struct Callback<'a> {
@@ -65,7 +65,6 @@ pub struct Callback<'a> {
     pub language: Language,
 }
 
-/// Where a provider sends people back to.
 #[must_use]
 pub fn redirect_uri(origin: &str, name: &str) -> String {
     format!("{origin}/v1/auth/oidc/{name}/callback")
@@ -76,7 +75,7 @@ fn refused(message: &str) -> Refusal {
 }
 
 impl Provider {
-    /// Offers a code to the token endpoint.
+    /// Exchanges an authorization code at the token endpoint.
     pub(super) async fn exchange(
         &self,
         endpoints: &Value,
@@ -125,7 +124,7 @@ impl Provider {
             .filter(|url| url.scheme().starts_with("http"))
     }
 
-    /// Logs what the operator has to mend, and returns the refusal for people.
+    /// Logs the problem for the operator, and returns the user-facing refusal.
     fn fault(&self, why: &str) -> Refusal {
         tracing::warn!("sign-in through {}: {why}", self.settings.name);
         self.away()
@@ -176,7 +175,7 @@ impl Oidc {
         Ok((url.into(), flow.state, ticket))
     }
 
-    /// Who a code stands for, and whether the userinfo endpoint has failed in a way that may pass.
+    /// Resolves a code to its subject. Also returns whether the userinfo endpoint failed transiently.
     async fn subject_of(
         &self,
         provider: &Arc<Provider>,
@@ -219,7 +218,7 @@ impl Oidc {
         if verified.exp.is_none_or(|end| known.local(end.ms()).plus_ms(LEEWAY_MS) <= now) {
             return Err(invalid("has expired: check both clocks"));
         }
-        // The ID token decides; the rest only adds to it.
+        // The ID token is authoritative; other sources only add claims.
         let (mut claims, mut is_unread, mut is_away) = (serde_json::Map::new(), false, false);
         if !info_url.is_empty() && !access_token.is_empty() {
             let info = provider.read(info_url, access_token).await;
@@ -241,7 +240,7 @@ impl Oidc {
         if provider.settings.preset == "keycloak"
             && let Some(access) = Token::read(access_token).map(|access| access.all_claims())
         {
-            // Keycloak puts roles only there, unless it is told otherwise.
+            // By default, Keycloak puts roles only in the access token.
             for name in ["realm_access", "resource_access"] {
                 claims.entry(name).or_insert_with(|| access[name].clone());
             }
@@ -276,7 +275,7 @@ impl Oidc {
             }
             return self.link(&subject, user).await.map(|()| (user, Outcome::Linked, next));
         }
-        // An account's name is for ever, so a first sign-in waits for the provider to tell it.
+        // Account names are permanent, so do not create an account until the provider can supply one.
         if is_info_away && profile::is_nameless(&subject.profile) && self.identity_of(&subject).await?.is_none() {
             return Err(provider.away());
         }

@@ -1,4 +1,4 @@
-//! Which account a provider's subject has: finding it, making it, linking and unlinking it.
+//! Maps a provider's subjects to accounts: lookup, creation, linking and unlinking.
 
 use std::{sync::Arc, time::Duration};
 
@@ -27,7 +27,7 @@ use crate::{
 
 const PICTURE_BYTES_MAX: usize = 4 << 20;
 const IDENTITIES_MAX: usize = 20;
-/// How long one node may take to make an account while others wait.
+/// Lifetime of the lock that a node holds while it creates an account.
 const MAKING_LIFE: Duration = Duration::from_secs(10);
 
 /// A link from a subject to an account.
@@ -48,7 +48,7 @@ impl Kind for Identity {
     const KIND: &'static str = "identity";
 }
 
-/// Leads from Entra's `oid` to an identity, which is named by the subject under which it was first seen.
+/// Maps Entra's `oid` to an identity, which is keyed by the first subject seen.
 #[derive(Debug, Serialize, Deserialize)]
 struct Alias {
     identity: String,
@@ -74,7 +74,7 @@ impl Subject {
 }
 
 impl Oidc {
-    /// The identity of a subject. One under a former address of the provider is moved to the present one.
+    /// Finds a subject's identity, migrating it from a former issuer URL if necessary.
     async fn identity(
         &self,
         provider: &Provider,
@@ -204,7 +204,7 @@ impl Oidc {
         }
         auth.log().record(auth.log().event("account.created", Some(user.id), &subject.issuer)).await;
         let (this, picture) = (self.clone(), subject.profile.picture.clone().unwrap_or_default());
-        // A slow picture follows the sign-in.
+        // A slow picture download finishes after the sign-in.
         drop(
             tokio::time::timeout(
                 Duration::from_secs(2),
@@ -229,8 +229,8 @@ impl Oidc {
         Some(())
     }
 
-    /// Adds to an account what the provider has not told before: a display name, and once an address. A verified
-    /// address counts as confirmed, and any other is sent a link.
+    /// Fills in a missing display name and, once only, an email address. A verified address counts as confirmed;
+    /// any other gets a confirmation link.
     pub(super) async fn complete_profile(
         &self,
         subject: &Subject,
@@ -251,7 +251,7 @@ impl Oidc {
             return Ok(());
         };
         let mut user = user.clone();
-        // With a password, the address would be a way in that outlasts the link to the provider.
+        // If the account has a password, the address would allow a reset even after the provider is unlinked.
         if user.email.is_none() && !auth.has_password(user.id).await? {
             user = update(rest::UpdateMe { email: Some(address.to_owned()), ..rest::UpdateMe::default() }).await?;
         }
@@ -267,7 +267,7 @@ impl Oidc {
         Ok(())
     }
 
-    /// Lets a subject sign in to `user` from now on, also if it has led to another account so far.
+    /// Links a subject to `user`, even if it was linked to another account.
     pub(super) async fn link(&self, subject: &Subject, user: UserId) -> Result<(), Refusal> {
         let known = self.identity_of(subject).await?;
         let owner = known.as_ref().and_then(|known| known.row.user);
@@ -278,7 +278,8 @@ impl Oidc {
             return Err(Refusal::new(ErrorCode::Conflict, "you have linked too many accounts: unlink one first"));
         }
         if let Some(owner) = owner {
-            // The provider alone must not take a way in from an account that asks for more.
+            // A sign-in at the provider alone must not detach an identity from an account that requires a second
+            // factor.
             let is_free = self.0.auth.enabled(owner).await.is_ok() && !self.0.auth.has_second_factor(owner).await?;
             if !is_free {
                 return Err(Refusal::new(

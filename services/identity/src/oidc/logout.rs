@@ -1,4 +1,4 @@
-//! A provider's notices that somebody has signed out there.
+//! Handles logout notifications from providers.
 
 use std::time::Duration;
 
@@ -14,9 +14,8 @@ use super::{
     tokens::{Token, text},
 };
 
-/// A provider's notice that somebody has signed out.
 struct Logout<'a> {
-    /// The same for every repeat of the notice.
+    /// Identifies redeliveries of the notification.
     id: &'a str,
     issuer: &'a str,
     subject: Option<&'a str>,
@@ -36,7 +35,7 @@ pub struct SvixHeaders<'a> {
 }
 
 impl Oidc {
-    /// Carries out a notice, once.
+    /// Applies a logout notification, ignoring duplicates.
     async fn signed_out(&self, provider: &Provider, logout: Logout<'_>) -> Result<(), Refusal> {
         let Logout { id, issuer, subject, sid } = logout;
         let once = format!("logout {issuer} {id}");
@@ -53,7 +52,7 @@ impl Oidc {
             } else if let Some(user) = user {
                 self.end_sessions_of(user, issuer).await?;
             }
-            // What names no session may belong to this one.
+            // Sign-ins and tokens without a session id may belong to this session.
             if let Some(subject) = subject {
                 self.end_session(&name_of(issuer, subject, None), true, sid.is_none()).await?;
             }

@@ -1,4 +1,4 @@
-//! Names from claims. People choose them at the provider, so they may be unfit, taken, or meant to deceive. Pure.
+//! Derives names from claims, which are user-controlled and may be invalid, taken or deceptive. Pure.
 
 use hubbub_protocol::names;
 use icu_normalizer::DecomposingNormalizerBorrowed;
@@ -28,7 +28,7 @@ pub(super) struct Profile {
     pub(super) email: Option<String>,
     #[serde(deserialize_with = "optional_text")]
     pub(super) picture: Option<String>,
-    /// Some providers send it as a text.
+    /// Some providers send it as a string.
     email_verified: Value,
     /// Entra's optional claim that the tenant owns the address's domain.
     xms_edov: Value,
@@ -40,7 +40,7 @@ impl Profile {
     }
 }
 
-/// The name of an account whose provider gives no fit one; a number is added.
+/// The fallback account name; a number is appended.
 pub(super) const NAMELESS: &str = "member";
 
 /// A name for an account that leaves space for a number.
@@ -64,7 +64,7 @@ pub(super) fn is_nameless(profile: &Profile) -> bool {
     account_name(profile) == NAMELESS && display_name(profile).is_none()
 }
 
-/// A display name, unless there is none that shows what it is.
+/// The display name from the claims, if there is a valid one.
 pub(super) fn display_name(profile: &Profile) -> Option<String> {
     let parts =
         [&profile.given_name, &profile.family_name].map(|part| part.as_deref().unwrap_or_default()).join(" ");
@@ -87,11 +87,11 @@ pub(super) fn email(profile: &Profile) -> Option<(&str, bool)> {
     profile.email.as_deref().filter(|email| check_email(email).is_ok()).map(|email| (email, is_verified))
 }
 
-/// What a provider has said of somebody's groups or roles.
+/// The state of a subject's groups or roles claim.
 #[derive(Debug, Clone)]
 pub(super) enum Groups {
     Listed(Vec<String>),
-    /// Its complete answer lacks the claim.
+    /// The provider's complete response lacks the claim.
     Absent,
     /// The claim may be in the userinfo, which could not be read.
     Unread,

@@ -1,4 +1,5 @@
-//! One provider's endpoints, keys and clock. They are fetched when first needed, and kept while the provider is away.
+//! One provider's endpoints, keys and clock offset. They are fetched on first use, and stay cached during an
+//! outage.
 
 use std::{
     ops::RangeInclusive,
@@ -31,12 +32,12 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// After this time the keys are fetched again, in the background.
 const FRESH_MS: u64 = 600_000;
-/// Fetches, which anyone can cause with an unknown key id: three at once, then one every ten seconds.
+/// Rate limit for fetches, which any unknown key id triggers: a burst of three, then one every ten seconds.
 const FETCHES: Limit = Limit { burst: 3, every_ms: 10_000 };
-/// The differences between the two clocks that are corrected. A smaller one is the delay of the response.
+/// The range of clock skew that is corrected. Anything smaller is response latency.
 const SKEW_MS: RangeInclusive<u64> = 5_000..=900_000;
 
-/// What a provider has said of itself.
+/// A provider's cached metadata.
 #[derive(Debug)]
 pub(super) struct Known {
     /// Its discovery document, or why there is none.
@@ -48,7 +49,7 @@ pub(super) struct Known {
 }
 
 impl Known {
-    /// One of the provider's times by our clock.
+    /// Converts a provider timestamp to the local clock.
     pub(super) fn local(&self, ms: i64) -> Timestamp {
         Timestamp(if SKEW_MS.contains(&self.ahead_ms.unsigned_abs()) { ms - self.ahead_ms } else { ms })
     }
@@ -171,7 +172,7 @@ impl Provider {
         Ok(Known { endpoints, keys, ahead_ms, fetched: now })
     }
 
-    /// Fetches unless what is known suffices by now, or the limit is reached.
+    /// Fetches the metadata, unless the cache is now sufficient or the rate limit is reached.
     async fn refresh(&self, now: Timestamp, suffices: impl Fn(&Known) -> bool) {
         let mut bucket = self.fetching.lock().await;
         let (empty_at, decision) = FETCHES.take(*bucket, now);
@@ -184,7 +185,7 @@ impl Provider {
         }
     }
 
-    /// What is known of the provider. If that does not suffice, it is asked first.
+    /// The provider's metadata, refreshed first if it is insufficient.
     pub(super) async fn known(
         self: &Arc<Self>,
         now: Timestamp,
@@ -199,12 +200,12 @@ impl Provider {
             }
             return Ok(known);
         }
-        // After a timeout, what was known before is used.
+        // On timeout, fall back to the cache.
         let _ = tokio::time::timeout(2 * TIMEOUT, self.refresh(now, suffices)).await;
         self.known.read().clone().ok_or_else(|| self.away())
     }
 
-    /// The refusal for people; the reason is in the node's log.
+    /// The user-facing refusal; the reason is in the node's log.
     pub(super) fn away(&self) -> Refusal {
         let message = format!(
             "{} cannot be reached just now: try again, or ask the operator to run `hubbub config check`",
@@ -213,7 +214,7 @@ impl Provider {
         Refusal::new(ErrorCode::Unavailable, message).after_ms(u64::from(FETCHES.every_ms))
     }
 
-    /// The issuer of a token and what is known of the provider, if the provider has signed it.
+    /// Verifies a token's signature, and returns its issuer and the provider's metadata.
     pub(super) async fn verify(
         self: &Arc<Self>,
         jwt: &Token<'_>,

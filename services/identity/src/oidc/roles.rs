@@ -1,5 +1,5 @@
-//! Gives and takes roles as a provider's claim says. A role is taken only if the provider has said which groups
-//! somebody has.
+//! Grants and revokes roles according to a provider's claim. Nothing is revoked while the user's groups are
+//! unknown.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ use serde_json::json;
 use super::{Oidc, Subject, profile::Groups};
 use crate::credentials::Kind;
 
-/// Records that a provider has sent its roles claim to somebody under the present settings. Many providers leave an
-/// empty list out, and only this tells that from a wrong name or a missing scope.
+/// Records that a provider has sent its roles claim at least once under the current settings. Many providers omit
+/// an empty list, which otherwise looks like a wrong claim name or a missing scope.
 #[derive(Serialize, Deserialize)]
 struct ClaimSeen;
 
@@ -49,7 +49,7 @@ impl Oidc {
         Ok(None)
     }
 
-    /// Gives and takes the roles that the provider's rules name. A rule that cannot be applied is logged.
+    /// Grants and revokes the roles in the provider's rules. A rule that cannot be applied is logged.
     pub(super) async fn sync_roles(&self, subject: &Subject, user: UserId) -> Result<(), Refusal> {
         let (settings, log) = (&subject.provider.settings, self.0.auth.log());
         let rules: Vec<_> = settings.given.roles.0.iter().filter_map(|rule| role_rule(rule)).collect();

@@ -1,4 +1,4 @@
-//! The sessions that rest on a provider's: those of browsers, and one for its access tokens. They end together.
+//! Local sessions tied to a provider's session: one per browser, and one for its access tokens. They end together.
 
 use std::{sync::Arc, time::Duration};
 
@@ -26,21 +26,21 @@ use crate::{
     mail::Language,
 };
 
-/// How long an access token is accepted after its end.
+/// How long an access token is accepted after it expires.
 const EXPIRED_LEEWAY_MS: i64 = 30_000;
-/// How far ahead its beginning may be, and how old a logout may be.
+/// How far in the future a token's start may be, and how old a logout may be.
 pub(super) const CLOCK_LEEWAY_MS: i64 = 360_000;
-/// The life of the session for access tokens. A later token begins the next.
+/// Lifetime of the session for access tokens. A later token starts a new one.
 const TOKENS_LIFE: Duration = Duration::from_secs(7 * 24 * 3_600);
 /// How long a link to the provider's session is kept after its last sign-in.
 const KEPT: Duration = Duration::from_secs(400 * 24 * 3_600);
-/// Browsers that can rest on one session at a provider. The oldest is signed out, since no logout could reach it.
+/// Maximum browsers per provider session. Beyond that the oldest is signed out, since a logout would miss it.
 const BROWSERS_MAX: usize = 200;
 const TOKENS_PAGE: usize = 100;
 const CODE_LIFE: Duration = Duration::from_secs(600);
 const NEEDS_CODE: &str = "second factor";
 
-/// A session at a provider, or all of a subject's that have no id.
+/// A session at a provider. A subject's sessions without an id share one record.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct ProviderSession {
     issuer: String,
@@ -174,7 +174,7 @@ impl Oidc {
         let subject = Subject::new(provider, issuer, id, jwt.claims.sid.clone(), &jwt.all_claims());
         let subject = subject.incomplete(Groups::NotInToken);
         let name = subject.session_name();
-        // A session that was begun after an earlier one ended takes no tokens from before that end.
+        // A new session rejects tokens issued before the previous session ended.
         if let Some((caller, since)) = self.0.callers.get(&name)
             && issued >= since
             && self.0.auth.is_signed_in(caller.user, caller.device).await?
@@ -230,13 +230,13 @@ impl Oidc {
         if device == fresh.id {
             auth.log().record(auth.log().event("sign_in.provider_token", Some(user.id), &subject.issuer)).await;
         } else {
-            // Another request was first.
+            // Another request won the race.
             auth.end(fresh.id).await?;
         }
         Ok((Caller { user: user.id, device }, since))
     }
 
-    /// Ends the sessions that rest on one of the provider's. `is_all` also refuses the subject's other tokens.
+    /// Ends the sessions tied to a provider session. `is_all` also rejects the subject's other tokens.
     pub(super) async fn end_session(&self, name: &str, with_browsers: bool, is_all: bool) -> Result<(), Refusal> {
         let now = Some(self.0.hub.now());
         let mark = |session: &mut ProviderSession| {
@@ -292,7 +292,7 @@ impl Oidc {
         Ok(())
     }
 
-    /// Ends the programs' tokens that the node has signed until `time`. Providers' tokens rest on other keys, and stay.
+    /// Revokes the program tokens signed here up to `time`. Providers' tokens use other keys, and stay valid.
     pub async fn end_own_tokens(&self, time: Timestamp) -> Result<(), Refusal> {
         let mut after = None;
         loop {

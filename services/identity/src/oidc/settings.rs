@@ -4,15 +4,14 @@ use clap::ValueEnum;
 use hubbub_base::config::{OidcConfig, providers::ProviderSettings, values::Registration};
 use serde_json::Value;
 
-/// The tenants of Microsoft that stand for many.
+/// Microsoft's multi-tenant aliases.
 const SHARED_TENANTS: [&str; 3] = ["/common/", "/organizations/", "/consumers/"];
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Settings {
     pub(super) name: String,
     pub(super) preset: String,
-    /// Without a slash at its end.
+    /// Without a trailing slash.
     pub(super) issuer: String,
     pub(super) label: String,
     pub(super) scopes: String,

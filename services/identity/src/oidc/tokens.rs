@@ -14,7 +14,7 @@ pub(super) fn text<'a>(object: &'a Value, name: &str) -> &'a str {
     object[name].as_str().unwrap_or_default()
 }
 
-/// Reads a claim that counts as absent if it is empty or no text.
+/// Reads a claim, treating an empty or non-string value as absent.
 pub(super) fn optional_text<'de, D: Deserializer<'de>>(claim: D) -> Result<Option<String>, D::Error> {
     Ok(Value::deserialize(claim)?.as_str().filter(|text| !text.is_empty()).map(str::to_owned))
 }

@@ -9,7 +9,7 @@ impl SecurityLog {
     /// Reads the whole log. It must also contain `head`, which was noted earlier, and what this node wrote last.
     ///
     /// # Errors
-    /// Those of the store.
+    /// The store fails.
     pub async fn verify(&self, head: Option<String>) -> Result<SecurityLogCheck, StoreError> {
         let mut check = SecurityLogCheck { entries: 0, head: None, fault: None, notices: Vec::new() };
         let (mut after, mut unexplained_start) = (0, None);

@@ -1,6 +1,6 @@
-//! Takes a slash command to its bot, and the bot's answer back.
+//! Sends a slash command to its bot, and relays the response.
 //!
-//! Nothing is stored: the address for answers carries who asked where, signed, and so works on any node.
+//! Nothing is stored: the signed response URL carries the user and the room, so it works on any node.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ use uuid::Uuid;
 
 use super::{Webhooks, is_allowed, mentions, posted::Posted, signing};
 
-/// How long a bot may answer: 15 minutes.
+/// Lifetime of a response URL: 15 minutes.
 const ANSWER_MS: i64 = 15 * 60 * 1_000;
 /// How long a bot may take to accept a command, while its user waits.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(5);
@@ -30,7 +30,7 @@ const RESPONSE_WITHIN: Duration = Duration::from_secs(5);
 const RESPONSE_BYTES_MAX: usize = 256 * 1024;
 const KEY_NAME: &str = "command_answers";
 
-/// What an address for answers stands for.
+/// The command invocation encoded in a response URL.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Asked {
     community: CommunityId,
@@ -127,7 +127,7 @@ impl Webhooks {
         }
     }
 
-    /// What an address for answers stands for.
+    /// Verifies and decodes a response URL.
     ///
     /// # Errors
     /// `not_found` if it is wrong or has expired, `unavailable`.
@@ -138,7 +138,7 @@ impl Webhooks {
         asked.filter(|asked| asked.until > self.hub.now()).ok_or_else(|| Refusal::not_found("command"))
     }
 
-    /// Shows a bot's answer to the one who asked, or with `"response_type": "in_channel"` to the room.
+    /// Shows a bot's response to the invoking user, or with `"response_type": "in_channel"` to the room.
     ///
     /// # Errors
     /// `bad_request`, `not_found` if either of them has lost the room, and the refusals of `send`.

@@ -1,6 +1,6 @@
-//! Sends deliveries and repeats those that fail. Any node may send any delivery; a lease keeps the others away.
+//! Sends deliveries and retries failed ones. Any node may send a delivery once it holds the lease.
 //!
-//! A webhook's deliveries are sent one after another, and different webhooks' at the same time.
+//! Deliveries are sequential per webhook, and concurrent across webhooks.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,16 +27,16 @@ use crate::rejection::Rejection;
 
 /// Seconds between attempts, as Standard Webhooks suggests: ten attempts in a little over three days.
 const RETRY_S: [i64; 9] = [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400];
-/// Deliveries taken at once, and for how long.
+/// Batch size and lease duration.
 const BATCH: usize = 200;
 const LEASE_MS: i64 = 60_000;
 /// After this time no further delivery of a batch is begun, so that the last ends well within the lease.
 const BATCH_TIME: Duration = Duration::from_secs(2);
 /// How long a receiver may take; Standard Webhooks recommends 15 to 30 seconds.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(30);
-/// The next batch waits this long for slow receivers, and then goes on beside them.
+/// How long the next batch waits for slow receivers before it starts concurrently.
 const NEXT_BATCH_AFTER: Duration = Duration::from_secs(3);
-/// How long a delivery is put off while its receiver has not answered an earlier one.
+/// How long a delivery is postponed while an earlier one to its receiver is in flight.
 const BUSY_MS: i64 = 5_000;
 
 fn rest_delivery(delivery: Delivery) -> WebhookDelivery {
@@ -57,7 +57,7 @@ impl Webhooks {
         let (mut sending, mut busy, mut outcome) = (FuturesUnordered::new(), BTreeSet::new(), Ok(false));
         loop {
             let mut leasing = pin!(self.lease(busy.clone()));
-            // Those that are being sent may hold a connection that the lease waits for.
+            // Keep polling the deliveries in flight: they may hold a connection that leasing needs.
             let leased = loop {
                 tokio::select! {
                     leased = &mut leasing => break leased,
@@ -94,7 +94,7 @@ impl Webhooks {
         }
     }
 
-    /// Leases a batch, by webhook. Deliveries to the `busy` ones are put off, since they go one after another.
+    /// Leases a batch, grouped by webhook. Deliveries to `busy` webhooks are postponed to keep them sequential.
     async fn lease(&self, busy: BTreeSet<EntryId>) -> Result<BTreeMap<EntryId, Vec<Delivery>>, Refusal> {
         let (store, now) = (self.hub.store(), self.hub.now());
         self.waits.lock().retain(|_, until| *until > now);
@@ -128,7 +128,7 @@ impl Webhooks {
                 continue;
             }
             self.attempt(webhook, outgoing, delivery).await?;
-            // A receiver that cannot be reached is not asked again for each of the others.
+            // If the receiver is unreachable, postpone its remaining deliveries too.
             postponed = delivery
                 .due_at
                 .filter(|_| delivery.status.is_none())
@@ -219,7 +219,7 @@ impl Webhooks {
             .collect())
     }
 
-    /// Makes a delivery due now, whatever became of it.
+    /// Makes a delivery due now, regardless of its state.
     ///
     /// # Errors
     /// `forbidden`, `not_found`, `conflict` for a paused webhook, `unavailable`.

@@ -1,4 +1,5 @@
-//! Turns the events of this node's shards into deliveries. While no webhook sends, the logs are not read.
+//! Turns the events of this node's shards into deliveries. The logs are read only while an outgoing webhook is
+//! active.
 
 use std::collections::{HashMap, hash_map::Entry};
 
@@ -20,7 +21,7 @@ use hubbub_storage::{
 
 use super::Webhooks;
 
-/// A webhook with so many waiting deliveries is paused.
+/// A webhook is paused when this many deliveries are pending.
 const PENDING_MAX: u64 = 10_000;
 
 fn passes(outgoing: &Outgoing, event: &StoredEvent, room: &Room, shard: ShardId) -> bool {
@@ -74,7 +75,7 @@ impl Follower for Webhooks {
 }
 
 impl Webhooks {
-    /// The webhooks of a community that send. They are read after the events, so that a new one misses none.
+    /// A community's active outgoing webhooks. They are read after the events, so that a new webhook misses none.
     async fn sending(&self, community: CommunityId) -> Result<Vec<Integration>, Refusal> {
         let (store, mut sending) = (self.hub.store(), Vec::new());
         for webhook in
@@ -91,7 +92,7 @@ impl Webhooks {
 
     async fn deliveries_for(&self, events: &[StoredEvent]) -> Result<Vec<Delivery>, Refusal> {
         let communities = self.hub.store().sending_communities().await.or_unavailable()?;
-        // Any node may have moved the stored positions past what happened while no webhook was sending.
+        // Another node may have advanced the stored positions while no webhook was active.
         let (stored, bits) =
             (self.hub.store().webhook_positions().await.or_unavailable()?, self.placement.shard_bits());
         let is_new = |event: &StoredEvent| stored.get(&bits.shard_of(event.room)) < Some(&event.shard_seq);

@@ -6,7 +6,7 @@ use serde_json::Value;
 const COMMITS_MAX: usize = 5;
 const CHARS_MAX: usize = 300;
 
-/// The first line of a stranger's text, without formatting.
+/// The first line of untrusted text, without formatting.
 fn line(text: &Value) -> String {
     let first = text.as_str().and_then(|text| text.trim_start().lines().next()).unwrap_or_default();
     let escaped = |char: char| "\\`*_~|[]".contains(char).then_some('\\').into_iter().chain([char]);

@@ -24,7 +24,7 @@ use super::{
     posted::Posted,
 };
 
-/// The ids in a list of `allowed_mentions` that count, as on Discord.
+/// Maximum ids per list in `allowed_mentions`, as on Discord.
 const ALLOWED_MAX: usize = 100;
 
 impl Webhooks {
@@ -96,7 +96,7 @@ impl Webhooks {
         text: &str,
     ) -> Result<Message, Refusal> {
         let (rooms, mut first) = (self.hub.rooms(), None);
-        // Silencing what a cut has exposed adds one character to a mention, which has at least five.
+        // Splitting can expose mentions. Silencing one adds a character to at least five.
         let is_long = text.chars().count() > TEXT_CHARS_MAX;
         let reserve = if is_long { text.matches('@').count().min(TEXT_CHARS_MAX / 5) } else { 0 };
         for (number, part) in parts_within(text, TEXT_CHARS_MAX - reserve).into_iter().enumerate() {
@@ -108,7 +108,7 @@ impl Webhooks {
         first.ok_or_else(|| Refusal::new(ErrorCode::Empty, "there is nothing but white space in the text"))
     }
 
-    /// The incoming webhook that an address leads to, and its room.
+    /// Resolves a URL to its incoming webhook and room.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.

@@ -1,7 +1,7 @@
-//! Decides which mentions in a webhook's text notify. Scripts pass on strangers' words, so only those do that are
-//! marked as meant. Any other gets an invisible character after its `@`, and is plain text for every client.
+//! Decides which mentions in a webhook's text notify. Scripts relay untrusted text, so only mentions marked as
+//! intended do. The others get an invisible character after the `@`, which makes them plain text for every client.
 //!
-//! The marks travel in the text, through its conversion and its division into messages, and [`finished`] removes them.
+//! The markers stay in the text while it is converted and split, and [`finished`] removes them.
 
 use std::{collections::HashMap, ops::Range};
 
@@ -11,7 +11,7 @@ use hubbub_protocol::{
     text::Mentions,
 };
 
-/// Follows the `@` of a mention that is meant. Like [`TAG`] it is a noncharacter, which Unicode sets aside for such uses.
+/// Follows the `@` of an intended mention. Like [`TAG`], it is a Unicode noncharacter, reserved for internal use.
 pub(super) const MEANT: char = '\u{fdd0}';
 pub(super) const TAG: char = '\u{fdd1}';
 const WORD_JOINER: char = '\u{2060}';
@@ -24,7 +24,7 @@ pub(super) enum Target {
     Role(UserId),
 }
 
-/// Text that is a mention unless it stands in code or an address.
+/// Text that is a mention unless it is inside code or a URL.
 struct Candidate<'a> {
     range: Range<usize>,
     /// As Hubbub writes it.
@@ -33,7 +33,7 @@ struct Candidate<'a> {
     is_meant: bool,
 }
 
-/// Hubbub's Markdown with all its mentions marked as meant.
+/// Marks all mentions in Hubbub's Markdown as intended.
 pub(super) fn meant(text: &str) -> String {
     let mut out = text.to_owned();
     for (before, after) in [("<@", ""), ("@", "everyone"), ("@", "here")] {
@@ -42,7 +42,7 @@ pub(super) fn meant(text: &str) -> String {
     out
 }
 
-/// Slack's text with these bare words marked as meant, except in the label of a link.
+/// Marks these bare words in Slack's text as intended mentions, except in link labels.
 pub(super) fn with_meant_words(text: &str, words: &[&str]) -> String {
     let (mut out, mut is_bracketed) = (String::with_capacity(text.len()), false);
     for (at, char) in text.char_indices() {
@@ -76,7 +76,7 @@ fn candidate(text: &str, at: usize, is_meant: bool) -> Option<Candidate<'_>> {
     let spelled = match word {
         "here" => "@here",
         "everyone" => "@everyone",
-        // Other platforms' words for it.
+        // Other platforms' synonyms for `@everyone`.
         _ if is_meant && !rest[word.len()..].starts_with(['-', '_']) => "@everyone",
         _ => return None,
     };
@@ -109,11 +109,11 @@ fn live(text: &str, candidates: &[Candidate<'_>]) -> Vec<bool> {
     live
 }
 
-/// Silences every mention but those that are meant and `allowed`, which stay marked. A silenced person or role is
-/// shown by its name, if `names` has it. Code and addresses stay as they are.
+/// Silences all mentions except those that are intended and `allowed`, which stay marked. A silenced user or role
+/// is shown by name if `names` has it. Code and URLs are unchanged.
 pub(super) fn silenced(marked: &str, allowed: &dyn Fn(Target) -> bool, names: &HashMap<UserId, String>) -> String {
     let text = unmarked(marked);
-    // Marks only ever follow an `@`, so both texts have the same ones.
+    // Markers only follow an `@`, so both texts have the same `@` signs.
     let marks = marked.split('@').skip(1).map(|after| after.starts_with(MEANT));
     let candidates: Vec<_> = text
         .match_indices('@')
@@ -130,13 +130,14 @@ pub(super) fn silenced(marked: &str, allowed: &dyn Fn(Target) -> bool, names: &H
             _ => text[one.range.clone()].replace('@', &format!("@{WORD_JOINER}")),
         })
     };
-    // A marked mention is none to the parser. If it still finds one, a number or a name has changed the parse.
+    // The parser ignores marked mentions. If it still finds one, an inserted number or name has changed the parse.
     Some(written(&live(&text, &candidates)))
         .filter(|out| Mentions::of(out) == Mentions::default())
         .unwrap_or_else(|| written(&vec![true; candidates.len()]))
 }
 
-/// One message of a silenced text. It is checked again, since a cut may have taken a mention out of its code.
+/// Finalises one part of a silenced text. It is checked again, since splitting may move a mention out of a code
+/// span.
 pub(super) fn finished(part: &str) -> String {
     unmarked(&silenced(part, &|_| true, &HashMap::new()))
 }

@@ -1,5 +1,4 @@
-//! The body that is posted to an incoming webhook, as Markdown in which the mentions that would have notified on its
-//! platform are marked. Pure.
+//! Converts an incoming webhook's body to Markdown, marking the mentions that would notify on its platform. Pure.
 
 use hubbub_markup::{discord, slack};
 use hubbub_protocol::error::{ErrorCode, Refusal};
@@ -10,7 +9,7 @@ use super::{
     mentions::{self, MEANT, TAG},
 };
 
-/// The size of a form's fields without its files: that of any other body.
+/// Size limit for a form's fields, excluding files; the same as for any other body.
 const FIELDS_BYTES_MAX: usize = 256 * 1024;
 /// Discord's flag for a message that notifies nobody.
 const SUPPRESS_NOTIFICATIONS: u64 = 1 << 12;
@@ -45,7 +44,7 @@ fn form_data(body: &str) -> Result<Vec<(String, String)>, Refusal> {
     Ok(fields)
 }
 
-/// Removes the characters that serve as marks, so that a stranger cannot write one.
+/// Strips marker characters, so that untrusted input cannot forge them.
 fn remove_marks(value: &mut Value) {
     match value {
         Value::String(text) => text.retain(|char| char != MEANT && char != TAG),
@@ -132,7 +131,7 @@ impl Posted {
         let flags = flags.as_u64().or_else(|| flags.as_str()?.parse().ok()).unwrap_or_default();
         match &self.0["allowed_mentions"] {
             _ if flags & SUPPRESS_NOTIFICATIONS != 0 => Value::Null,
-            // In a form.
+            // Form fields carry it as a JSON string.
             Value::String(json) => serde_json::from_str(json).unwrap_or_default(),
             Value::Null if self.is_discord() && self.words("markdown").is_none() => json!({"parse": ["users"]}),
             Value::Null => json!({"parse": ["users", "roles", "everyone"]}),
@@ -140,8 +139,8 @@ impl Posted {
         }
     }
 
-    /// The words that notify without Slack's brackets. Mattermost takes Slack's bodies, and only a field of its own
-    /// shows that one was written for it.
+    /// The bare words that notify without Slack's brackets. Mattermost uses Slack's format, and is recognised only
+    /// by its extra fields.
     fn bare_words(&self) -> &'static [&'static str] {
         let link_names = &self.0["link_names"];
         if ["props", "priority"].iter().any(|field| self.0[field].is_object()) {

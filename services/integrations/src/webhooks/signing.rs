@@ -9,7 +9,7 @@ use hubbub_base::{
 };
 use hubbub_protocol::time::Timestamp;
 
-/// Redirects that keep the method (307 and 308) are followed so often.
+/// Maximum redirects. Only those that keep the method (307 and 308) are followed.
 const REDIRECTS_MAX: usize = 3;
 
 /// Why there was no response, without the address, which may hold a secret.

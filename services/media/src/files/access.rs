@@ -1,4 +1,4 @@
-//! Who may know of a file and read it. The permissions to a file are those to its messages, at the time of reading.
+//! Access control for files. A file inherits the current permissions of its messages.
 
 use hubbub_actors::room::files::not_ready;
 use hubbub_protocol::{
@@ -46,7 +46,7 @@ impl Files {
         }
         match reader {
             Some(user) if self.is_held(&file, Some(user)).await? => {
-                // Nobody chose to show what the picture was called.
+                // The picture's original file name was never meant to be public.
                 let extension = file.attachment.media_type.rsplit('/').next().unwrap_or_default();
                 (file.attachment.name, file.attachment.description) = (format!("picture.{extension}"), None);
                 Ok(file)

@@ -1,4 +1,4 @@
-//! Files on their way into and out of archives.
+//! Reads files for exports, and adds files from imports.
 
 use std::path::Path;
 
@@ -41,7 +41,7 @@ impl Files {
 
     /// Creates a temporary folder for the content of an import.
     pub fn import_folder(&self) -> Result<TempDir, Refusal> {
-        // This creates the folder that holds it.
+        // This creates the parent folder.
         self.storage.temp_file().map_err(unavailable)?;
         tempfile::tempdir_in(self.storage.temp_folder()).map_err(unavailable)
     }

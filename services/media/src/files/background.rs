@@ -1,4 +1,4 @@
-//! The node's work on files that no request waits for.
+//! Background jobs for files.
 
 use std::{sync::Arc, time::Duration};
 
@@ -9,17 +9,17 @@ use tokio::time::sleep;
 
 use super::{ANNOUNCE_FILE, Files, health::CHECK_FILE_STORAGE, sweeping::RemoveUnused};
 
-/// How often the store is asked for files that are due, and for what other nodes have changed.
+/// How often the store is polled for due files and for other nodes' changes.
 const POLL_EVERY: Duration = Duration::from_secs(2);
 
-/// The shortest pause between two rounds, so that a rush of uploads shares them.
+/// Minimum pause between rounds, so that a burst of uploads is batched.
 const PAUSE: Duration = Duration::from_millis(50);
 
 const REMOVALS_EVERY: Duration = Duration::from_mins(1);
 const SWEEP_EVERY: Duration = Duration::from_hours(1);
 
 impl Files {
-    /// Registers the continuing of files that are due, the events about their states, checks, and sweeping.
+    /// Registers the jobs that resume due files, announce their states, check the storage and sweep it.
     pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
         runner.repeat(PROCESS_FILE, self, |files| async move { pace(files.continue_due().await).await });
         runner.repeat(
@@ -54,7 +54,7 @@ impl Files {
     /// # Errors
     /// `unavailable`.
     pub async fn continue_due(self: &Arc<Self>) -> Result<(), Refusal> {
-        // An upload in another node's own folder is not here.
+        // Without shared storage, the upload may be on another node's disk.
         let free = if self.is_unshared() { 0 } else { self.jobs.available_permits() };
         for file in self.store().due_files(self.hub.now(), free).await.or_unavailable()? {
             let (Some(seen), Ok(permit)) = (file.due_at, self.jobs.clone().try_acquire_owned()) else { break };

@@ -18,7 +18,7 @@ use hubbub_storage::{
 use super::{Files, unavailable, uploads::description};
 
 impl Files {
-    /// Sets the description that a file is sent with from now on.
+    /// Sets the description used when the file is next attached.
     ///
     /// # Errors
     /// `bad_request`, `not_found`, `unavailable`.
@@ -56,7 +56,7 @@ impl Files {
         Ok(())
     }
 
-    /// Cancels an upload, or takes a file out of all that shows it. Without `user`, an operator does it.
+    /// Cancels an upload, or removes a file wherever it is used. `user` is `None` for an operator.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.
@@ -128,13 +128,13 @@ impl Files {
         self.announce(&file);
         self.delete_upload(file.id()).await;
         if let Some(sha256) = &file.sha256 {
-            // It stays noted if this fails, and the background task finishes it.
+            // On failure the removal stays recorded, and the background job finishes it.
             let _ = self.finish_removal(sha256).await;
         }
         self.release(&file).await
     }
 
-    /// What a failure leaves behind is removed by the next sweep.
+    /// Best effort: the next sweep removes any leftovers.
     pub(super) async fn delete_upload(&self, id: FileId) {
         if let Err(error) = self.storage.delete_all(&key::upload(id)).await {
             tracing::debug!(error = %ErrorChain(&error), "an upload is left for the next sweep");

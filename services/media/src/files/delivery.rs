@@ -1,4 +1,4 @@
-//! Gets a file to a reader: from the node itself, or by a signed address at the bucket or a CDN.
+//! Serves files, either from the node or through a signed URL for the bucket or a CDN.
 
 use std::{ops::Range, time::Duration};
 
@@ -20,11 +20,11 @@ use hubbub_storage::files::File;
 
 use super::{Files, unavailable};
 
-/// How long a signed address is valid: the longest that somebody who has lost a room can still read its files.
+/// Lifetime of a signed URL, and so the longest that a user can read a room's files after losing access.
 const LINK_VALID_MS: i64 = 60_000;
 
-/// How long the address of sound or video is valid, since a player goes on asking for ranges. It is bound to its
-/// reader, whose permissions are checked each time.
+/// Lifetime of an audio or video URL, for which a player keeps requesting ranges. It is bound to its reader, whose
+/// permissions are checked on each request.
 const PLAYER_LINK_VALID_MS: i64 = 6 * 3_600_000;
 
 /// How much of a text its preview has, in bytes.
@@ -33,7 +33,7 @@ const PREVIEW_BYTES: u64 = 4 * 1024;
 /// Smaller responses fit into a socket's buffer, and do not count as transfers.
 const SMALL_BYTES: u64 = 512 * 1024;
 
-/// What is wanted of a file.
+/// The requested form of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rendition {
     /// The file itself.
@@ -47,7 +47,7 @@ pub enum Rendition {
 }
 
 impl Rendition {
-    /// The one with this name in an address.
+    /// Parses the name used in URLs.
     ///
     /// # Errors
     /// `not_found`.
@@ -59,7 +59,7 @@ impl Rendition {
         all.find(|known| known.as_str() == name).ok_or_else(|| Refusal::new(ErrorCode::NotFound, message))
     }
 
-    /// Its name in an address.
+    /// The name used in URLs.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -70,7 +70,7 @@ impl Rendition {
         }
     }
 
-    /// Checks that a file has it.
+    /// Checks that the file has this rendition.
     ///
     /// # Errors
     /// `not_found`.
@@ -121,7 +121,7 @@ impl Rendition {
     }
 }
 
-/// Every ready file has one.
+/// The content hash, which every ready file has.
 fn sha256_of(file: &File) -> &str {
     file.sha256.as_deref().unwrap_or_default()
 }
@@ -144,8 +144,8 @@ impl Files {
             .join(" ")
     }
 
-    /// The address to send a reader to, unless the node serves the bytes itself. Without a CDN it serves variants,
-    /// since only its addresses stay the same and so let browsers cache them.
+    /// The URL to redirect to, unless the node serves the content. Without a CDN the node serves variants itself,
+    /// because only its URLs are stable enough for browser caching.
     ///
     /// # Errors
     /// `busy`, `unavailable`.
@@ -197,7 +197,7 @@ impl Files {
     /// A signed address for a program that cannot send a token.
     ///
     /// # Errors
-    /// Those of [`Files::readable`].
+    /// The errors of [`Files::readable`].
     pub async fn link(&self, reader: UserId, id: FileId, rendition: Rendition) -> Result<FileLink, Refusal> {
         let file = self.readable(Some(reader), id).await?;
         rendition.check(&file)?;
@@ -263,7 +263,7 @@ impl Files {
         Ok((length, bytes.inspect(move |_| _ = &transfer).boxed()))
     }
 
-    /// Makes a variant, unless it is there.
+    /// Generates a variant unless it exists.
     async fn make_variant(&self, file: &File, variant: Variant) -> Result<(), Refusal> {
         let (sha256, _waiting) = (sha256_of(file), self.waiting_for_variants.try_acquire().map_err(|_| busy())?);
         let key = key::variant(sha256, variant);

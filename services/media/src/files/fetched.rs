@@ -1,4 +1,4 @@
-//! Pictures that the node has fetched from elsewhere. They are decoded as warily as uploads.
+//! Pictures fetched from other sites. They are decoded with the same precautions as uploads.
 
 use data_encoding::HEXLOWER;
 use hubbub_files::{

@@ -25,9 +25,9 @@ pub(super) const CHECK_FILE_STORAGE: &str = "check_file_storage";
 const CHECK_EVERY: Duration = Duration::from_mins(5);
 const CHECK_AGAIN_AFTER: Duration = Duration::from_mins(1);
 const CHECK_WITHIN: Duration = Duration::from_secs(10);
-/// How often a node without peers looks whether it has some.
+/// How often a node without peers checks for new ones.
 const PEERS_EVERY: Duration = Duration::from_secs(2);
-/// The oldest files that are read, besides those that the search for the newest finds.
+/// How many of the oldest files are sampled, in addition to those found by bisection.
 const OLDEST: usize = 4;
 
 /// What a check of the file storage has found.
@@ -35,11 +35,11 @@ const OLDEST: usize = 4;
 pub struct StorageHealth {
     /// How many stored files were read.
     pub sampled: usize,
-    /// Those of them that the storage does not have.
+    /// Sampled files that are missing from the storage.
     pub missing: Vec<FileId>,
     /// How many other nodes' markers were looked for.
     pub compared: usize,
-    /// Those of them that use another storage.
+    /// Compared nodes that use a different storage.
     pub elsewhere: Vec<NodeId>,
     /// Whether each node of this cluster has only its own folder.
     pub is_unshared: bool,
@@ -106,7 +106,7 @@ impl Files {
                 health.missing.push(file.id());
             }
         }
-        // Without any file, only this shows that a bucket is away.
+        // With no files to sample, only this detects an unreachable bucket.
         self.marked_at(self.placement.this_node()).await.map_err(of_storage)?;
         for node in self.placement.live_peers().to_vec() {
             let stored = self.store().secret(&marker_name(node)).await.map_err(of_store)?;

@@ -1,4 +1,4 @@
-//! Takes a picture that is gone away from the account, community or emoji that shows it.
+//! Detaches a removed picture from the account, community or emoji that uses it.
 
 use hubbub_actors::{Caller, answer::busy, communities::Action, peers::MetadataChange};
 use hubbub_protocol::{
@@ -11,11 +11,11 @@ use hubbub_storage::{OrUnavailable as _, files::File, metadata::User};
 
 use super::Files;
 
-/// Attempts at changing an account that others change at the same time.
+/// Maximum attempts at updating an account under contention.
 const TRIES_MAX: usize = 5;
 
 impl Files {
-    /// Makes whatever shows a rejected file forget it. It may be repeated.
+    /// Clears the references to a rejected file. Idempotent.
     pub(super) async fn release(&self, file: &File) -> Result<(), Refusal> {
         let Some(holder) = file.holder else { return Ok(()) };
         let id = Some(file.id().to_string());

@@ -1,4 +1,4 @@
-//! Turns the `[files]` settings into a storage and a key, or says what is wrong with them.
+//! Builds the storage and the CDN key from the `[files]` settings.
 
 use std::{path::Path, sync::Arc};
 

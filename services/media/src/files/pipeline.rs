@@ -28,7 +28,7 @@ const RENEW_EVERY: Duration = Duration::from_secs(3);
 const PAUSE_MS_MIN: u64 = 2_000;
 const PAUSE_MS_MAX: u64 = 60_000;
 
-/// A file is given up after this many failures that it may have caused, and after a week of any failures.
+/// A file is abandoned after this many failures that it may have caused, or after a week of any failures.
 const ATTEMPTS_MAX: u32 = 10;
 const GIVEN_UP_AFTER_MS: u64 = 7 * 24 * 3_600_000;
 
@@ -46,7 +46,7 @@ enum Stop {
         reason: String,
         counts: bool,
     },
-    /// The file was removed, another node has it, or the store is away and the lease will end.
+    /// The file was removed, another node holds it, or the store is unavailable and the lease will expire.
     Lost,
 }
 
@@ -77,7 +77,7 @@ impl From<JobError> for Stop {
 /// The work on one file.
 struct Work<'a> {
     files: &'a Files,
-    /// As it is stored. The steps and the renewal of the lease take turns with it.
+    /// The stored row, shared by the processing steps and the lease renewal.
     file: Mutex<File>,
 }
 
@@ -86,7 +86,7 @@ impl Files {
         self.hub.now().plus_ms(LEASE_MS)
     }
 
-    /// Marks an upload as complete, and works on it at once if the node has room.
+    /// Marks an upload as complete, and processes it immediately if the node has capacity.
     pub(super) async fn begin(self: &Arc<Self>, mut file: File) -> Result<(), Refusal> {
         let permit = self.jobs.clone().try_acquire_owned().ok();
         file.attachment.state = FileState::Checking;
@@ -205,7 +205,7 @@ impl Work<'_> {
     async fn steps(&self) -> Result<(), Stop> {
         let file = self.current().await;
         if file.state() == FileState::Quarantined {
-            // Cheaper than fetching the upload for nothing.
+            // Check first, to avoid downloading an upload that cannot be scanned.
             self.check_scanner().await?;
         }
         let (upload, sha256) = self.fetch(&file).await?;
@@ -286,8 +286,8 @@ impl Work<'_> {
             (sha256, size) = sha256_of(&cleaned).await.map_err(StorageError::from)?;
             picture = Some((cleaned, variant));
         }
-        // A removal is noted before its content's files are looked for, and a file names its content before it looks
-        // for a removal. So at least one of the two sees the other.
+        // A removal is recorded before it checks for files that use the content, and a file records its content
+        // before it checks for a removal. At least one therefore sees the other.
         self.advance(FileState::Processing, |file| file.sha256 = Some(sha256.clone())).await?;
         if files.store().file_removals(&sha256, 1).await?.contains(&sha256) {
             let reason = "the file waits for an earlier copy to be removed".to_owned();

@@ -1,4 +1,4 @@
-//! The virus scanner's verdict on a file, corrected for what the scanner skips without saying so.
+//! The virus scanner's verdict on a file, accounting for content that the scanner silently skips.
 
 use std::{io, path::Path};
 

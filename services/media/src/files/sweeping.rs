@@ -1,4 +1,4 @@
-//! Removes files that nothing uses, content that no file has, and what interrupted work has left behind.
+//! Removes unused files, unreferenced content, and leftovers from interrupted work.
 
 use std::{fs, os::unix::fs::MetadataExt, time::Duration};
 
@@ -72,7 +72,7 @@ impl Files {
         Ok(removed)
     }
 
-    /// Removes at once those of a person's files that are in no message and are no community's picture.
+    /// Immediately removes a user's files that neither a message nor a community's picture uses.
     ///
     /// # Errors
     /// `unavailable`, `file_storage_failed`.
@@ -93,7 +93,7 @@ impl Files {
         }
     }
 
-    /// Since when a file that is in no message has been unused. That counts from when a sweep first sees it.
+    /// When a sweep first found this unattached file unused.
     async fn unused_since(&self, file: &File, now: Timestamp) -> Result<Option<Timestamp>, Refusal> {
         if self.is_held(file, None).await? {
             return Ok(None);
@@ -174,12 +174,12 @@ impl Files {
         let (folder, before_s) = (self.storage.temp_folder().to_owned(), self.hub.now().0 / 1_000 - TEMPORARY_S);
         let remove = move || {
             let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-            // A link has the modification time of its file, but making it sets the change time.
+            // A hard link shares its file's mtime, but creating it updates the ctime.
             for entry in entries.filter(|entry| entry.metadata().is_ok_and(|about| about.ctime() < before_s)) {
                 let _ = fs::remove_file(entry.path()).or_else(|_| fs::remove_dir_all(entry.path()));
             }
         };
-        // What stays only takes room, until the next time.
+        // Best effort: the next sweep tries again.
         let _ = tokio::task::spawn_blocking(remove).await;
     }
 }

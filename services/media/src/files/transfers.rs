@@ -14,7 +14,7 @@ const OF_ALL_MAX: usize = 512;
 /// A browser makes six requests at once, and connections that were lost linger for a minute.
 const OF_ONE_MAX: usize = 32;
 
-/// Running transfers by user. Those who are not signed in count as one, with half of the node's limit.
+/// Running transfers by user. Anonymous users share one entry, with half of the node's limit.
 #[derive(Debug, Default, Clone)]
 pub(super) struct Transfers(Arc<Mutex<HashMap<Option<UserId>, usize>>>);
 

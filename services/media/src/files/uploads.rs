@@ -24,20 +24,20 @@ use tokio::time::{Instant, timeout};
 
 use super::{Files, unavailable};
 
-/// How long the addresses of a slot are valid. A request that has begun may go on.
+/// Lifetime of a slot's URLs. A request in progress may finish later.
 const SLOT_VALID: Duration = Duration::from_secs(3_600);
 
 /// Uploads that one user has begun and not completed.
 const UNFINISHED_MAX: u64 = 1_000;
 
-/// How long an upload may be silent.
+/// Idle timeout of an upload.
 const SILENT_MAX: Duration = Duration::from_secs(60);
 
-/// How long `complete` waits for the outcome, and how often it looks for that of another node.
+/// How long `complete` waits for the outcome, and how often it polls in case another node has the file.
 const OUTCOME_WITHIN: Duration = Duration::from_secs(20);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// How long a probe of the bucket counts for a new upload, and for one that is resumed because a request failed.
+/// How long a bucket probe stays valid: for a new upload, and for one resumed after a failure.
 const PROBE_COUNTS: Duration = Duration::from_secs(30);
 const PROBE_COUNTS_AFTER_FAILURE: Duration = Duration::from_secs(1);
 
@@ -82,7 +82,7 @@ impl Files {
         FileUsage { used, quota: Some(quota).filter(|quota| *quota > 0), size_max: self.size_max() }
     }
 
-    /// How much room a user's files take.
+    /// The storage used by a user's files.
     ///
     /// # Errors
     /// `unavailable`.
@@ -90,7 +90,7 @@ impl Files {
         Ok(self.usage(self.store().file_bytes_of_user(user).await.or_unavailable()?.0, self.settings.user_quota.0))
     }
 
-    /// How much room the files in a community's messages take.
+    /// The storage used by the files in a community's messages.
     ///
     /// # Errors
     /// `unavailable`.
@@ -132,7 +132,7 @@ impl Files {
             user,
             self.hub.now(),
         );
-        // Added before it is counted, so that uploads which begin at the same time cannot all fit.
+        // Insert before checking the quota, so that concurrent uploads cannot exceed it together.
         self.store().add_file(&file).await.or_unavailable()?;
         if let Err(refusal) = self.check_quota(user).await {
             self.store().delete_file(file.id()).await.or_unavailable()?;
@@ -155,7 +155,7 @@ impl Files {
         Err(Refusal::new(ErrorCode::QuotaExceeded, why))
     }
 
-    /// A bucket's own refusals mean nothing to a person, so the node tries it first.
+    /// Probes the bucket first, because its own error responses mean nothing to users.
     async fn check_storage(&self, size: u64, probe_counts: Duration) -> Result<(), Refusal> {
         self.check_shared()?;
         self.check_space(size).map_err(unavailable)?;
@@ -173,10 +173,10 @@ impl Files {
         outcome
     }
 
-    /// Checks that the storage takes a write.
+    /// Checks that the storage is writable.
     ///
     /// # Errors
-    /// Why it does not.
+    /// The reason why the write failed.
     pub async fn probe(&self) -> Result<(), StorageError> {
         timeout(Duration::from_secs(10), self.storage.probe(self.hub.next_id())).await.map_err(io::Error::from)?
     }
@@ -229,7 +229,7 @@ impl Files {
         Ok(SignedRequest { url, method: "PUT".to_owned(), headers })
     }
 
-    /// The numbers of the parts that are there in their right size.
+    /// The numbers of the parts that are stored with the expected size.
     async fn arrived(&self, file: &File) -> Result<Vec<u64>, StorageError> {
         let found: Vec<_> = self.storage.list(&key::upload(file.id())).try_collect().await?;
         let sizes = found.iter().filter_map(|part| Some((part.key.rsplit('/').next()?.parse().ok()?, part.size)));
@@ -273,7 +273,7 @@ impl Files {
         self.storage.put(&key::part(id, number), &spooled, media_type::UNKNOWN).await.map_err(unavailable)
     }
 
-    /// Ends an upload, and waits a while for the file to be ready. It may be repeated.
+    /// Completes an upload, and waits briefly for the file to be ready. Idempotent.
     ///
     /// # Errors
     /// `not_found`, `conflict` while bytes are missing, `file_rejected`, `unavailable`.
@@ -300,7 +300,7 @@ impl Files {
             if file.state().is_ready() || file.reason.is_some() || Instant::now() >= until {
                 return Ok(file);
             }
-            // Either way it is read again.
+            // The file is read again after a wake-up or a timeout.
             let _ = timeout(LOOK_EVERY, advanced).await;
         }
     }

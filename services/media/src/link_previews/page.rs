@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use encoding_rs::{Encoding, UTF_8};
 use html5gum::{DefaultEmitter, Token, Tokenizer};
 
-/// What a page says about itself.
+/// A page's metadata.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Summary {
     /// Its title: one line of at most 200 characters.

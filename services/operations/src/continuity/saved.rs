@@ -1,4 +1,4 @@
-//! The file `witness` in the data directory: what the node knew of its store.
+//! The file `witness` in the data directory: the store's state as this node last saw it.
 
 use std::{
     fs,
@@ -32,7 +32,7 @@ pub(super) struct Saved {
     pub(super) whole_at: Timestamp,
     /// Events that the running node found missing. Other nodes may have filled the logs since.
     pub(super) lost: u64,
-    /// Whether the node stopped in order. Otherwise its last second is missing from `seen`.
+    /// Whether the node shut down cleanly. Otherwise its last second is missing from `seen`.
     pub(super) is_complete: bool,
     file: Option<FileId>,
     /// Whether the file that was read is a copy.
@@ -66,7 +66,7 @@ impl Saved {
         Some(Self { is_copy: saved.file != fs::metadata(&path).ok().as_ref().map(id_of), ..saved })
     }
 
-    /// Replaces the file. Without `sync`, a loss of power may bring back an earlier one, which only knows less.
+    /// Replaces the file. Without `sync`, a power loss may restore an older version, which is safe.
     pub(super) fn write(&self, data_dir: &Path, sync: bool) {
         let path = data_dir.join(FILE);
         let part = disk::unfinished(&path);

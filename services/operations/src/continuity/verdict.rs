@@ -1,4 +1,4 @@
-//! Decides at a node's start whether its store has gone back in time. Pure.
+//! Decides at startup whether the store was rolled back. Pure.
 
 use std::cmp::Ordering;
 
@@ -9,16 +9,16 @@ use super::saved::Saved;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// Nothing is lost, or clients have been told.
+    /// Nothing is lost, or the loss is already marked.
     Whole,
     /// At least `lost` events are lost; with 0, some may be.
     RolledBack { lost: u64 },
-    /// This node is new, and leaves the question to those that were there.
+    /// This node is new, and leaves the decision to existing nodes.
     Unknown,
 }
 
 pub(super) struct Evidence<'a> {
-    /// What the node knew.
+    /// The node's saved state.
     pub(super) saved: Option<&'a Saved>,
     /// The store's time of its last restore.
     pub(super) restored_at: Option<Timestamp>,

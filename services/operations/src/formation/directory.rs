@@ -23,7 +23,7 @@ use crate::{
 pub(super) const RENEW_EVERY: Duration = Duration::from_secs(1);
 /// How long a cluster may be without a leader before it is replaced: several elections, and a restart of all nodes.
 pub(crate) const ABANDONED_AFTER: Duration = Duration::from_secs(15);
-/// The id and the lifetime of the token that the secret stands for.
+/// The id and lifetime of the join token derived from the secret.
 const TOKEN_ID: TokenId = TokenId(1);
 pub(super) const TOKEN_TTL: Duration = Duration::from_hours(365 * 24);
 /// How many departed members are remembered. One that was forgotten learns of its removal from its peers.
@@ -40,16 +40,15 @@ pub(super) struct Entry {
     pub(super) is_down: bool,
 }
 
-/// See the module.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Directory {
     pub(super) cluster: u128,
     /// See [`JoinToken::pin`].
     pub(super) pin: [u8; 32],
-    /// Tells whether a node has the right secret.
+    /// An HMAC for checking a node's secret.
     verifier: [u8; 32],
     pub(super) region: String,
-    /// When it was last renewed. It only grows.
+    /// When it was last renewed. Strictly increasing.
     pub(crate) renewed_at: Timestamp,
     /// Whether a member has given up waiting for a leader.
     pub(super) is_abandoned: bool,
@@ -116,7 +115,7 @@ impl Directory {
         }
     }
 
-    /// Whether `node` of `cluster` still has its place.
+    /// Whether `node` of `cluster` is still a member.
     pub(super) fn keeps(&self, cluster: u128, node: NodeId) -> bool {
         self.cluster == cluster && !self.is_abandoned && !self.departed.contains(&node)
     }
@@ -127,7 +126,7 @@ impl Directory {
     }
 }
 
-/// The directory as it was read, with the bytes that a change must still find.
+/// The directory as read, with its bytes for a compare-and-swap.
 #[derive(Debug)]
 pub(crate) struct Stored {
     bytes: Option<Vec<u8>>,
@@ -198,7 +197,7 @@ mod tests {
         assert!(directory.may_be_replaced());
     }
 
-    /// It was taken as absent, which let departed members keep their places.
+    /// Regression: it was read as absent, which let departed members keep their places.
     #[tokio::test]
     async fn damaged_directory_is_an_error() {
         let store: &dyn Store = &MemStore::new();

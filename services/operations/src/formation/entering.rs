@@ -1,4 +1,4 @@
-//! Makes a starting node a member: it keeps its place, joins, or founds the cluster.
+//! Makes a starting node a member: it keeps its membership, joins, or founds the cluster.
 
 use std::time::Duration;
 
@@ -28,12 +28,12 @@ use crate::{
     store_cluster,
 };
 
-/// The pause between two looks at the directory.
+/// How often the directory is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A secret with fewer characters can be guessed.
 const SECRET_CHARS_MIN: usize = 16;
 
-/// What a node has done in one look at the directory.
+/// The outcome of one poll of the directory.
 enum Step {
     Entered,
     WaitsFor(String),
@@ -211,7 +211,7 @@ impl Entering<'_> {
         let (key, place) = membership::begin(self.data)?;
         let about = NewMember { data_dir: place.data_dir, ..about };
         let applicant = Applicant { key, about, cluster: cluster_id(directory.cluster) };
-        // The address behind a name first: the name may not be known yet.
+        // Try IP addresses before host names, which may not resolve yet.
         let seeds = directory.members.iter().filter(|entry| !entry.is_down);
         let seeds: Vec<String> = seeds.flat_map(|entry| entry.addresses.iter().rev().cloned()).collect();
         match join(&directory.token(&config.secret.0), &seeds, &applicant).await {

@@ -1,5 +1,5 @@
-//! What a running member with the secret does for its cluster: it renews the directory and removes absent members if it
-//! leads, and notices when its own membership has ended.
+//! The background task of a member with `cluster.secret`. It detects the end of its own membership and, on the
+//! leader, renews the directory and removes absent members.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -62,7 +62,7 @@ struct Upkeep<'a> {
     config: &'a ClusterSettings,
     store: &'a dyn Store,
     renewals: Renewals,
-    /// Since when this leader has seen members down.
+    /// When this leader first saw each member down.
     down: BTreeMap<NodeId, Instant>,
 }
 
@@ -154,7 +154,7 @@ impl Upkeep<'_> {
     async fn remove_departed(&self, directory: &Directory, status: &ClusterStatus) {
         for known in status.members.iter().filter(|known| directory.departed.contains(&known.node)) {
             tracing::info!(node.id = %known.node, "removing node {}, which has left or was replaced", known.node);
-            // It goes on in the background, and is asked for again until it is done.
+            // The removal continues in the background, and is requested in each round until it completes.
             match self.member.cluster.remove(known.node, Duration::ZERO).await {
                 Ok(()) | Err(OperationError::StillGoing { .. }) => {}
                 Err(error) => tracing::warn!(node.id = %known.node, %error, "cannot remove a departed node yet"),

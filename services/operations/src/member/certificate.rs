@@ -1,4 +1,4 @@
-//! Certificates that expired while a node was off: no member lets it in to request another.
+//! Handles a certificate that expired while the node was off, so that no member accepts its renewal request.
 //!
 //! A node that may vote signs its own key again with the sealed authority that it keeps, so that a cluster can start
 //! again after being off for longer than certificates live. Other nodes have to join again, and keep their numbers.

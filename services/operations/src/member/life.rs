@@ -1,4 +1,4 @@
-//! A member at work: it reports its state, serves the actors, and leaves.
+//! The life cycle of a running member: reporting its state, serving the actors, and leaving.
 
 use std::{sync::Arc, time::Duration};
 
@@ -15,22 +15,22 @@ use crate::membership::address::misplaced;
 
 /// How often the node reports its state.
 const REPORT_EVERY: Duration = Duration::from_millis(500);
-/// How often it reports the cost of its shards, in reports of its state: every 5 s, of averages over 30 s or more.
+/// Shard costs are included in every nth report: every 5 s, averaged over 30 s or more.
 const COSTS_EVERY: u32 = 10;
 /// Time limit for the store's health check.
 const STORE_WITHIN: Duration = Duration::from_secs(2);
-/// How often a node that waits for its cluster checks whom it waits for.
+/// How often a waiting node checks which members are missing.
 const WAITING_LOOKED_AT_EVERY: Duration = Duration::from_secs(5);
-/// How often it logs that while nothing changes.
+/// How often the same missing members are logged again.
 const WAITING_TOLD_EVERY: Duration = Duration::from_mins(1);
-/// How long a stopping node takes to hand over what it orders: service managers kill after 60 s or more.
+/// Timeout for handing over shards at shutdown: service managers kill after 60 s or more.
 const LEAVE_WITHIN: Duration = Duration::from_secs(30);
 
 impl Member {
-    /// Waits until the cluster knows this start of the node.
+    /// Waits until the cluster has registered this incarnation of the node.
     ///
     /// # Errors
-    /// It never will: see [`Member::ended`].
+    /// The membership has ended: see [`Member::ended`].
     pub async fn wait_until_known(&self) -> Result<(), Failure> {
         tokio::select! {
             () = self.report_waiting() => Ok(()),
@@ -38,7 +38,7 @@ impl Member {
         }
     }
 
-    /// Returns when this node cannot go on as a member, with what its process ends with.
+    /// Waits until the membership ends, and returns the failure to exit with.
     pub async fn ended(&self) -> Failure {
         let ending = self.cluster.ended().await;
         match ending {
@@ -47,7 +47,7 @@ impl Member {
         }
     }
 
-    /// Logs whom it waits for: when that changes, and again after a while.
+    /// Logs the missing members on each change, and periodically.
     async fn report_waiting(&self) {
         let mut reported: Option<(String, Instant)> = None;
         while !self.cluster.ready(WAITING_LOOKED_AT_EVERY).await {
@@ -69,7 +69,7 @@ impl Member {
         }
     }
 
-    /// Lets other nodes speak to `inbox`, and the map to the actors, and tells the cluster how the node is, until
+    /// Routes peer messages to `inbox` and shard map changes to the actors, and reports the node's state, until
     /// `stopping`.
     pub fn serve(&self, hub: &Hub, inbox: Arc<dyn PeerInbox>, stopping: CancellationToken) {
         self.inbox.set_actors_inbox(inbox);
@@ -77,7 +77,7 @@ impl Member {
         tokio::spawn(report(self.cluster.clone(), hub.clone(), stopping));
     }
 
-    /// Hands over what the node orders, while it still serves its clients.
+    /// Hands over the node's shards while it still serves its clients.
     pub async fn leave(&self) {
         if let Err(error) = self.cluster.leave(LEAVE_WITHIN).await {
             tracing::warn!(

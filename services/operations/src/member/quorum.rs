@@ -1,13 +1,13 @@
-//! Which nodes a cluster waits for: one sentence, for whoever asks or reads the log.
+//! Describes which nodes a cluster needs for a quorum, for status responses and logs.
 
 use hubbub_cluster::runtime::ClusterStatus;
 use hubbub_protocol::ids::NodeId;
 
-/// Most nodes that are named: as many as can vote.
+/// Maximum nodes listed, equal to the maximum number of voters.
 const NAMED_MAX: usize = 7;
 
-/// What keeps the cluster from deciding anything, as far as this node knows, and which nodes would help; `None` while
-/// somebody leads.
+/// Why the cluster cannot make decisions, as this node sees it, and which nodes would help; `None` while there is a
+/// leader.
 #[must_use]
 pub fn problem(status: &ClusterStatus) -> Option<String> {
     if status.leader.is_some() && !status.coasting {
@@ -24,7 +24,7 @@ pub fn problem(status: &ClusterStatus) -> Option<String> {
     }
 }
 
-/// Whether so many nodes are away that waiting alone helps nobody, and which would help.
+/// Describes the missing voters, if too few are reachable for a quorum.
 #[must_use]
 pub fn missing_voters(status: &ClusterStatus) -> Option<String> {
     if status.leader.is_some() && !status.coasting {
@@ -56,7 +56,7 @@ fn remedy(status: &ClusterStatus, problem: &[NodeId]) -> String {
     format!("start {}, or repair the network to them", named.join(" or "))
 }
 
-/// A node as an operator finds it: number, name, address.
+/// Formats a node's number, name and address.
 fn named(status: &ClusterStatus, node: NodeId) -> String {
     let known = status.members.iter().find(|known| known.node == node).map(|known| &known.member.about);
     match known.map(|about| (&about.name, about.addresses.first())) {
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
     use crate::testing::{cluster_status, peer};
 
-    /// What node 1 of three voters says while it has so many links.
+    /// The problem that node 1 of three voters reports with these links.
     fn said(links: [bool; 2], leader: Option<u64>) -> Option<String> {
         problem(&ClusterStatus {
             leader: leader.map(NodeId),
@@ -92,7 +92,7 @@ mod tests {
                  node 3 `n3` (10.0.0.3:7400), or repair the network to them"
             )
         );
-        // A leader that has lost the others goes on calling itself one.
+        // An isolated leader still reports itself as the leader.
         assert_eq!(said([false, false], Some(1)), said([false, false], None));
     }
 

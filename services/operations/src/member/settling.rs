@@ -1,4 +1,4 @@
-//! Whether a node that has started carries its part, so that the next one can be stopped.
+//! Whether a started node is fully in service, so that a rolling restart can stop the next one.
 
 use hubbub_cluster::{
     autopilot::voters_for,

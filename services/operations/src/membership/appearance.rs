@@ -14,8 +14,8 @@ use super::{
     layout::FORMATS,
 };
 
-/// The node as `config` describes it, without its key and data directory. `others` is what it shares a network with,
-/// as HOST:PORT.
+/// The node as `config` describes it, without its key and data directory. `others` are hosts on its network, as
+/// HOST:PORT.
 ///
 /// # Errors
 /// [`Failure::Usage`].

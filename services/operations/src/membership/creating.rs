@@ -28,7 +28,6 @@ fn failed(error: impl std::fmt::Display) -> Failure {
 /// A cluster about to be founded.
 #[derive(Debug)]
 pub struct NewCluster {
-    /// Its number.
     pub number: u128,
     /// Its certificate authority.
     pub authority: Authority,
@@ -114,7 +113,7 @@ pub fn write_admitted(
     membership.write(data, place)
 }
 
-/// How a command ends that could not join.
+/// Converts a join error to a command's failure.
 #[must_use]
 pub fn join_failure(error: JoinError) -> Failure {
     let sentence = error.to_string();
@@ -140,7 +139,7 @@ pub struct NewMembership<'a> {
     pub cluster: u128,
     /// The node's description of itself, and the role it may take.
     pub about: &'a NewMember,
-    /// Its slots.
+    /// See `Membership::election_slot`.
     pub election_slot: u8,
     /// See `Membership::id_slot`.
     pub id_slot: u16,

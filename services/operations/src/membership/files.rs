@@ -1,4 +1,4 @@
-//! The files of a membership: what is said when one fails, PEM and hexadecimal.
+//! Helpers for membership files: error messages, PEM and hexadecimal.
 
 use std::{fs, io, os::unix::fs::PermissionsExt as _, path::Path};
 
@@ -34,12 +34,12 @@ pub(super) fn read_text(path: &Path) -> Result<Option<String>, Failure> {
     }
 }
 
-/// Replaces `path` whole. On disk when this returns.
+/// Replaces `path` atomically and durably.
 pub(super) fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
     disk::replace(path, bytes).map(drop)
 }
 
-/// Takes away others' access to these files, which Kubernetes grants when it mounts a volume.
+/// Revokes the access for other users that Kubernetes grants when it mounts a volume.
 pub(super) fn keep_private(directory: &Path, names: &[&str]) {
     for path in names.iter().map(|name| directory.join(name)) {
         let is_open = fs::metadata(&path).is_ok_and(|file| file.permissions().mode() & 0o077 != 0);

@@ -16,7 +16,7 @@ const FOUNDING: &str = "founding.json";
 /// The token that `init` printed. As in the cluster, only the hash of its secret is kept.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FirstToken {
-    /// Its public half.
+    /// The token's public id.
     pub id: TokenId,
     /// SHA-256 of its secret.
     pub secret_sha256: [u8; 32],
@@ -55,7 +55,6 @@ impl FirstToken {
 pub struct FoundingFile {
     /// The certificate authority: its root and its sealed key.
     pub ca: CaFacts,
-    /// The token.
     pub token: FirstToken,
 }
 

@@ -1,4 +1,4 @@
-//! Directories of members: whole, copied, damaged, used before.
+//! Member data directories: intact, copied, damaged and reused.
 
 use std::{fs, os::unix::fs::PermissionsExt};
 

@@ -14,15 +14,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::{formation::directory::Directory, last_error::LastError, records};
 
-/// The file in which a waiting node keeps what it last saw of the active region.
+/// The file in which a waiting node saves its last observation of the active region.
 const FILE: &str = "other-region";
 
-/// The record.
+/// The record of the active region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Active {
     /// The region's name.
     pub region: String,
-    /// Counts the switches.
+    /// Increases with each switch.
     pub generation: u64,
     /// The events that its database had when it became active.
     pub events: u64,
@@ -35,18 +35,17 @@ impl Active {
     );
 }
 
-/// What a region's database showed.
+/// The observed state of a region's database.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Observation {
-    /// Whether it is a standby.
     pub is_standby: bool,
     /// Whether it refuses writes.
     pub is_read_only: bool,
-    /// The events of all rooms.
+    /// The number of events in all rooms.
     pub events: u64,
     /// The region that it names.
     pub active: Option<Active>,
-    /// The time of the last sign of life that it has from a cluster.
+    /// When the cluster directory in this database was last renewed.
     pub current_to: Option<Timestamp>,
 }
 
@@ -89,7 +88,7 @@ impl Observation {
     }
 
     pub(super) fn save(&self, data_dir: &Path) {
-        // It only makes the report after a disaster more exact.
+        // Best effort: it only refines the loss report after a disaster.
         let _ = disk::replace(&data_dir.join(FILE), &serde_json::to_vec(self).expect("plain data"));
     }
 
@@ -105,7 +104,7 @@ pub struct Regions {
     pub name: String,
     /// Its database.
     pub own: PostgresUrl,
-    /// The other region's.
+    /// The other region's database.
     pub other: PostgresUrl,
 }
 
@@ -128,7 +127,7 @@ impl Regions {
     }
 }
 
-/// A database that is asked again and again, over one connection while that lasts.
+/// Polls a database, reusing the connection where possible.
 #[derive(Debug)]
 pub(super) struct Observer {
     url: PostgresUrl,
@@ -164,7 +163,7 @@ impl Observer {
 mod tests {
     use super::*;
 
-    /// It was taken as absent, which let nodes serve without knowing which region is active.
+    /// Regression: it was read as absent, which let nodes serve without knowing which region is active.
     #[test]
     fn damaged_region_record_is_an_error() {
         let active = Active { region: "east".to_owned(), generation: 2, events: 7 };

@@ -1,4 +1,4 @@
-//! Makes the database of the region that is not active a standby of the other.
+//! Makes the passive region's database a standby of the active one.
 
 use std::{
     fs,
@@ -33,11 +33,10 @@ const SERVER_FILES: [&str; 6] =
 pub enum Rejoin<'a> {
     /// This data directory of PostgreSQL is moved aside, and replaced by a copy of the active region's.
     Copy(&'a Path),
-    /// A shell command does it, for a database that something else manages.
+    /// Runs a shell command, for an externally managed database.
     Command(&'a str),
 }
 
-/// What was done.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Rejoined {
     /// The events that only this region had; `None` if its database was not running.

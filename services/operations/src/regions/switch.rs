@@ -24,7 +24,7 @@ const PROMOTED_WITHIN: Duration = Duration::from_secs(120);
 const SILENCE: Duration = Duration::from_secs(3);
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
-/// The operator's part in a switch.
+/// The operator's options for a switch.
 #[derive(Debug, Clone, Copy)]
 pub struct Switch<'a> {
     /// The operator has made sure that the other region's database accepts no writes.
@@ -69,7 +69,7 @@ pub(super) async fn run_shell(flag: &str, command: &str) -> Result<(), Failure> 
 }
 
 impl Switch<'_> {
-    /// Switches.
+    /// Makes this region the active one.
     ///
     /// # Errors
     /// [`Failure::Refused`] if both regions might accept writes afterwards; otherwise a sentence with the remedy.
@@ -100,7 +100,7 @@ impl Switch<'_> {
         if own.is_standby && self.promote_command.is_none() {
             check_promotable(&mut server).await?;
         }
-        // Standbys alone do not tell where their primary is.
+        // Reaching only a standby says nothing about the old primary.
         let fenced = match old.as_mut().filter(|(state, _)| !state.is_standby) {
             Some((state, old)) => Some(hand_over(regions, (old, state), &own, &next).await?),
             None => self.check_fenced(regions, &mut server, &own).await.map(|()| None)?,
@@ -110,7 +110,7 @@ impl Switch<'_> {
         }
         let (mut server, promoted) = reach(&regions.own).await?;
         let seen = Observation::saved(self.data_dir).filter(|seen| seen.generation() == own.generation());
-        // Of several standbys, another may have been promoted than the one that had caught up.
+        // With several standbys, the promoted one may not be the one that caught up.
         let is_planned =
             fenced.as_ref().is_some_and(|old| old.active == promoted.active && old.events <= promoted.events);
         let lost_events = fenced.or(seen).map_or(0, |seen| seen.events.saturating_sub(promoted.events));
@@ -167,7 +167,7 @@ impl Switch<'_> {
     }
 }
 
-/// Finds what would fail only after the old region has been fenced.
+/// Checks the preconditions for promotion before the old region is fenced.
 async fn check_promotable(standby: &mut Server) -> Result<(), Failure> {
     let obstacle = if !standby.may_promote().await? {
         "this user may not promote the standby: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` the user, \
@@ -235,12 +235,12 @@ async fn with_store(
     done
 }
 
-/// Lets waiting nodes start without asking the other region.
+/// Renews the directory, so that waiting nodes start without reaching the other region.
 async fn vouch(store: &dyn Store) -> Result<(), Failure> {
     let stored = Stored::read(store).await?;
     if let Some(mut directory) = stored.directory.clone() {
         directory.renew();
-        // If another has changed it, that has renewed it too.
+        // Losing the race is fine: the other writer has renewed it.
         stored.replace(store, &directory).await?;
     }
     Ok(())

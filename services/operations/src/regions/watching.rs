@@ -1,5 +1,5 @@
-//! A node's part: it waits while its database is away or its region stands by, and stops serving when the other region has
-//! taken over.
+//! Makes a node wait while its database is unavailable or its region is passive, and stop serving when the other
+//! region takes over.
 
 use std::{path::Path, time::Duration};
 
@@ -20,16 +20,16 @@ use tokio::{
 use super::active::{Active, Observation, Observer, Regions};
 use crate::{formation::directory::ABANDONED_AFTER, records, startup::OnWait};
 
-/// The pause between two looks at a database.
+/// How often each database is polled.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// How long a node serves without its own database before it leaves its clients to the other region. Longer than a
 /// failover within the region takes.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(30);
 
-/// The last look at the other region's database; `None` before the first, `Some(None)` after one that failed.
+/// The last poll of the other region's database; `None` before the first, `Some(None)` after a failure.
 type Latest = watch::Sender<Option<Option<Observation>>>;
 
-/// Keeps `latest` current, for ever. A region that does not answer takes seconds, and must not hold up the looks at our own.
+/// Updates `latest` forever. It runs separately because an unreachable region takes seconds to time out.
 async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
     let Some(regions) = regions else { return std::future::pending().await };
     let mut observer = Observer::of(&regions.other);
@@ -115,18 +115,18 @@ async fn fence(server: &mut Server, successor: &Active) -> Result<(), Failure> {
     Ok(server.fence(records::REGION, &Active::RECORD.encode(successor)).await?)
 }
 
-/// What a disaster would cost now.
+/// The standby's replication lag: the data that a disaster would lose now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Lag {
-    /// Whether the other region's database answered the last time it was asked, as a standby.
+    /// Whether the last poll found the other region's database to be a standby.
     pub is_standby: bool,
-    /// The events that it lacked when it last answered, with all since; `None` if it has not since this node started.
+    /// Events missing from its last known state; `None` if it has not responded since this node started.
     pub events: Option<u64>,
     /// How far behind it is, in seconds.
     pub seconds: Option<u64>,
 }
 
-/// A serving node's watch over both regions.
+/// Monitors both regions while the node serves.
 #[derive(Debug, Default)]
 pub struct RegionWatch {
     lag: Mutex<Option<Lag>>,
@@ -155,7 +155,7 @@ impl RegionWatch {
             match &own {
                 Some(own) if own.active.is_none() => {
                     let first = Active { region: regions.name.clone(), generation: 1, events: own.events };
-                    // Tried again at the next look.
+                    // Retried on the next poll.
                     drop(store.secret_or(records::REGION, &Active::RECORD.encode(&first)).await);
                 }
                 Some(own) if !own.names(&regions.name) => return "its region is no longer active".to_owned(),

@@ -6,7 +6,7 @@ use time::{Date, Duration, Month, OffsetDateTime, Time};
 use super::months::month_named;
 use crate::convert::html;
 
-/// The first words of what clients write in the form of an action.
+/// First words of client notices that look like actions.
 const CLIENT_WORDS: [&str; 18] = [
     "Attempting",
     "Channel",
@@ -38,13 +38,13 @@ const MODES: [&str; 8] = [
     "removes voice from",
     "removes ban on",
 ];
-/// What the logs of programs have where a chat has `nick:`.
+/// Log levels, which look like `nick:` in application logs.
 const LEVELS: [&str; 10] =
     ["trace", "debug", "info", "notice", "warn", "warning", "error", "critical", "fatal", "topic"];
 /// mIRC's colour for actions.
 const ACTION_COLOUR: &str = "06";
 
-/// What a line says.
+/// The content of a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Said {
     /// A nick, the kind of its message, and the text.
@@ -53,22 +53,22 @@ pub(super) enum Said {
     Colon(String, String),
     /// `* Word text`, which is an action only if somebody has that nick.
     Doubtful(String, String),
-    /// A further line of the message before.
+    /// A continuation of the previous message.
     More(String),
-    /// A line by which the client notes the day.
+    /// The client's day-change marker.
     Day(Date),
     /// A line of the server or the client.
     Other,
 }
 
-/// A line, with as much of its time as it has.
+/// A line, with whichever parts of a timestamp it has.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LogLine {
     pub(super) date: Option<Date>,
     /// A month and a day without a year.
     pub(super) day: Option<(Month, u8)>,
     pub(super) time: Option<Time>,
-    /// How far that time is ahead of UTC.
+    /// The offset from UTC.
     pub(super) zone: Duration,
     pub(super) said: Said,
 }

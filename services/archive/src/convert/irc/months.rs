@@ -1,4 +1,4 @@
-//! The names of months as HexChat writes them, in the language of its computer.
+//! Localised month names, as HexChat writes them.
 
 use time::Month;
 

@@ -1,4 +1,4 @@
-//! Tells from the name of a log whose it is.
+//! Derives a log's channel or person from its file name.
 
 use time::Date;
 
@@ -8,7 +8,7 @@ const EXTENSIONS: [&str; 10] = ["log", "txt", "html", "htm", "weechatlog", "raw"
 /// mIRC puts the network behind the channel, usually with a capital letter.
 const NETWORKS: [&str; 8] = ["libera", "freenode", "oftc", "efnet", "quakenet", "undernet", "dalnet", "rizon"];
 
-/// Whose log a file is.
+/// The channel or person that a log belongs to.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Owner {
     /// A channel, without its first `#`.
@@ -48,7 +48,7 @@ fn word(name: &str) -> String {
     word[..month.unwrap_or(word.len())].trim_matches(['-', '_', ' ', '.']).to_owned()
 }
 
-/// `beginning` is that of the log, in which mIRC names its owner.
+/// `beginning` is the start of the log, where mIRC names the channel or person.
 pub(super) fn owner_of(name: &str, beginning: &str) -> Owner {
     let name = name.replace("%23", "#");
     let parts: Vec<&str> = name.split('/').collect();

@@ -72,7 +72,7 @@ impl Output<'_> {
         self.emoji.get(name).is_some_and(Option::is_some)
     }
 
-    /// Says in a message that it had a file, of which the export has neither the content nor an address.
+    /// Notes in a message that it had a file for which the export has neither content nor URL.
     pub(in crate::convert) fn note_missing(&mut self, line: &mut Line, what: &str) {
         self.preview.leave_out(NO_FILE, &format!("{what} in {}", line.room));
         line.text = stacked([std::mem::take(&mut line.text), format!("({what}, not in the export)")]);
@@ -80,12 +80,12 @@ impl Output<'_> {
 
     /// Adds a file to a message, or else a link to its `address`.
     pub(in crate::convert) fn attach(&mut self, line: &mut Line, file: Option<&str>, name: &str, address: &str) {
-        // The time is not validated yet, so `message` gives the content its place.
+        // The timestamp is not validated yet, so `message` sets the content's sort key later.
         let found = file
             .filter(|_| line.files.len() < FILES_MAX)
             .and_then(|file| Some((file, self.file(file, name, "9")?)));
         if let Some((file, found)) = found {
-            // The name in the export travels in a field that an import determines again.
+            // Carry the export's file name in `media_type`, which the import recomputes anyway.
             return line.files.push(LineFile { media_type: file.to_owned(), ..found });
         }
         let why = if line.files.len() < FILES_MAX { NO_FILE } else { "files beyond the tenth of a message" };

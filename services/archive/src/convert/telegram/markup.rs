@@ -47,6 +47,6 @@ pub(super) fn text(text: &Value, mention: &mut Mention<'_>) -> String {
         parts.iter().map(|part| if matches!(part.text("type"), "code" | "pre") { "code" } else { words_of(part) });
     let signs = signs_to_escape(&prose.collect::<String>());
     let [with, without] = [true, false].map(|has_emphasis| render(parts, &signs, has_emphasis, mention));
-    // Markdown cannot emphasise every stretch, and would show its marks instead.
+    // Markdown cannot emphasise every span, and would show the delimiters instead.
     if with == without || plain_text(&with, |_| None) == plain_text(&without, |_| None) { with } else { without }
 }

@@ -1,4 +1,4 @@
-//! What was private stays private, and a message keeps its text and its parts.
+//! Conversion preserves privacy and message content.
 
 use hubbub_markup::text::literal;
 use hubbub_protocol::markdown::plain_text;

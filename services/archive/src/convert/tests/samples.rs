@@ -9,7 +9,7 @@ fn file(name: &'static str, value: &Value) -> (&'static str, Vec<u8>) {
     (name, format!("{value:#}").into_bytes())
 }
 
-/// Those in which a cut can be noticed, which IRC logs are not.
+/// The samples whose truncation is detectable, which excludes IRC logs.
 pub(crate) fn all() -> Vec<Sample> {
     vec![slack(), discord(), mattermost(), zulip(), rocket_chat(), matrix(), gitter(), telegram()]
 }
