@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_short_text_is_one_part_and_an_empty_one_none() {
+    fn short_text_is_one_part_and_blank_text_none() {
         assert_eq!(parts("hi\nthere"), ["hi\nthere"]);
         assert_eq!(parts(&"x".repeat(TEXT_CHARS_MAX)).len(), 1);
         for empty in ["", " ", "\n\t"] {
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn the_parts_of_a_long_text_are_all_of_it_and_each_may_be_sent() {
+    fn long_text_splits_losslessly_into_sendable_parts() {
         let lines = "a line of thirty characters...\n".repeat(1_000);
         for long in ["x".repeat(20_001), "日本語".repeat(5_000), "🎉".repeat(8_001), lines] {
             let parts = parts(&long);
@@ -116,14 +116,14 @@ mod tests {
     }
 
     #[test]
-    fn a_long_text_is_parted_between_lines_where_it_can_be() {
+    fn long_text_splits_at_line_breaks() {
         let long = format!("{}\n{}", "a".repeat(7_000), "b".repeat(7_000));
         assert_eq!(parts(&long).iter().map(String::len).collect::<Vec<_>>(), [7_001, 7_000]);
     }
 
     /// The second part of a long log had no fence, and a line in it mentioned everyone.
     #[test]
-    fn each_part_of_a_code_block_is_code_and_what_follows_is_not() {
+    fn split_code_block_is_fenced_in_each_part() {
         for (opening, margin, closing) in
             [("```log", "", "```"), ("~~~~", "", "~~~~"), ("> ```", "> ", "> ```"), ("- ```", "  ", "  ```")]
         {

@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn text_is_the_same_however_it_was_saved() {
+    fn all_encodings_decode_to_same_text() {
         let windows = TEXT.replace('\n', "\r\n");
         let marked = format!("\u{feff}{windows}");
         let forms = [
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn long_text_is_cut_nowhere() {
+    fn long_text_survives_chunk_boundaries() {
         let long = "🎉é\r\n".repeat(CHUNK_BYTES);
         for shift in ["", "a", "ab"] {
             let text = format!("{shift}{long}");
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn short_files_are_text_too() {
+    fn short_files_are_decoded() {
         for (bytes, text) in [(&b""[..], ""), (b"a", "a"), (b"\n", "\n"), (b"\xef\xbb\xbf", ""), (b"\xff\xfe", "")]
         {
             assert_eq!(decode(bytes).as_deref(), Ok(text));
@@ -250,13 +250,13 @@ mod tests {
     }
 
     #[test]
-    fn bytes_are_those_of_the_text_or_left_alone() {
+    fn plain_decodes_text_and_passes_binary_through() {
         assert_eq!(plain(b"\xff\xfea\0\r\0\n\0".to_vec()), b"a\n");
         assert_eq!(plain(b"\x30\x82\xff".to_vec()), b"\x30\x82\xff");
     }
 
     #[test]
-    fn what_is_no_text_is_refused_with_the_remedy() {
+    fn non_text_is_refused_with_remedy() {
         assert_eq!(decode(b"a\r\ncaf\xe9\r\n"), Err(NotText::Utf8(2)), "a code page");
         assert_eq!(decode(b"\xff\xfea\0b"), Err(NotText::Utf16), "half a character");
         assert_eq!(decode(b"\xff\xfe\x00\xd8a\0"), Err(NotText::Utf16), "half a pair");

@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_leads_back_to_its_message_and_sorts_as_it_does() {
+    fn message_ids_round_trip_and_sort_by_seq() {
         let room = RoomId::from_raw(7);
         assert_eq!(parse_message(&message(room, Seq(12))), Some((room, Seq(12))));
         assert!(message(room, Seq(9)) < message(room, Seq(10)));

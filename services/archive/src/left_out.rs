@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_reason_is_told_once_with_its_lines() {
+    fn skipped_lines_are_grouped_by_reason() {
         let mut reasons = SkipReasons::default();
         reasons.add(SkipReason::Moved, 3);
         (1..=22).for_each(|line| reasons.add(SkipReason::Deleted, line));

@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_a_name_holds_the_account_has_one_that_is_allowed() {
+    fn any_author_name_yields_valid_account_name() {
         let id = UserId::from_raw(u64::MAX);
         for (name, wanted) in [
             ("Ada Lovelace", "ada-lovelace-7zzzzzzzzzzzz"),

@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_that_reads_like_another_gets_a_number_within_the_longest_length() {
+    fn lookalike_name_is_numbered_within_length_limit() {
         let long = "é".repeat(NAME_CHARS_MAX);
         let mut names = RoomNames::of(["Staff", "STAFF (2)", &long].into_iter());
         let taken = ["staff", "ｓｔａｆｆ ", "help"].map(|name| names.take(name));

@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_is_met_in_its_room_or_elsewhere() {
+    fn repeated_id_reports_same_or_other_room() {
         let line = |id: &str, room: &str| Line { id: id.to_owned(), room: room.to_owned(), ..Line::default() };
         let mut ids = SeenIds::default();
         for (id, room, met) in [

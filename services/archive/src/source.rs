@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn plain_and_gzipped_archives_are_told_apart_by_their_bytes() {
+    async fn gzip_is_detected_by_content() {
         let plain = format!("{LINE}\n\n{LINE}\r\n{LINE}\n").into_bytes();
         let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         gzip.write_all(&plain).expect("memory");
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_bad_line_is_named_and_a_cut_file_too() {
+    async fn bad_line_and_truncated_file_are_reported() {
         let bad = read(format!("{LINE}\n{{}}\n").into_bytes(), 1_000).await.expect_err("a bad line");
         assert!(bad.starts_with("line 2: not a line of an archive: missing field `id`"), "{bad}");
         let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_archive_is_read_as_people_save_it() {
+    async fn archive_is_read_in_common_saved_forms() {
         let lines = format!("\u{feff}{LINE},\r\n  \r\n{LINE}\r\n");
         let utf16 = lines.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [lines.clone().into_bytes(), utf16] {

@@ -178,7 +178,7 @@ fn assert_same(got: &[u8], wanted: &[u8], what: &str) {
 }
 
 #[tokio::test]
-async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
+async fn archive_round_trips_twice() {
     let mut archive = quirky(2_500);
     archive.extend(title("th0", "general", "A title"));
     archive.extend(title("th30", "general", "Another"));
@@ -193,7 +193,7 @@ async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
 }
 
 #[tokio::test]
-async fn polls_and_forwards_come_out_as_they_went_in() {
+async fn polls_and_forwards_round_trip() {
     let head = |id: u8| format!(r#"{{"id":"{id}","room":"general","user":"ada","ts":"2015-06-06T10:00:0{id}Z""#);
     let votes = r#"[{"user":"ada","answers":[1]},{"user":"bob","answers":[0,1]}]"#;
     let poll = format!(
@@ -227,7 +227,7 @@ fn archives() -> Vec<(&'static str, Vec<u8>)> {
 }
 
 #[tokio::test]
-async fn real_archives_come_out_as_they_went_in() {
+async fn real_archives_round_trip() {
     for (name, archive) in archives() {
         let (first, second) = (World::new().await, World::new().await);
         import(&first, &archive, 2_000).await.expect("an import");
@@ -239,7 +239,7 @@ async fn real_archives_come_out_as_they_went_in() {
 }
 
 #[tokio::test]
-async fn an_import_that_fails_anywhere_goes_on_when_it_is_repeated() {
+async fn import_resumes_after_failure_at_any_point() {
     let archive = quirky(160);
     let whole = World::new().await;
     import(&whole, &archive, 16).await.expect("an import");
@@ -272,7 +272,7 @@ async fn importing_again_stores_nothing() {
 }
 
 #[tokio::test]
-async fn a_title_is_kept_whether_it_comes_before_or_after_its_thread() {
+async fn title_is_kept_before_or_after_its_thread() {
     let mut one = line(1, "r", "ada", "first words");
     one.thread = Some("t".to_owned());
     let mut message = Vec::new();
@@ -297,7 +297,7 @@ async fn a_title_is_kept_whether_it_comes_before_or_after_its_thread() {
 }
 
 #[tokio::test]
-async fn what_was_written_here_is_exported_and_known_again() {
+async fn local_messages_are_exported_and_matched_on_reimport() {
     let world = World::new().await;
     import(&world, &quirky(50), 100).await.expect("an import");
     let community = community::find(&*world.store, COMMUNITY).await.expect("a store").expect("imported");
@@ -326,7 +326,7 @@ async fn what_was_written_here_is_exported_and_known_again() {
 }
 
 #[tokio::test]
-async fn a_bad_line_ends_the_import_and_keeps_what_came_before() {
+async fn bad_line_stops_import_and_keeps_earlier_lines() {
     let world = World::new().await;
     let archive = [quirky(10), b"{\"id\":1}\n".to_vec(), quirky(20)].concat();
     let refused = import(&world, &archive, 4).await.expect_err("a bad line");
@@ -335,7 +335,7 @@ async fn a_bad_line_ends_the_import_and_keeps_what_came_before() {
 }
 
 #[tokio::test]
-async fn an_archive_whose_first_line_is_refused_leaves_no_community() {
+async fn bad_first_line_creates_no_community() {
     let world = World::new().await;
     let refused = import(&world, b"name,text\nada,hello\n", 2).await.expect_err("a table");
     assert!(refused.starts_with("line 1: "), "{refused}");

@@ -231,7 +231,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_tells_the_moment_of_its_backup() {
+    fn file_name_encodes_backup_time() {
         let cut = Timestamp::parse("2026-12-19T21:30:05.123Z").expect("a time");
         for sealed in [false, true] {
             let name = name(cut, sealed);
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_are_kept_and_other_files_left_alone() {
+    fn prune_keeps_newest_backups_and_unrelated_files() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let at = |name: &str| folder.path().join(name);
         let days = ["01", "02", "03", "04"].map(|day| format!("hubbub-202612{day}T030000Z.backup"));
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn what_only_has_the_name_of_a_backup_hides_none() {
+    fn file_named_like_backup_hides_no_real_backup() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let at = |day: &str| folder.path().join(format!("hubbub-202612{day}T030000Z.backup"));
         fs::write(at("01"), "").expect("a writable folder");

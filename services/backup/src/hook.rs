@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_command_is_given_the_file_and_its_failure_is_told() {
+    async fn hook_receives_file_and_reports_failure() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let (file, copy) = (folder.path().join("a b"), folder.path().join("copy"));
         std::fs::write(&file, "x").expect("a writable folder");

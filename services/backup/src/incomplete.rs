@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_and_the_best_incomplete_backup_stay_until_one_is_complete() {
+    fn newest_and_best_incomplete_backups_stay_until_success() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let make = |day: u8, missing| {
             let file = folder.path().join(name(format!("hubbub-202612{day:02}T030000Z.backup"), missing));

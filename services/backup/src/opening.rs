@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_changed_byte_makes_no_backup_one_of_a_newer_version() {
+    fn corrupt_byte_is_not_reported_as_newer_version() {
         let header = serde_json::json!({
             "hubbub": "0.1.0", "cut": Timestamp(5), "store": "sqlite", "rows": 0, "events": 0, "shard_bits": 6, "settings": "",
             "schema": Schemas::KNOWN, "tables": [],

@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_of_day_has_two_digits_each() {
+    fn time_of_day_requires_two_digit_fields() {
         assert_eq!(time_of_day("03:30"), Some(12_600_000));
         assert_eq!(time_of_day("23:59"), Some(DAY_MS - MINUTE_MS));
         for wrong in ["", "3:00", "24:00", "12:60", "12", "+1:00", "12:00:00"] {
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn one_follows_the_other_after_the_time_that_was_set() {
+    fn next_backup_is_due_after_interval() {
         let plan = Plan { every: Duration::from_hours(6), at: None };
         let (start, last) = (at("2026-12-19T12:00:00Z"), at("2026-12-19T10:00:00Z"));
         assert_eq!(plan.due(None, start), start, "the first is made at once");
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn with_a_time_of_day_they_are_made_then() {
+    fn backup_is_due_at_configured_time_of_day() {
         let start = at("2026-12-19T12:00:00Z");
         let daily = Plan { every: Duration::from_hours(24), at: time_of_day("03:00") };
         assert_eq!(daily.due(None, start), at("2026-12-20T03:00:00Z"));

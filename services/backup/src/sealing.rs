@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_sealed_by_age_opens() {
+    fn file_sealed_by_age_opens() {
         let sealed = base64::engine::general_purpose::STANDARD.decode(BY_AGE).expect("base64");
         let plain = opened(&sealed, "correct horse").expect("its passphrase").expect("whole");
         assert_eq!(plain, b"what the real program sealed\n");
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_sealed_opens_whole_or_says_what_is_wrong() {
+    fn sealed_file_round_trips_or_reports_damage() {
         let text: Vec<u8> = (0..2 * CHUNK_BYTES).map(|at| (at % 251) as u8).collect();
         let mut sealer = Sealer::new(Vec::new(), &passphrase("secret")).expect("memory");
         sealer.write_all(&text).expect("memory");

@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_set_can_be_read_again_and_holds_no_password() {
+    fn saved_settings_parse_and_omit_passwords() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let file = folder.path().join("hubbub.toml");
         let text = "[store]\nurl = \"postgres://ada:s3cret@db/chat\"\nshard_bits = 8\n[edge]\nheartbeat = \"5s\"\n";

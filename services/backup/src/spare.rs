@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_backup_leaves_half_of_what_is_free_or_what_was_set() {
+    fn reserve_is_lesser_of_setting_and_half_free_space() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let beside = |path: &Path, space_min_bytes| {
             SpareRoom::beside(&Disk { path: path.to_owned(), space_min_bytes }, folder.path())

@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_backup_made_while_the_clock_was_ahead_holds_up_no_other() {
+    fn future_dated_backup_does_not_delay_next() {
         let mut config = NodeConfig::default();
         config.backup.folder = "/backups".to_owned();
         let now = Timestamp(1_800_000_000_000);
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn a_try_that_failed_is_told_beside_the_last_success() {
+    fn status_shows_failure_with_last_success() {
         let last = LastBackup { cut: Timestamp(0), file: String::new(), bytes: 1, node: NodeId(1) };
         let well = BackupStatus { last: Some(last), due: Some(Timestamp(0)), ..BackupStatus::default() };
         assert!(well.to_string().ends_with("the next is due at 1970-01-01T00:00:00.000Z"), "{well}");
@@ -325,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_began_while_its_clock_was_ahead_makes_backups_once_that_is_right() {
+    fn backup_is_due_after_fast_clock_is_corrected() {
         let mut config = NodeConfig::default();
         config.backup.folder = "/backups".to_owned();
         let now = Timestamp(1_800_000_000_000);

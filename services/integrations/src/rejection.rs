@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_wait_is_in_seconds_or_a_date_and_is_limited() {
+    fn retry_after_parses_seconds_or_date_and_is_capped() {
         let wait = |value| retry_at(value, Timestamp(60_000)).map(|at| at.0 / 1_000 - 60);
         assert_eq!(
             ["120", "Thu, 01 Jan 1970 00:03:00 GMT", "99999999999", "soon"].map(wait),
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn the_reason_is_one_line_that_quotes_nothing_private() {
+    fn reason_is_one_redacted_line() {
         let reason = |body| redacted(&reason_in(body), "https://a.example/s3cret my diagnosis");
         assert_eq!(reason(r#"{"reason":"BadJwtToken"}"#), "BadJwtToken");
         assert_eq!(reason("Cannot POST /s3cret: \"diagnosis\"\nat line 7"), "Cannot POST /…: \"…\"");

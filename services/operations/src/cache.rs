@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_known_when_it_is_empty_or_names_a_redis() {
+    fn cache_url_must_be_empty_or_redis() {
         assert!(is_cache_url("") && is_cache_url("redis://:secret@127.0.0.1:6379/1"));
         assert!(!is_cache_url("127.0.0.1:6379") && !is_cache_url("rediss://127.0.0.1"));
         assert_eq!(display_url("redis://:secret@127.0.0.1:6379/1"), "redis://127.0.0.1:6379/1");

@@ -195,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_that_another_node_has_is_a_conflict_with_its_remedy() {
+    fn port_in_use_is_conflict_with_remedy() {
         let taken = |kind: std::io::ErrorKind| TransportError::Listen {
             listen: ([127, 0, 0, 1], 7401).into(),
             source: kind.into(),

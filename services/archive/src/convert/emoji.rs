@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_the_emoji_it_stands_for() {
+    fn emoji_names_resolve_to_emoji() {
         for (name, emoji) in [
             ("+1", "👍"),
             (":+1:", "👍"),

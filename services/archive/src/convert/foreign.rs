@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn exports_are_told_from_each_other_and_from_our_own_lines() {
+    fn foreign_exports_are_recognised_by_product() {
         for (line, product) in [
             ("{\n  \"user\": \"U1\",\n  \"type\": \"message\",\n  \"ts\": \"1.2\"\n}", Some("Slack")),
             (r#"{"type":"version","version":1}"#, Some("Mattermost")),

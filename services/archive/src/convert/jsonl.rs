@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_are_found_however_they_are_set_out() {
+    fn objects_are_found_in_any_layout() {
         let (one, other) = (r#"{"a":"}\"[","b":[{}]}"#, r#"{"c":1}"#);
         for (text, lines) in [
             (format!("{one}\n{other}\n"), [1, 2]),
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_broken_ends_with_its_line_and_the_next_is_read() {
+    fn reader_resumes_after_broken_line() {
         let next = r#"{"c":1}"#;
         for broken in [r#"{"a":"b}"#, "id,room,user", r#""text""#] {
             assert_eq!(objects(&format!("{broken}\n{next}")), on(&[(1, broken), (2, next)]), "{broken}");

@@ -80,7 +80,7 @@ fn convert(sample: Sample) -> Converted {
 const NO: Value = Value::Null;
 
 #[test]
-fn slack_brings_threads_reactions_private_rooms_and_conversations() {
+fn slack_converts_threads_reactions_private_rooms_and_conversations() {
     let slack = convert(samples::slack());
     assert_eq!(
         slack.columns(&["text", "user", "thread", "kind"]),
@@ -119,7 +119,7 @@ fn slack_brings_threads_reactions_private_rooms_and_conversations() {
 }
 
 #[test]
-fn a_room_of_which_half_an_export_says_nothing_is_private() {
+fn unlisted_room_in_partial_export_is_private() {
     let mut days = samples::slack();
     days.retain(|(name, _)| name.starts_with("general/"));
     let slack = convert(days);
@@ -161,7 +161,7 @@ fn discord_text_becomes_markdown() {
 }
 
 #[test]
-fn discord_brings_threads_replies_emoji_and_media_and_asks_what_is_private() {
+fn discord_converts_content_and_warns_about_unknown_access() {
     let discord = convert(samples::discord());
     assert_eq!(
         discord.columns(&["text", "room", "thread", "reply_to"]),
@@ -186,7 +186,7 @@ fn discord_brings_threads_replies_emoji_and_media_and_asks_what_is_private() {
 }
 
 #[test]
-fn mattermost_keeps_the_channels_of_a_closed_team_closed() {
+fn mattermost_channels_of_closed_team_are_private() {
     let mattermost = convert(samples::mattermost());
     assert_eq!(
         mattermost.columns(&["source_id", "room", "private", "members"])[3],
@@ -221,7 +221,7 @@ fn zulip_topics_become_threads() {
 }
 
 #[test]
-fn rocket_chat_keeps_a_public_channel_of_a_private_team_private() {
+fn rocket_chat_channels_of_private_team_are_private() {
     let rocket = convert(samples::rocket_chat());
     assert_eq!(
         rocket.columns(&["private", "room", "members"]),
@@ -260,7 +260,7 @@ fn gitter_names_its_room_after_the_file() {
 }
 
 #[test]
-fn other_encodings_and_half_emoji_are_read() {
+fn legacy_encodings_and_lone_surrogates_are_read() {
     let text =
         r#"[{"id":"1","sent":"2024-03-30T10:00:00Z","text":"café \ud83d","fromUser":{"id":"1","username":"ana"}}]"#;
     let utf16: Vec<u8> = "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
@@ -270,7 +270,7 @@ fn other_encodings_and_half_emoji_are_read() {
 }
 
 #[test]
-fn what_is_no_export_or_is_cut_off_gets_one_sentence_with_a_way_on() {
+fn unknown_or_truncated_export_is_refused_with_remedy() {
     let error = |sample| convert_with(sample, &Options::default()).err().expect("an error").0;
     assert!(error(vec![("channels.json", b"name,size\na,1\n".to_vec())]).contains("no export that Hubbub knows"));
     assert!(error(vec![("export.json", Vec::new())]).contains("empty"));
@@ -287,7 +287,7 @@ fn what_is_no_export_or_is_cut_off_gets_one_sentence_with_a_way_on() {
 }
 
 #[test]
-fn no_damage_makes_a_converter_panic_or_write_what_cannot_be_imported() {
+fn corrupt_exports_never_panic_or_yield_invalid_lines() {
     let mut dice = StdRng::seed_from_u64(26);
     let pieces: [&[u8]; 14] = [
         b"\"",
@@ -326,7 +326,7 @@ fn no_damage_makes_a_converter_panic_or_write_what_cannot_be_imported() {
 }
 
 #[test]
-fn old_links_name_imported_messages() {
+fn old_links_resolve_to_imported_ids() {
     for (link, ids) in [
         ("https://old.slack.com/archives/C1/p1700000001000200?thread_ts=1.2", &["slack:C1:1700000001.000200"][..]),
         ("/channels/1/2/20", &["discord:20"]),

@@ -73,7 +73,7 @@ mod tests {
     const BOB: UserId = UserId::from_raw(2);
 
     #[test]
-    fn what_an_archive_said_keeps_its_order_and_later_reactions_follow() {
+    fn imported_reactions_keep_order_and_precede_later_ones() {
         let emoji = Emoji::from_archive;
         let reacted =
             |name, users: &[UserId], unnamed| EmojiReactions { emoji: emoji(name), users: users.to_vec(), unnamed };

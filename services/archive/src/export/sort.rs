@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_come_in_order_whether_or_not_they_fit_in_memory() {
+    fn lines_are_sorted_in_memory_and_on_disk() {
         let wanted: Vec<_> = (0..1_000).map(|number| format!("{number:05}").into_bytes()).collect();
         assert_eq!(sorted(usize::MAX), wanted);
         assert_eq!(sorted(5_000), wanted);

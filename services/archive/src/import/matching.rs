@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn different_messages_under_one_id_are_all_new_and_known_again() {
+    fn messages_sharing_id_are_kept_and_matched_on_reimport() {
         let said = [
             ["1", "a", "ada", "0", "hi"],
             ["1", "b", "ada", "0", "hi"],
@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_comes_twice_is_one_message_and_an_edited_one_its_later_state() {
+    fn repeated_line_is_duplicate_and_edited_line_is_update() {
         let said = [["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hello*"]];
         let (first, again) = verdicts(&said);
         assert_eq!(first, [Verdict::New, Verdict::Repeated, Verdict::LaterState]);
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_archive_may_have_another_text_another_author_or_another_room() {
+    fn message_matches_despite_changed_text_author_or_room() {
         let before = lines(&[["1", "a", "ada", "0", "hi"]]);
         let found = stored(&before, &[Verdict::New]);
         let judged = |line: [&str; 5]| match_lines(&lines(&[line]), &found, parent_room)[0];

@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happened_between_two_archives_is_told() {
+    fn diff_lists_changes_between_archived_states() {
         let reaction = |emoji: &str, user: Option<&str>, count| Reaction {
             emoji: emoji.to_owned(),
             user: user.map(str::to_owned),

@@ -9,7 +9,7 @@ fn rewritten(text: &str) -> String {
 }
 
 #[test]
-fn a_line_is_written_as_it_was_read() {
+fn lines_round_trip() {
     for line in [
             r#"{"id":"a:1","room":"開発/#1","user":"ア ダ","ts":"2015-06-06T10:00Z","text":""}"#.replace("00Z", "00:00Z"),
             r#"{"id":"a:2","room":"r","user":"u","ts":"2015-06-06T10:00:00.000001Z","text":"a\n\"\u0001é/","reply_to":"a:1","thread":"t","reactions":[{"emoji":"+1","user":"u"},{"emoji":"x","count":3}],"kind":"action","bot":true,"edited":true,"pinned":true}"#.to_owned(),
@@ -22,7 +22,7 @@ fn a_line_is_written_as_it_was_read() {
 }
 
 #[test]
-fn a_malformed_line_is_refused_with_what_is_wrong() {
+fn malformed_line_is_refused_with_reason() {
     let with = |field: &str, value: &str| {
         let whole =
             serde_json::json!({"id": "a", "room": "r", "user": "u", "ts": "2015-06-06T10:00:00Z", "text": ""});
@@ -60,7 +60,7 @@ fn a_malformed_line_is_refused_with_what_is_wrong() {
 }
 
 #[test]
-fn what_other_programs_write_is_the_same_line() {
+fn lenient_forms_parse_to_same_line() {
     let plain = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":""}"#;
     let commas = r#"{"id":"7","room":"a b","user":"","ts":"2015-06-06T10:00:00Z","text":"",}"#;
     assert_eq!(rewritten(commas), format!("{plain}\n"));

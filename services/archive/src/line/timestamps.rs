@@ -118,14 +118,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_in_its_form_stays_as_it_is() {
+    fn canonical_timestamp_is_unchanged() {
         for text in ["2015-06-06T10:00:00Z", "2015-06-06T10:00:00.1Z", "2015-06-06T10:00:00.123456789Z"] {
             assert_eq!(canonical(text).as_deref(), Some(text));
         }
     }
 
     #[test]
-    fn other_spellings_of_a_time_are_the_same_time() {
+    fn other_timestamp_formats_are_normalised() {
         let same = [
             "2015-06-06 10:00:00",
             "2015-06-06T10:00Z",
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_time_or_may_be_two_is_none() {
+    fn invalid_or_ambiguous_timestamp_is_rejected() {
         let wrong = [
             "",
             "yesterday",

@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_read_in_the_code_page_that_makes_sense_of_it() {
+    fn file_name_code_page_is_detected() {
         assert_eq!([CP437, CP850, CP852].map(|upper| upper.chars().count()), [128; 3]);
         for (bytes, name, is_listed) in [
             (&b"caf\x82/a"[..], "café/a", false),

@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn speeds_are_read_and_others_refused() {
+    fn only_valid_speeds_parse() {
         assert_eq!("max".parse(), Ok(Speed::Max));
         assert_eq!("1x".parse(), Ok(Speed::Recorded(1.0)));
         assert_eq!("2.5x".parse(), Ok(Speed::Recorded(2.5)));
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn ten_times_as_fast_takes_a_tenth_of_the_time() {
+    fn speed_factor_scales_delays() {
         let mut pace = Pace::new(Speed::Recorded(10.0));
         assert!(pace.is_stopped());
         pace.begin(Timestamp(1_000));
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn at_full_speed_nothing_waits() {
+    fn max_speed_has_no_delay() {
         let pace = Pace::new(Speed::Max);
         assert!(!pace.is_stopped());
         assert_eq!(pace.due(Timestamp(1 << 40)), Duration::ZERO);

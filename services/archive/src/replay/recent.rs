@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_are_found_in_their_room_and_the_oldest_forgotten() {
+    fn lookup_is_per_room_and_oldest_is_evicted() {
         let (here, there) = (RoomId::from_raw(1), RoomId::from_raw(2));
         let key = |number: u128| MessageKey(Uuid::from_u128(number));
         let mut recent = Recent::new(2);

@@ -27,14 +27,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_part_has_a_key_of_its_own() {
+    fn parts_have_distinct_keys() {
         let community = CommunityId::from_raw(1);
         assert_eq!(key(community, "a:1", 0), message_key::derive(community, "a:1"));
         assert_ne!(key(community, "a:1", 1), key(community, "a:1", 2));
     }
 
     #[test]
-    fn an_emoji_no_client_may_use_is_none() {
+    fn invalid_reaction_emoji_is_dropped() {
         assert_eq!(emoji("tada").expect("a name").as_str(), "🎉");
         assert_eq!(emoji("blobcat").expect("a name of one's own").as_str(), ":blobcat:");
         assert!(emoji("a b").is_none());

@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_was_left_out_is_told_and_the_first_reason_stands() {
+    fn summary_lists_only_omissions_and_first_refusal() {
         let mut tally = Tally { messages: 7, empty: 2, ..Tally::default() };
         assert_eq!(tally.in_words(), ["2 messages without text left out"]);
         tally.note_refusal(|| "no room".to_owned());

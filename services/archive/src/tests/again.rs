@@ -66,7 +66,7 @@ async fn different_messages_under_one_id_are_all_kept() {
 
 /// A community's messages reuse the ids of another community that was imported earlier.
 #[tokio::test]
-async fn archives_that_both_count_from_one_are_both_kept() {
+async fn archives_with_overlapping_ids_are_both_kept() {
     let world = World::new().await;
     let team = |user, offset: u32| {
         (1..=3)
@@ -86,7 +86,7 @@ async fn archives_that_both_count_from_one_are_both_kept() {
 /// Regression: when a later archive ordered its rooms differently, a message was mistaken for one with the same id,
 /// author and time in another room.
 #[tokio::test]
-async fn edits_are_taken_over_where_ids_count_anew_in_each_room() {
+async fn edits_apply_with_per_room_ids() {
     let world = World::new().await;
     let team = |rooms: [&str; 3], more: &str| -> Vec<String> {
         let of = |room: &str| {
@@ -102,7 +102,7 @@ async fn edits_are_taken_over_where_ids_count_anew_in_each_room() {
 
 /// Regression: edits and all other changes between two exports of the same rooms were skipped.
 #[tokio::test]
-async fn a_later_archive_brings_what_is_here_to_its_state() {
+async fn later_archive_updates_imported_messages() {
     let world = World::new().await;
     let earlier = [
         message(
@@ -156,7 +156,7 @@ async fn a_later_archive_brings_what_is_here_to_its_state() {
 }
 
 #[tokio::test]
-async fn two_archives_in_one_file_end_in_the_later_state() {
+async fn concatenated_archives_end_in_later_state() {
     let world = World::new().await;
     let edited = message("1", "a", "ada", 0, r#""hello","edited":true"#);
     let lines = [message("1", "a", "ada", 0, r#""hi""#), message("2", "a", "ada", 1, r#""x""#), edited];
@@ -168,7 +168,7 @@ async fn two_archives_in_one_file_end_in_the_later_state() {
 }
 
 #[tokio::test]
-async fn a_room_that_was_renamed_is_the_same_room() {
+async fn renamed_room_is_matched() {
     let world = World::new().await;
     let lines = |room| [1, 2, 3].map(|id| message(&id.to_string(), room, "ada", id, "\"x\""));
     import_lines(&world, &lines("old")[..2]).await;
@@ -183,7 +183,7 @@ async fn a_room_that_was_renamed_is_the_same_room() {
 }
 
 #[tokio::test]
-async fn what_cannot_be_taken_over_is_named_with_its_line_and_the_reason() {
+async fn skipped_changes_are_reported_with_line_and_reason() {
     let world = World::new().await;
     let before = [0, 1, 2, 3, 4].map(|id| message(&id.to_string(), "a", "ada", id, "\"x\""));
     import_lines(&world, &before).await;
@@ -215,7 +215,7 @@ async fn what_cannot_be_taken_over_is_named_with_its_line_and_the_reason() {
 
 /// Regression: an import reopened a room that had been made private, exposing its newer messages.
 #[tokio::test]
-async fn an_archive_opens_no_room_that_is_private_here() {
+async fn import_never_opens_private_room() {
     let world = World::new().await;
     let room_with = |topic: &str| format!(r#""room":"a","topic":"{topic}""#);
     import_lines(&world, &[room_with("open"), message("1", "a", "ada", 0, "\"x\"")]).await;
@@ -235,7 +235,7 @@ async fn an_archive_opens_no_room_that_is_private_here() {
 
 /// Regression: passing an id created a community with that id as its name.
 #[tokio::test]
-async fn a_community_is_meant_by_its_name_or_by_its_id() {
+async fn community_is_found_by_name_or_id() {
     let world = World::new().await;
     let caller = world.owner("ada").await;
     let mut ids = Vec::new();
@@ -250,7 +250,7 @@ async fn a_community_is_meant_by_its_name_or_by_its_id() {
 }
 
 #[tokio::test]
-async fn a_title_that_nobody_can_see_is_none() {
+async fn invisible_title_is_ignored() {
     let title = r#""thread":"t","room":"a","title":"\u200b""#.to_owned();
     let begun = message("1", "a", "ada", 0, r#""words","thread":"t""#);
     for lines in [[title.clone(), begun.clone()], [begun, title]] {

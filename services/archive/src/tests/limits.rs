@@ -5,7 +5,7 @@ use serde_json::json;
 use super::*;
 
 #[tokio::test]
-async fn a_long_name_and_topic_are_shortened_and_reported() {
+async fn long_name_and_topic_are_shortened_and_reported() {
     let (world, name) = (World::new().await, "n".repeat(150));
     let settings = json!({"room": name, "topic": "t".repeat(2_000), "category": "c".repeat(150)});
     let archive = format!(

@@ -40,7 +40,7 @@ async fn columns(world: &World, fields: &[&str]) -> Value {
 }
 
 #[tokio::test]
-async fn a_moved_message_is_exported_once_and_never_before_the_beginning_of_its_thread() {
+async fn moved_message_is_exported_once_after_thread_start() {
     let world = World::new().await;
     let (owner, room, thread) = set_up(&world).await;
     move_text(&world, owner, "stray", room, thread).await;
@@ -63,7 +63,7 @@ async fn a_moved_message_is_exported_once_and_never_before_the_beginning_of_its_
 }
 
 #[tokio::test]
-async fn a_message_written_here_keeps_its_id_and_time_through_moves() {
+async fn local_message_keeps_id_and_time_through_moves() {
     let world = World::new().await;
     let (owner, room, thread) = set_up(&world).await;
     let post = NewPost::of(MessageKey(uuid::Uuid::from_u128(7)), "ours".to_owned());
@@ -78,7 +78,7 @@ async fn a_message_written_here_keeps_its_id_and_time_through_moves() {
 }
 
 #[tokio::test]
-async fn a_moved_thread_is_exported_at_its_new_place_and_not_imported_again() {
+async fn moved_thread_exports_in_new_room_without_reimport() {
     let world = World::new().await;
     let (owner, room, thread) = set_up(&world).await;
     let parent =

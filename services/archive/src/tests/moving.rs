@@ -41,7 +41,7 @@ fn replaced(mut sample: Sample, changes: &[(&str, &str)]) -> Sample {
 }
 
 #[tokio::test]
-async fn a_second_import_of_any_format_changes_nothing() {
+async fn second_import_of_any_format_changes_nothing() {
     for sample in samples::all() {
         let world = World::new().await;
         let first = import_sample(&world, &sample).await;
@@ -53,7 +53,7 @@ async fn a_second_import_of_any_format_changes_nothing() {
 }
 
 #[tokio::test]
-async fn a_later_export_knows_renamed_people_and_rooms_and_tells_namesakes_apart() {
+async fn later_export_matches_renames_and_separates_namesakes() {
     let world = World::new().await;
     import_sample(&world, &samples::slack()).await;
     let mut later =
@@ -89,7 +89,7 @@ fn counted_exports(scratch: &Path) -> Vec<(PathBuf, Value)> {
 }
 
 #[tokio::test]
-async fn exports_arrive_with_the_counts_that_they_hold() {
+async fn imported_counts_match_exports() {
     let scratch = tempfile::tempdir().expect("a folder");
     for (path, counts) in counted_exports(scratch.path()) {
         let (world, conversion) = (World::new().await, read_path(&path).expect("an export"));
@@ -116,7 +116,7 @@ async fn exports_arrive_with_the_counts_that_they_hold() {
 const PROFILE: [&str; 5] = ["person", "nickname", "bio", "pronouns", "time_zone"];
 
 #[tokio::test]
-async fn people_come_with_as_much_of_a_profile_as_their_platform_has() {
+async fn available_profile_fields_are_imported() {
     for (sample, expected) in [
         (
             replaced(samples::slack(), &[("real_name", "display_name")]),
@@ -135,7 +135,7 @@ async fn people_come_with_as_much_of_a_profile_as_their_platform_has() {
 }
 
 #[tokio::test]
-async fn a_long_bio_is_cut_a_bad_zone_is_left_out_and_a_nickname_can_be_given_up() {
+async fn profile_is_sanitised_and_nickname_can_be_cleared() {
     let (world, bio) = (World::new().await, "é".repeat(300));
     let first =
         json!({"person": "ana", "display": "Ana", "nickname": "Ana", "bio": bio.repeat(2), "time_zone": "?"});

@@ -52,7 +52,7 @@ fn unpacked(sample: &Sample) -> tempfile::TempDir {
 }
 
 #[test]
-fn an_export_reads_the_same_however_it_is_packed() {
+fn export_reads_identically_in_any_container() {
     for sample in samples::all() {
         let folder = unpacked(&sample);
         let wanted = archive_of(read_path(folder.path()).expect("a folder"));
@@ -70,7 +70,7 @@ fn an_export_reads_the_same_however_it_is_packed() {
 }
 
 #[test]
-fn a_file_reaches_the_media_beside_it_and_nothing_else() {
+fn single_file_can_access_only_adjacent_media() {
     let attachments = ["media/a.txt", "media/link.txt", "secret.txt", "media/../secret.txt"]
         .map(|url| json!({"url": url, "fileName": url}));
     let message = json!({"id": "1", "timestamp": "2024-03-30T10:00:00Z", "author": {"id": "1", "name": "a"}, "attachments": attachments});
@@ -93,7 +93,7 @@ fn files_in_grid_fs_are_joined_from_their_chunks() {
 }
 
 #[test]
-fn s11_a_bomb_a_cut_zip_and_a_changed_byte_are_refused() {
+fn s11_zip_bomb_truncation_and_corruption_are_refused() {
     let whole = zipped(&samples::gitter(), "");
     let error = |bytes: &[u8]| converted(bytes).expect_err("an error").0;
     assert!(error(&whole[..whole.len() / 2]).contains("cut off or damaged"));
@@ -141,7 +141,7 @@ fn every_file_is_read_or_listed_and_no_attachment_becomes_a_room() {
 }
 
 #[test]
-fn a_dump_of_many_gzipped_files_is_read() {
+fn dump_of_many_gzipped_files_is_read() {
     let others = (0..150).map(|number| (format!("other{number}.bson"), Vec::new()));
     let files = samples::rocket_chat().into_iter().map(|(name, bytes)| (name.to_owned(), bytes)).chain(others);
     let dump: Sample = files.map(|(name, bytes)| (&*format!("{name}.gz").leak(), gzipped(&bytes))).collect();
@@ -149,7 +149,7 @@ fn a_dump_of_many_gzipped_files_is_read() {
 }
 
 #[test]
-fn a_folder_named_in_a_code_page_is_matched_to_its_channel() {
+fn code_page_folder_name_matches_its_channel() {
     let list = json!([{"id": "C1", "name": "são", "members": []}]).to_string().into_bytes();
     let day = br#"[{"ts": "1700000000.1", "text": "hi"}]"#.to_vec();
     let mut zip = zipped(&vec![("channels.json", list), ("s?o/2023-11-14.json", day)], "");

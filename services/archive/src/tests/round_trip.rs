@@ -108,7 +108,7 @@ impl Play {
 }
 
 #[tokio::test]
-async fn whatever_people_do_is_in_the_archive_and_comes_out_of_it_again() {
+async fn random_user_actions_survive_round_trip() {
     for seed in 0..WORLDS {
         let mut play = Play::begin(seed).await;
         for number in 0..STEPS {
@@ -136,7 +136,7 @@ async fn sees(world: &World, room: RoomId, user: UserId) -> bool {
 }
 
 #[tokio::test]
-async fn a_private_room_stays_private_and_has_its_members() {
+async fn private_room_keeps_privacy_and_members() {
     let archive = concat!(
         r#"{"room":"staff","private":true,"members":["ada"]}"#,
         "\n",
@@ -169,7 +169,7 @@ async fn a_private_room_stays_private_and_has_its_members() {
 
 /// Regression: repeating a replay hid its private rooms from everyone.
 #[tokio::test]
-async fn who_is_a_member_of_a_room_that_is_replayed_into_stays_one() {
+async fn replay_keeps_existing_room_members() {
     let world = World::new().await;
     let line = r#"{"room":"staff","archived":true,"private":true,"members":["ada"]}"#;
     let Ok(Entry::Room(room)) = Entry::read(line.as_bytes()) else { panic!("a room: {line}") };
@@ -183,7 +183,7 @@ async fn who_is_a_member_of_a_room_that_is_replayed_into_stays_one() {
 }
 
 #[tokio::test]
-async fn rooms_of_one_name_stay_two_and_a_name_of_two_lines_is_one() {
+async fn duplicate_and_multiline_room_names_are_normalised() {
     let world = World::new().await;
     let caller = world.user("ada").await;
     let wanted = CreateCommunity { name: "Old".to_owned(), description: String::new(), public: true };

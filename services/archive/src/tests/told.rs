@@ -58,7 +58,7 @@ fn said(id: &str, room: &str, user: &str, more: &str) -> String {
 }
 
 #[tokio::test]
-async fn an_open_page_is_told_of_the_rooms_and_members_that_an_import_brings() {
+async fn import_pushes_new_rooms_and_members_to_clients() {
     let world = World::new().await;
     let caller = world.owner("ada").await;
     import(&world, said("1", "first", "x", r#""text":"hi""#).as_bytes(), 10).await.expect("an import");
@@ -88,7 +88,7 @@ async fn an_open_page_is_told_of_the_rooms_and_members_that_an_import_brings() {
 
 /// Some programs leave the text of a deleted message in their exports.
 #[tokio::test]
-async fn a_message_that_was_deleted_elsewhere_says_nothing_here_and_is_no_reply() {
+async fn imported_deleted_message_has_no_text_or_reply_count() {
     let world = World::new().await;
     let deleted = |text: &str| format!(r#""text":"{text}","thread":"t","kind":"deleted""#);
     let archive = [

@@ -381,7 +381,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_store_that_hangs_is_asked_twice() {
+    async fn hanging_store_is_tried_twice() {
         let (begun, asked) = (Instant::now(), std::cell::Cell::new(0));
         let hangs = || async {
             asked.set(asked.get() + 1);

@@ -253,7 +253,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_clock_that_was_years_ahead_leaves_the_keys_of_today_as_they_are() {
+    async fn clock_years_ahead_leaves_current_keys_intact() {
         let store: Arc<dyn Store> = Arc::new(MemStore::new());
         let today = Timestamp(1_800_000_000_000);
         let kids = async |now: Timestamp| {
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_id_belongs_to_its_key() {
+    fn key_id_identifies_its_key() {
         let key = SigningKey::from_seed(&[7; 32]).expect("a seed");
         let same = SigningKey::from_seed(&[7; 32]).expect("a seed");
         let other = SigningKey::from_seed(&[8; 32]).expect("a seed");
@@ -280,13 +280,13 @@ mod tests {
 
     /// Tokens of earlier releases name their keys by these ids. The key is that of RFC 8037, appendix A.
     #[test]
-    fn a_key_id_is_the_beginning_of_the_thumbprint() {
+    fn key_id_is_thumbprint_prefix() {
         let seed = URL_SAFE_NO_PAD.decode("nWGxne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A").expect("base64");
         assert_eq!(SigningKey::from_seed(&seed).expect("a seed").kid, "kPrK_qmxVWaYVA9w");
     }
 
     #[test]
-    fn what_is_published_has_no_private_half() {
+    fn jwks_contains_no_private_key() {
         let key = SigningKey::from_seed(&[7; 32]).expect("a seed");
         let json = key.jwk();
         assert_eq!(json["kty"], "OKP");

@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_equal_texts_are_the_same() {
+    fn constant_time_eq_matches_only_equal_strings() {
         assert!(constant_time_eq("token", "token"));
         for other in ["", "toke", "token ", "Token"] {
             assert!(!constant_time_eq("token", other), "{other}");

@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_has_3_to_32_of_the_documented_characters() {
+    fn name_requires_3_to_32_allowed_characters() {
         for good in ["ada", "a.b-c_9", &"x".repeat(32)] {
             assert_eq!(check_name(good), Ok(()), "{good}");
         }
@@ -86,14 +86,14 @@ mod tests {
     }
 
     #[test]
-    fn the_words_that_mention_everyone_are_no_names() {
+    fn broadcast_mentions_are_reserved_names() {
         assert!(["everyone", "here", "here.", "_everyone_"].iter().all(|name| check_name(name).is_err()));
         assert!(["Everyone", "@here", "ｈｅｒｅ"].iter().all(|name| check_not_reserved("display", name).is_err()));
         assert!(["hereward", "not-here", "everyone2"].iter().all(|name| check_name(name).is_ok()));
     }
 
     #[test]
-    fn a_password_is_counted_in_characters_not_bytes() {
+    fn password_is_counted_in_characters_not_bytes() {
         assert!(check_password("päßwörter!").is_ok());
         assert!(check_password("123456789").is_err());
         assert!(check_password("öööööö").is_err(), "12 bytes, 6 characters");
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_display_name_is_trimmed_and_not_empty() {
+    fn display_name_is_trimmed_and_not_empty() {
         assert_eq!(check_display("  Ada  ").as_deref(), Ok("Ada"));
         assert!(check_display("  ").is_err() && check_display("\u{200b}\u{3164}").is_err());
         assert!(check_display("a\nb").is_err());
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mail_address_has_two_sides() {
+    fn email_requires_local_part_and_domain() {
         assert!(check_email("ada@example.org").is_ok());
         for bad in ["ada", "@x", "x@", "a b@c", "a@b\n"] {
             assert!(check_email(bad).is_err(), "{bad}");

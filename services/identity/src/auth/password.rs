@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn only_the_right_password_fits_its_hash() {
+    async fn only_correct_password_verifies() {
         let passwords = Passwords::default();
         let hash = passwords.hash("correct horse").await.expect("not busy");
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hash_of_an_earlier_release_fits_in_whatever_form_it_was_made() {
+    fn unnormalised_hash_from_earlier_release_verifies() {
         let (composed, decomposed, mixed) =
             ("\u{e9}t\u{e9} m\u{b2}", "e\u{301}te\u{301} m\u{b2}", "\u{e9}te\u{301} m\u{b2}");
         for (stored, typed) in [(composed, decomposed), (decomposed, composed), (mixed, mixed)] {
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_same_password_is_hashed_differently_each_time() {
+    async fn hashes_are_salted() {
         let passwords = Passwords::default();
         let one = passwords.hash("correct horse").await.expect("not busy");
         let two = passwords.hash("correct horse").await.expect("not busy");
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn too_many_at_once_are_refused_as_busy() {
+    async fn full_hash_queue_is_refused_as_busy() {
         let passwords = Passwords::default();
         let places = passwords.queue.available_permits();
         let _all = Arc::clone(&passwords.queue)
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hash_for_unknown_names_is_checked_like_a_real_one() {
+    fn dummy_hash_is_verified_like_real_hash() {
         let real = PasswordHash::new(&hash_now("correct horse").expect("argon2 works")).expect("a hash");
         let dummy = PasswordHash::new(&dummy_hash()).expect("a hash");
         assert_eq!((dummy.algorithm, dummy.version, &dummy.params), (real.algorithm, real.version, &real.params));

@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_reads_back_and_always_has_the_same_successor() {
+    fn token_round_trips_with_deterministic_successor() {
         let tokens = RefreshTokens::new(b"key");
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let read = tokens.read(&tokens.write(&first)).expect("ours");
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_that_was_never_ours_is_not_read() {
+    fn forged_token_is_rejected() {
         let tokens = RefreshTokens::new(b"key");
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let text = tokens.write(&first);
@@ -189,14 +189,14 @@ mod tests {
     }
 
     #[test]
-    fn the_token_in_force_is_replaced() {
+    fn current_token_is_rotated() {
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let verdict = judge(&session(&first), &first.hash(), Timestamp(5));
         assert_eq!(verdict, Verdict::Rotate);
     }
 
     #[test]
-    fn a_token_just_used_may_be_repeated_for_30_seconds() {
+    fn used_token_is_accepted_for_30_seconds() {
         let tokens = RefreshTokens::new(b"key");
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let session = rotated(session(&first), &first, &tokens);
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_used_longer_ago_ends_the_family() {
+    fn late_token_reuse_ends_family() {
         let tokens = RefreshTokens::new(b"key");
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let second = tokens.next(&first);
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn an_ended_or_expired_session_says_no() {
+    fn ended_or_expired_session_refuses_refresh() {
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let mut session = session(&first);
         assert_eq!(judge(&session, &first.hash(), Timestamp(1_000_000)), Verdict::Ended);
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn debug_output_keeps_the_secret_to_itself() {
+    fn debug_output_omits_secret() {
         let token = RefreshToken { sid: DeviceId::from_raw(9), secret: [0xAB; 32] };
         assert!(!format!("{token:?}").contains("171"), "{token:?}");
     }

@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_one_time_password_is_one_that_may_be_set_and_never_comes_twice() {
+    fn one_time_passwords_are_valid_and_unique() {
         let (one, other) = (generate_password(), generate_password());
         assert!(crate::auth::name::check_password(&one).is_ok() && one.len() == 19, "{one}");
         assert_ne!(one, other);

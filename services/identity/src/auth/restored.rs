@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_token_leads_to_its_successors_and_not_to_its_predecessors() {
+    async fn token_leads_only_to_successors() {
         let tokens = RefreshTokens::new(b"key");
         let first = RefreshToken::first(DeviceId::from_raw(9));
         let later = (0..1_000).fold(first.clone(), |token, _| tokens.next(&token));
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_search_covers_every_rotation_of_a_session_that_was_always_online() {
+    fn rotation_bound_covers_always_online_session() {
         let access_ttl = Duration::from_secs(900);
         for days in [0_u32, 1, 30, 365, 3_650] {
             let session = Session {

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sealed_session_is_opened_and_a_forged_one_is_not() {
+    fn resume_token_round_trips_and_forgery_is_rejected() {
         let tokens = ResumeTokens::new(b"key");
         let user = UserId::from_raw(42);
         let session = SessionId::from_raw(u64::MAX);

@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ended_sessions_are_forgotten_when_no_token_of_them_can_be_valid() {
+    fn ended_sessions_are_evicted_after_token_lifetime() {
         let mut ended = EndedSessions::default();
         for number in 0..10_000 {
             let now = Timestamp(number);
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_look_up_that_was_under_way_does_not_bring_an_ended_session_back() {
+    async fn in_flight_lookup_does_not_revive_ended_session() {
         let standing = SessionStatuses::new(Arc::new(MemStore::new()), Duration::from_secs(900));
         let (sid, user) = (DeviceId::from_raw(1), UserId::from_raw(2));
         standing.known.insert(sid, Some(user));

@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_of_any_key_in_force_is_accepted() {
+    fn token_signed_by_any_active_key_is_accepted() {
         for key in [1, 2, 3] {
             let key = SigningKey::from_seed(&[key; 32]).expect("a seed");
             let token = sign(&claims(), &key);
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_without_a_signature_is_refused() {
+    fn unsigned_token_is_refused() {
         let kid = keys().current().kid.clone();
         for alg in ["none", "None", "nOnE", ""] {
             let header = part(&json!({"typ": TYPE, "alg": alg, "kid": kid}));
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_signed_by_hmac_with_the_public_key_is_refused() {
+    fn hmac_with_public_key_is_refused() {
         let jwks = keys().jwks();
         let x = jwks["keys"][1]["x"].as_str().expect("a public key");
         let raw = URL_SAFE_NO_PAD.decode(x).expect("base64");
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_of_a_key_that_is_not_ours_is_refused() {
+    fn token_with_unknown_key_is_refused() {
         let other = SigningKey::from_seed(&[9; 32]).expect("a seed");
         let token = sign(&claims(), &other);
         assert_eq!(check(&token), Err(TokenError::Invalid));
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_that_brings_its_own_key_or_is_of_another_type_is_refused() {
+    fn embedded_key_or_wrong_type_is_refused() {
         let headers = [
             header_with("jku", json!("https://example.org/keys")),
             header_with("x5u", json!("https://example.org/keys")),
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_for_another_installation_or_with_a_claim_missing_is_refused() {
+    fn foreign_installation_or_missing_claim_is_refused() {
         for (claim, value) in [("iss", "elsewhere"), ("aud", "elsewhere"), ("sub", "nobody")] {
             let mut claims = plain_claims();
             claims[claim] = json!(value);
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_that_was_cut_or_changed_is_refused() {
+    fn truncated_or_modified_token_is_refused() {
         let token = signed(&header(), &plain_claims());
         for end in 0..token.len() {
             assert_eq!(check(&token[..end]), Err(TokenError::Invalid), "{end}");
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_ends_to_the_second_whatever_the_clock_showed_when_it_was_issued() {
+    fn token_expires_exactly_regardless_of_issue_time() {
         let claims = claims();
         let at = |s: i64| check_times(&claims, Timestamp(s * 1_000));
         assert_eq!(check_times(&claims, NOW), Ok(()));

@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_ends_in_time_to_come_and_within_a_year() {
+    fn token_expiry_must_be_within_next_year() {
         let now = Timestamp(1_800_000_000_000);
         let day_ms = 24 * 3_600 * 1_000;
         assert_eq!(life_until(now.plus_ms(day_ms), now), Ok(Duration::from_secs(24 * 3_600)));

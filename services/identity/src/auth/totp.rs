@@ -69,7 +69,7 @@ mod tests {
     const KEY: &[u8] = b"12345678901234567890";
 
     #[test]
-    fn codes_are_those_of_rfc_6238() {
+    fn codes_match_rfc_6238_vectors() {
         assert_eq!(
             [59, 1_111_111_109, 20_000_000_000].map(|seconds| code_at(KEY, seconds / 30)),
             ["287082", "081804", "353130"]
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn an_app_whose_clock_is_five_minutes_off_works_and_no_code_works_twice() {
+    fn clock_drift_is_tolerated_and_reuse_is_refused() {
         let at = |step| Timestamp(step * STEP_MS);
         let fresh = Totp { secret: BASE32_NOPAD.encode(KEY), used: None, drift: 0 };
         let confirmed = fresh.after(&code_at(KEY, 1_010), at(1_000)).expect("the drift is learnt");

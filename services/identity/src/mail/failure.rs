@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn replies_are_told_apart_by_their_words() {
+    fn smtp_replies_are_classified_by_text() {
         for (code, reply, cause) in [
             (454, "Throttling failure: Maximum sending rate exceeded.", Cause::Quota),
             (550, "5.4.5 Daily user sending limit exceeded.", Cause::Quota),
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn the_message_quotes_the_server_without_addresses_and_links() {
+    fn quoted_reply_omits_addresses_and_links() {
         let NotSent { message, .. } =
             NotSent::of_reply(554, "<ada@lab.example>: spam\r\nhttps://chat.example/mail#a");
         assert!(message.contains("(554 … spam …)"), "{message}");

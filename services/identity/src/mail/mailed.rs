@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_that_is_forgotten_does_not_become_due_again() {
+    fn evicted_message_is_not_mailed_again() {
         let message = |number: u32| (Timestamp(number.into()), RoomId::from_raw(1), Seq(number.into()));
         let mut mailed = Mailed::default();
         mailed.add((0..300).filter(|number| *number != 250).map(message));

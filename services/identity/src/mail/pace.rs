@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn pauses_grow_until_the_server_takes_a_mail() {
+    async fn backoff_grows_until_mail_is_accepted() {
         let (pace, mut pauses) = (Pace::default(), Vec::new());
         for is_refused in [true, true, true, false, true] {
             if is_refused {

@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reason_is_one_line_without_secrets_and_addresses() {
+    fn reason_is_one_line_without_secrets_and_addresses() {
         let body =
             json!({"error": "invalid_request\n", "error_description": "AADSTS50194:\r\nada@lab.example sent XYZ"});
         let error = ProviderError::in_body(&body, ["XYZ", ""]).expect("an error");

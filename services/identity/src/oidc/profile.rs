@@ -128,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_become_plain_or_are_passed_over() {
+    fn claimed_names_are_sanitised_or_skipped() {
         let of = |name: &str| {
             let profile = Profile::of(&json!({"name": name, "nickname": 7, "email": null}));
             (account_name(&profile), display_name(&profile))

@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn providers_that_anyone_can_join_follow_the_registration_of_the_node() {
+    fn public_providers_follow_node_registration_setting() {
         for name in ["github", "google", "microsoft"] {
             assert_eq!(preset(name).expect("it is ready").registration, Registration::Invite);
         }
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_of_microsoft_must_name_its_own_tenant() {
+    fn microsoft_issuer_must_match_tenant() {
         let (microsoft, iss) =
             (preset("microsoft").expect("it is ready"), "https://login.microsoftonline.com/t1/v2.0");
         assert_eq!(

@@ -60,7 +60,7 @@ mod tests {
 
     /// The values are those of RFC 8291, appendix A.
     #[test]
-    fn the_example_of_the_standard_comes_out() {
+    fn encryption_matches_rfc_8291_example() {
         let [shared, browser, server, secret, salt, record] = [
             "kyrL1jIIOHEzg3sM2ZWRHDRB62YACZhhSlknJ672kSs",
             "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4",

@@ -147,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn code_and_addresses_stay_as_they_are_and_only_what_is_meant_mentions() {
+    fn only_intended_mentions_notify_and_code_is_unchanged() {
         let kept = "`@everyone` https://example.org/@here me@here.example @all\n```\n<@0000000000001>\n```\n";
         assert_eq!(finished(&format!("{kept}**@here**")), format!("{kept}**@\u{2060}here**"));
         assert_eq!(
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn no_arrangement_of_markup_lets_a_stranger_mention() {
+    fn untrusted_markup_never_mentions() {
         let pieces =
             ["@everyone", "<@0000000000001>", "`", "\\", "https://a.example/", "[", "](", ")", "<", "_", "\n"];
         for number in 0..pieces.len().pow(4) {

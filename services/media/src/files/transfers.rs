@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_user_cannot_take_every_place_and_gets_places_back() {
+    fn transfer_slots_are_limited_per_user_and_released() {
         let (transfers, ada) = (Transfers::default(), Some(UserId::from_raw(1)));
         let mut running: Vec<_> = std::iter::from_fn(|| transfers.begin(ada).ok()).collect();
         assert_eq!(running.len(), OF_ONE_MAX);

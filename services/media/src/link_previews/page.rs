@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn open_graph_goes_before_the_title_and_scripts_are_no_markup() {
+    fn open_graph_overrides_title_and_scripts_are_ignored() {
         let page = b"<script>'<title>No</title>'</script><title>Plain</title><meta property=og:title content='A &amp;\n B'>";
         assert_eq!(summary(page, "text/html").expect("a title").title, "A & B");
         assert_eq!(summary(&page[..56], "text/html").expect("a title").title, "Plain");
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn s14_deep_nesting_takes_no_stack() {
+    fn s14_deep_nesting_does_not_overflow_stack() {
         let page = format!("{}<title>Deep</title>", "<div>".repeat(100_000));
         assert_eq!(summary(page.as_bytes(), "text/html").expect("a title").title, "Deep");
     }

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_is_told_from_the_original_also_when_it_overwrites_it() {
+    fn copy_is_detected_even_when_overwriting_original() {
         let (here, there) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
         let is_copy = |folder: &Path| Saved::read(folder).expect("a file").is_copy;
         let saved = Saved::new(Seen::default(), &Position::default(), None, Timestamp(1));

@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_lineage_is_trusted_after_an_orderly_stop_or_with_a_synchronous_standby() {
+    fn new_lineage_needs_clean_shutdown_or_synchronous_standby() {
         assert_eq!(of(&killed(FIRST, |_| {}), &at(PROMOTED, 10), None), DOUBTFUL);
         assert_eq!(of(&killed(FIRST, |saved| saved.is_complete = true), &at(DUMPED, 10), None), Verdict::Whole);
         let synchronous = killed(FIRST, |saved| saved.is_synchronous = true);
@@ -118,14 +118,14 @@ mod tests {
     }
 
     #[test]
-    fn a_copied_data_directory_is_doubtful_only_if_it_holds_the_store() {
+    fn copied_directory_is_suspect_only_with_embedded_store() {
         assert_eq!(of(&killed(EMBEDDED, |_| {}), &at(EMBEDDED, 10), None), Verdict::Whole);
         assert_eq!(of(&killed(EMBEDDED, |saved| saved.is_copy = true), &at(EMBEDDED, 10), None), DOUBTFUL);
         assert_eq!(of(&killed(FIRST, |saved| saved.is_copy = true), &at(FIRST, 10), None), Verdict::Whole);
     }
 
     #[test]
-    fn a_new_node_goes_by_the_lineage_that_the_store_has_recorded() {
+    fn new_node_uses_recorded_lineage() {
         let of = |recorded, now, is_alone| {
             Evidence { saved: None, restored_at: None, recorded, position: &at(now, 10), is_alone }.verdict()
         };

@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_record_tells_the_right_secret_without_holding_it_or_its_token() {
+    fn directory_verifies_secret_without_storing_it() {
         let directory = Directory::new(u128::MAX, [1; 32], "open sesame", "");
         let bytes = Directory::RECORD.encode(&directory);
         assert_eq!(Directory::RECORD.decode(Some(&bytes)).expect("valid"), Some(directory.clone()));
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_with_a_voter_that_has_no_secret_is_not_replaced() {
+    fn voter_without_secret_prevents_cluster_replacement() {
         let mut directory = Directory::new(1, [1; 32], "s", "");
         let entry =
             |node, is_voter| Entry { node, name: String::new(), addresses: vec![], is_voter, is_down: true };

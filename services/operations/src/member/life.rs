@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn load_is_told_by_the_second() {
+    fn load_is_reported_per_second() {
         assert_eq!((per_s(600, 500), per_s(500, 600)), (200, 0));
     }
 }

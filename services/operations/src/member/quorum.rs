@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_majority_that_is_missing_is_told_by_name_and_address() {
+    fn lost_quorum_lists_missing_names_and_addresses() {
         assert_eq!(
             said([false, false], None).as_deref(),
             Some(
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_voter_is_not_asked_for() {
+    fn removed_voter_is_not_listed_as_missing() {
         let mut status = ClusterStatus { leader: None, peers: vec![peer(2, false)], ..cluster_status() };
         status.members.retain(|known| known.node != NodeId(3));
         let said = missing_voters(&status).expect("one of three");
@@ -105,14 +105,14 @@ mod tests {
     }
 
     #[test]
-    fn with_a_majority_nobody_is_awaited() {
+    fn no_voter_is_awaited_with_quorum() {
         assert!(said([true, false], None).expect("no leader").contains("chooses a leader"));
         assert!(said([true, false], Some(2)).expect("no word from it").contains("node 2, which leads"));
         assert_eq!(problem(&cluster_status()), None);
     }
 
     #[test]
-    fn a_node_that_never_heard_who_votes_names_whom_it_knows() {
+    fn unknown_voters_fall_back_to_known_nodes() {
         let status = |linked| ClusterStatus {
             leader: None,
             voters: BTreeSet::new(),

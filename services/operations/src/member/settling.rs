@@ -36,7 +36,7 @@ mod tests {
     use crate::testing::cluster_status;
 
     #[test]
-    fn a_node_has_settled_once_it_is_up_and_linked_and_there_are_enough_voters() {
+    fn node_settles_when_up_and_linked_with_enough_voters() {
         let mut status = ClusterStatus { voters: [NodeId(2)].into(), ..cluster_status() };
         assert_eq!(pending(&status, false), None);
         assert!(pending(&status, true).is_some_and(|why| why.contains("1 of 3")));

@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_listens_where_the_others_were_told_that_it_is() {
+    fn listen_address_follows_advertised_address() {
         assert_eq!(listens("chat-1.internal:7400"), "0.0.0.0:7400");
         assert_eq!(listens("10.0.0.5:7500"), "0.0.0.0:7500");
         assert_eq!(listens("[fd00::5]:7400"), "[::]:7400");
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_known_whom_an_address_leads_here() {
+    fn addresses_are_classified_by_reachability() {
         for (address, leads) in [
             ("0.0.0.0:7400", Reachability::Nobody),
             ("[::]:7400", Reachability::Nobody),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loopback_address_is_out_of_place_where_members_are_on_several_machines() {
+    fn loopback_is_flagged_in_multi_machine_cluster() {
         let misplaced = |addresses: [&'static str; 3]| {
             misplaced(addresses.into_iter().enumerate()).map(|(at, _)| at).collect::<Vec<_>>()
         };
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_may_leave_the_port_out_and_nothing_else() {
+    fn address_may_omit_only_port() {
         for (text, whole) in [
             ("chat-1.internal", "chat-1.internal:7400"),
             ("chat-1.internal:7500", "chat-1.internal:7500"),
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_is_seen_by_itself_at_its_own_address_and_a_taken_port_is_passed_over() {
+    fn local_address_is_detected_and_used_port_skipped() {
         let taken = UdpSocket::bind("127.0.0.1:0").expect("a free port").local_addr().expect("bound");
         assert_eq!(address_towards(taken), Some(Ipv4Addr::LOCALHOST.into()));
         let held = UdpSocket::bind("127.0.0.1:0").expect("a free port");

@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_takes_no_port_of_a_member_that_does_not_run_yet() {
+    fn port_of_stopped_member_is_not_reused() {
         let members = ["10.9.9.9:7402", "127.0.0.1:27401", "127.0.0.1:27400", "chat.internal:7400"];
         let port = |address: &str| address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
         assert!(port(&apart_from(&members, "127.0.0.1:27400")) > Some(27401));

@@ -50,7 +50,7 @@ fn load(path: &Path) -> Result<Option<Membership>, Failure> {
 }
 
 #[test]
-fn a_membership_is_read_as_it_was_written_and_its_files_are_its_users_alone() {
+fn membership_round_trips_with_private_files() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     assert!(load(folder.path()).expect("nothing is wrong").is_none(), "a fresh directory is no member's");
     let sealing = member(folder.path());
@@ -70,7 +70,7 @@ fn a_membership_is_read_as_it_was_written_and_its_files_are_its_users_alone() {
 }
 
 #[test]
-fn a_copied_directory_does_not_start() {
+fn copied_directory_does_not_start() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let (original, copy) = (folder.path().join("a"), folder.path().join("b"));
     member(&original);
@@ -96,7 +96,7 @@ fn a_copied_directory_does_not_start() {
 }
 
 #[test]
-fn a_directory_joins_once_and_a_retry_keeps_its_key() {
+fn directory_joins_once_and_a_retry_keeps_its_key() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let path = folder.path().join("a");
     let data = DataDir::lock(&path).expect("a fresh directory");
@@ -115,7 +115,7 @@ fn a_directory_joins_once_and_a_retry_keeps_its_key() {
 }
 
 #[test]
-fn a_damaged_file_is_named() {
+fn error_names_damaged_file() {
     for name in [NODE, KEY, CERTIFICATE, ROOTS, SEALING, "place"] {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         member(folder.path());
@@ -128,7 +128,7 @@ fn a_damaged_file_is_named() {
 }
 
 #[test]
-fn a_node_that_its_cluster_has_removed_is_told_so_over_and_over() {
+fn removed_node_reports_removal_on_every_load() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     member(folder.path());
     let ended = load(folder.path()).expect("whole").expect("a member's").end();
@@ -138,7 +138,7 @@ fn a_node_that_its_cluster_has_removed_is_told_so_over_and_over() {
 }
 
 #[test]
-fn an_address_that_is_set_may_leave_the_port_out() {
+fn configured_address_may_omit_port() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     member(folder.path());
     let membership = load(folder.path()).expect("whole").expect("a member's");

@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_password_is_kept_off_the_command_line() {
+    fn password_is_kept_off_the_command_line() {
         let split = without_password("postgres://ada:a%2Fb+c@one,two:6000/chat?sslmode=require");
         assert_eq!(
             split,

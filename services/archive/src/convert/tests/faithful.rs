@@ -17,7 +17,7 @@ fn channel(name: &'static str, channel: &Value, mut message: Value) -> (&'static
 }
 
 #[test]
-fn a_forum_of_unknown_category_is_private_once_a_category_is() {
+fn uncategorised_forum_is_private_if_any_category_is() {
     let export = vec![
         channel("a.json", &json!({"id": "1", "name": "mods", "category": "Staff"}), json!({})),
         channel("b.json", &json!({"id": "2", "name": "lobby", "category": "Talk"}), json!({})),
@@ -38,7 +38,7 @@ fn a_forum_of_unknown_category_is_private_once_a_category_is() {
 }
 
 #[test]
-fn discord_keeps_forwards_longer_names_and_counts_and_reports_a_cut_topic() {
+fn discord_keeps_message_details_and_reports_truncated_topic() {
     let message = json!({
         "content": "@M, ask @Mods", "mentions": [{"id": "2", "name": "m", "nickname": "M"}],
         "forwardedMessage": {"content": "plan", "embeds": [{"title": "Hall"}], "attachments": [{"url": "media/a", "fileName": "a"}]},
@@ -80,7 +80,7 @@ fn matrix_keeps_addresses_links_spoilers_and_stickers() {
 }
 
 #[test]
-fn slack_names_no_hidden_file_by_its_id_and_keeps_underscores() {
+fn slack_omits_hidden_file_ids_and_keeps_underscores() {
     let day = json!([
         {"type": "message", "ts": "1700000000.1", "files": [{"id": "F1", "mode": "hidden_by_limit"}]},
         {"type": "message", "ts": "1700000000.2", "text": "_see_ __init__.py and a__b"},
@@ -150,7 +150,7 @@ fn zulip_keeps_avatars_emoji_times_pictures_and_votes() {
 }
 
 #[test]
-fn html_loses_no_word_however_its_tags_are_nested() {
+fn misnested_html_loses_no_text() {
     let pieces = [
         "word",
         "<b>",
@@ -182,7 +182,7 @@ fn html_loses_no_word_however_its_tags_are_nested() {
 }
 
 #[test]
-fn only_the_signs_that_would_format_are_escaped() {
+fn literal_escapes_only_formatting_characters() {
     for text in ["`a` in snake_case #1", r"C:\dir *a* b > c"] {
         assert_eq!(plain_text(&literal(text), |_| None), text);
     }

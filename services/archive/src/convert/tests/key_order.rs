@@ -5,7 +5,7 @@ use serde_json::json;
 use super::convert;
 
 #[test]
-fn a_discord_file_may_name_its_channel_after_its_messages() {
+fn discord_channel_field_may_follow_messages() {
     let file = r#"{"guild": {}, "messages": [{"id": 1, "timestamp": "2024-01-01T00:00:00Z", "author": {"id": 1, "name": "a"},
         "content": "hi"}], "channel": {"id": 2, "name": "late"}}"#;
     assert_eq!(

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_logs_of_irc_clients_read_alike() {
+fn irc_client_formats_convert_identically() {
     for (name, log) in [
         (
             "#tea-2024-03-30.log",
@@ -43,7 +43,7 @@ fn the_logs_of_irc_clients_read_alike() {
 }
 
 #[test]
-fn a_log_without_a_date_asks_for_one_and_its_text_stays_text() {
+fn undated_log_requires_date_and_text_stays_literal() {
     let log =
         || vec![("tea.log", b"[12:59] <ana> caf\xe9 rm *.a *b*\n[01:00] <ana> ok\n[01:00] <ana> ok\n".to_vec())];
     assert!(convert_with(log(), &Options::default()).is_err_and(|error| error.0.contains("`--date`")));
@@ -66,7 +66,7 @@ fn rooms(sample: Sample) -> Value {
 }
 
 #[test]
-fn queries_beside_channels_are_private_and_services_are_left_out() {
+fn queries_are_private_and_service_logs_are_skipped() {
     let logs = || ["#mira.log", "a/mira.log", "b/mira.log", "NickServ.log"].map(log).to_vec();
     assert_eq!(rooms(logs()), json!([["mira", false, 1], ["mira (2)", true, 1], ["mira (3)", true, 1]]));
     assert_eq!(convert(logs()).left_out(), [(1, "NickServ.log")]);
@@ -92,7 +92,7 @@ fn each_channel_is_one_room() {
 }
 
 #[test]
-fn the_lines_of_a_client_have_no_author() {
+fn client_notices_have_no_author() {
     let text = "Session Start: Sat Mar 30 10:00:00 2024\n[10:00] <Ana> hi\n\u{3}03[10:01] * Rejoined channel #a\n\
                 [10:02] * Vous parlez sur #a\n[10:03] * Ana waves\n\u{3}06[10:04] * Ben nods\n";
     assert_eq!(
@@ -102,7 +102,7 @@ fn the_lines_of_a_client_have_no_author() {
 }
 
 #[test]
-fn logs_of_bots_and_in_other_languages_are_read() {
+fn bot_and_localised_logs_are_read() {
     for text in [
         "2024-02-04T11:00:05+0100  <ana> a & b",
         "[2024-02-04 04:30:05 -05:30] <ana> a & b",
@@ -133,7 +133,7 @@ fn overlapping_logs_are_counted_once() {
 }
 
 #[test]
-fn no_line_or_name_of_a_log_causes_a_panic() {
+fn arbitrary_log_lines_and_names_never_panic() {
     let pieces = [
         "[",
         "]",

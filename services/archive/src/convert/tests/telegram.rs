@@ -18,7 +18,7 @@ fn markdown(text: &Value) -> String {
 }
 
 #[test]
-fn a_group_brings_topics_replies_reactions_pins_and_files() {
+fn group_converts_topics_replies_reactions_pins_and_files() {
     let group = convert(samples::telegram());
     assert_eq!(
         group.columns(&["text", "thread", "reply_to", "pinned"]),
@@ -39,7 +39,7 @@ fn a_group_brings_topics_replies_reactions_pins_and_files() {
 }
 
 #[test]
-fn of_an_account_only_public_groups_and_channels_are_open() {
+fn account_export_opens_only_public_groups_and_channels() {
     let said = [message(1, json!({"text": "hi"}))];
     let kinds = [
         "public_channel",
@@ -64,7 +64,7 @@ fn of_an_account_only_public_groups_and_channels_are_open() {
 }
 
 #[test]
-fn the_chats_of_two_accounts_with_one_person_stay_apart() {
+fn direct_chats_of_different_accounts_stay_separate() {
     let room = |author: &str| {
         export(&chat(7, "personal_chat", &[message(1, json!({"from_id": author, "text": "hi"}))]))
             .columns(&["source_id", "room"])
