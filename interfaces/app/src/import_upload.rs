@@ -166,15 +166,16 @@ impl UploadedExport {
     ///
     /// # Errors
     /// `conflict`, `too_large` if the disk has no room for it, `unavailable`.
-    pub fn begin(&self, wanted: ImportFile) -> Result<ImportUpload, Refusal> {
-        if let Some(same) = self.state().ok().filter(|state| state.file == wanted && state.step != ImportStep::Done)
+    pub fn begin(&self, request: ImportFile) -> Result<ImportUpload, Refusal> {
+        if let Some(same) =
+            self.state().ok().filter(|state| state.file == request && state.step != ImportStep::Done)
         {
             return Ok(same);
         }
         let mut file = self.file.try_lock().map_err(|_| in_use())?;
         (*file, *self.state.lock()) = (None, None);
         // The file, its sorted messages, and the same again in the store.
-        let needed = wanted.size.saturating_mul(3).saturating_add(self.space_min_bytes);
+        let needed = request.size.saturating_mul(3).saturating_add(self.space_min_bytes);
         if let Some(free) = disk::free_bytes(&self.folder).filter(|free| *free < needed) {
             let (free, needed) = (units::of_size(free), units::of_size(needed));
             return Err(Refusal::new(
@@ -185,7 +186,7 @@ impl UploadedExport {
         *file = Some(tempfile::Builder::new().prefix(PREFIX).tempfile_in(&self.folder).map_err(disk_refusal)?);
         let step = ImportStep::Uploading;
         *self.state.lock() = Some(ImportUpload {
-            file: wanted,
+            file: request,
             received: 0,
             step,
             lines: 0,
@@ -242,7 +243,7 @@ impl UploadedExport {
     /// `not_found`, `conflict`.
     pub fn read(
         self: &Arc<Self>,
-        wanted: ReadImport,
+        request: ReadImport,
         hub: Hub,
         files: Arc<dyn ArchiveFiles>,
         turn: Arc<tokio::sync::Mutex<()>>,
@@ -259,9 +260,9 @@ impl UploadedExport {
         tokio::spawn(async move {
             let work = async {
                 let conversion = this
-                    .convert(path, state.file.name, Options { private: wanted.private, date: wanted.date })
+                    .convert(path, state.file.name, Options { private: request.private, date: request.date })
                     .await?;
-                let Some(name) = wanted.community else { return Ok(ImportStep::Previewed) };
+                let Some(name) = request.community else { return Ok(ImportStep::Previewed) };
                 let _turn = turn.lock().await;
                 this.import(conversion, hub, files, &name)
                     .await

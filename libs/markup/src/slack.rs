@@ -15,7 +15,7 @@ use crate::{
 pub type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
 /// Placeholder for a link or a mention while the surrounding text is converted.
-const HOLE: char = '\0';
+const PLACEHOLDER: char = '\0';
 
 /// Converts the content of angle brackets: a link, a mention or a command.
 fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
@@ -41,11 +41,11 @@ fn prose(text: &str, mention: &mut Mention<'_>) -> String {
     let text = replace_after(text, '<', false, &mut |after| {
         let inner = until(after, ">")?;
         held.push(bracketed(inner, mention)?);
-        Some((inner.len() + 1, HOLE.to_string()))
+        Some((inner.len() + 1, PLACEHOLDER.to_string()))
     });
     let text = with_plain_underscores(&unescaped(&with_known_emoji(&doubled_marks(&text))));
     let mut held = held.into_iter();
-    text.split(HOLE).map(|part| part.to_owned() + &held.next().unwrap_or_default()).collect()
+    text.split(PLACEHOLDER).map(|part| part.to_owned() + &held.next().unwrap_or_default()).collect()
 }
 
 /// Slack marks links inside code too.
@@ -74,7 +74,7 @@ fn lines(text: &str) -> String {
 
 /// Converts Slack's `mrkdwn`.
 pub fn text(mrkdwn: &str, mention: &mut Mention<'_>) -> String {
-    let mrkdwn = mrkdwn.replace(HOLE, "");
+    let mrkdwn = mrkdwn.replace(PLACEHOLDER, "");
     let mut paragraphs = |part: &str| {
         let spans: Vec<&str> = part.split('`').collect();
         let span = |(at, span): (usize, &&str)| {

@@ -234,9 +234,9 @@ mod tests {
         let long = "🎉é\r\n".repeat(CHUNK_BYTES);
         for shift in ["", "a", "ab"] {
             let text = format!("{shift}{long}");
-            let wanted = text.replace("\r\n", "\n");
-            assert!(decode(text.as_bytes()).as_ref() == Ok(&wanted));
-            assert!(decode(&utf16(&format!("\u{feff}{text}"), u16::to_le_bytes)).as_ref() == Ok(&wanted));
+            let expected = text.replace("\r\n", "\n");
+            assert!(decode(text.as_bytes()).as_ref() == Ok(&expected));
+            assert!(decode(&utf16(&format!("\u{feff}{text}"), u16::to_le_bytes)).as_ref() == Ok(&expected));
         }
     }
 

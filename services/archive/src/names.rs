@@ -57,7 +57,7 @@ mod tests {
     #[test]
     fn any_author_name_yields_valid_account_name() {
         let id = UserId::from_raw(u64::MAX);
-        for (name, wanted) in [
+        for (name, expected) in [
             ("Ada Lovelace", "ada-lovelace-7zzzzzzzzzzzz"),
             ("[bot] ~~x~~", "bot-x-7zzzzzzzzzzzz"),
             ("日本", "user-7zzzzzzzzzzzz"),
@@ -65,7 +65,7 @@ mod tests {
             ("a very long name that goes on", "a-very-long-name-t-7zzzzzzzzzzzz"),
         ] {
             let made = account_name(name, id);
-            assert_eq!(made, wanted);
+            assert_eq!(made, expected);
             assert!((3..=32).contains(&made.len()), "{made}");
         }
     }

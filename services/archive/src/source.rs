@@ -43,7 +43,7 @@ const PACKED: [(&[u8], &str); 6] = [
     (b"7z\xbc\xaf", "7z"),
 ];
 /// Length of the longest magic byte sequence.
-const BEGINNING: usize = 5;
+const SNIFF_BYTES: usize = 5;
 /// Advice for an export from another product.
 const CONVERT: &str = "is imported without `jsonl`: `hubbub import FILE`";
 
@@ -131,8 +131,8 @@ pub fn batches(archive: Chunks, lines: usize) -> mpsc::Receiver<Result<Batch, So
     tokio::task::spawn_blocking(move || {
         let mut counted = CountingReader { inner: archive, bytes_read: Rc::default() };
         let taken = counted.bytes_read.clone();
-        let mut beginning = Vec::with_capacity(BEGINNING);
-        if let Err(source) = counted.by_ref().take(BEGINNING as u64).read_to_end(&mut beginning) {
+        let mut beginning = Vec::with_capacity(SNIFF_BYTES);
+        if let Err(source) = counted.by_ref().take(SNIFF_BYTES as u64).read_to_end(&mut beginning) {
             let _ = sender.blocking_send(Err(SourceError::Read { line: 0, source }));
             return;
         }

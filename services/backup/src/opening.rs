@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// How to give a passphrase.
-const HOW: &str = "with --passphrase-file FILE or the variable HUBBUB_BACKUP_PASSPHRASE";
+const PASSPHRASE_HINT: &str = "with --passphrase-file FILE or the variable HUBBUB_BACKUP_PASSPHRASE";
 
 /// The magic bytes of gzip.
 const GZIP: &[u8] = &[0x1f, 0x8b];
@@ -82,7 +82,10 @@ pub fn open(file: &Path, passphrase: Option<&Passphrase>) -> Result<OpenBackup, 
     let content: Box<dyn Read + Send> = match (is_sealed, passphrase) {
         (false, _) => Box::new(sealed),
         (true, None) => {
-            return Err(Failure::Usage(format!("{} is sealed: give its passphrase {HOW}", file.display())));
+            return Err(Failure::Usage(format!(
+                "{} is sealed: give its passphrase {PASSPHRASE_HINT}",
+                file.display()
+            )));
         }
         (true, Some(passphrase)) => {
             let opened = Opener::new(BufReader::new(sealed), passphrase).map_err(|error| {

@@ -27,11 +27,11 @@ use crate::{folder::FOLDER, plan::Plan, settings::about};
 
 /// Minimum age of the last backup before an owner may request another. Each takes disk space, and a requested
 /// backup prunes no older ones.
-const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
+const REQUEST_COOLDOWN_MS: u64 = 10 * 60 * 1_000;
 
 /// Node clocks differ by less than this. A backup dated further in the future was created while a clock was wrong,
 /// and is ignored for scheduling.
-const AHEAD_MS: i64 = 10 * 60 * 1_000;
+const CLOCK_SKEW_MS_MAX: i64 = 10 * 60 * 1_000;
 
 /// How a backup was made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -183,7 +183,8 @@ impl Backups {
     pub fn request(&self, now: Timestamp) -> Result<(), Refusal> {
         let cut = self.last_cut(Kind::Routine, now).max(self.last_cut(Kind::Manual, now));
         let age_ms = cut.map(|cut| now.ms_since(cut));
-        if let Some(left_ms) = age_ms.and_then(|age_ms| ASKED_AFTER_MS.checked_sub(age_ms)).filter(|left| *left > 0)
+        if let Some(left_ms) =
+            age_ms.and_then(|age_ms| REQUEST_COOLDOWN_MS.checked_sub(age_ms)).filter(|left| *left > 0)
         {
             let message = "there is a backup of the last ten minutes; `hubbub backup create` makes one at any time";
             return Err(Refusal::new(ErrorCode::RateLimited, message).after_ms(left_ms));
@@ -236,7 +237,7 @@ impl Backups {
     /// The time of the last backup, unless it is in the future.
     fn last_cut(&self, kind: Kind, now: Timestamp) -> Option<Timestamp> {
         let cut = self.last_of(kind).lock().as_ref().map(|last| last.cut);
-        cut.filter(|cut| *cut <= now.plus_ms(AHEAD_MS))
+        cut.filter(|cut| *cut <= now.plus_ms(CLOCK_SKEW_MS_MAX))
     }
 
     fn plan(&self) -> Plan {

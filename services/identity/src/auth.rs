@@ -82,7 +82,7 @@ pub const REFRESH_TTL: Duration = Duration::from_secs(30 * 24 * 3_600);
 /// At about 300 bytes each, 30 MB.
 const VERIFIED_MAX: u64 = 100_000;
 /// How often the use of a long-lived token is recorded.
-const USE_RECORDED_EVERY: Duration = Duration::from_secs(5 * 60);
+const USE_RECORD_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// Tokens whose use was recorded lately; at about 100 bytes each, 1 MB.
 const RECENTLY_USED_MAX: u64 = 10_000;
 
@@ -206,7 +206,7 @@ impl Auth {
         let parts = Parts {
             keys: KeyRing::open(Arc::clone(&store), clock.now()).await?,
             verified: BoundedCache::new(VERIFIED_MAX).expiring_after(access_ttl),
-            recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORDED_EVERY),
+            recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORD_INTERVAL),
             sessions: SessionStatuses::new(Arc::clone(&store), access_ttl),
             refresh: RefreshTokens::new(&refresh_key),
             ticket_key: mac::hmac(&[b"tickets", &refresh_key[..]].concat()),

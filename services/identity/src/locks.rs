@@ -14,7 +14,7 @@ use hubbub_storage::{OrUnavailable as _, Store};
 const TRIES_MAX: usize = 50;
 const PAUSE: Duration = Duration::from_millis(100);
 /// How long a dead node's lock blocks [`Locks::with`].
-const HELD_FOR: Duration = Duration::from_secs(30);
+const LOCK_TTL: Duration = Duration::from_secs(30);
 
 /// Lock names are stored as hashes, so they may contain secrets. Every method can fail with `unavailable`.
 #[derive(Debug, Clone)]
@@ -53,7 +53,7 @@ impl Locks {
         work: impl Future<Output = Result<T, Refusal>>,
     ) -> Result<T, Refusal> {
         for _ in 0..TRIES_MAX {
-            if self.try_lock(name, HELD_FOR).await? {
+            if self.try_lock(name, LOCK_TTL).await? {
                 let done = work.await;
                 self.unlock(name).await;
                 return done;

@@ -42,9 +42,9 @@ use crate::auth::Auth;
 /// Maximum queued mails of one kind.
 const WAITING_MAX: u64 = 5_000;
 /// Rate limit per recipient: a burst of five, then one every ten minutes.
-const TO_ONE_ADDRESS: Limit = Limit { burst: 5, every_ms: 600_000 };
+const RATE_PER_ADDRESS: Limit = Limit { burst: 5, every_ms: 600_000 };
 /// Rate limit per sending member: a burst of 30, then one every three minutes.
-const BY_ONE_USER: Limit = Limit { burst: 30, every_ms: 180_000 };
+const RATE_PER_SENDER: Limit = Limit { burst: 30, every_ms: 180_000 };
 
 /// A node's mail.
 #[derive(Debug)]
@@ -68,8 +68,8 @@ impl Mailer {
             auth,
             hub,
             digest_after: config.settings.digest_after,
-            to_address: KeyLimit::new(TO_ONE_ADDRESS, config.rate_limits),
-            by_user: KeyLimit::new(BY_ONE_USER, config.rate_limits),
+            to_address: KeyLimit::new(RATE_PER_ADDRESS, config.rate_limits),
+            by_user: KeyLimit::new(RATE_PER_SENDER, config.rate_limits),
         }))
     }
 
@@ -79,7 +79,7 @@ impl Mailer {
             return;
         }
         runner.queue(self, Self::send_requested);
-        runner.queue(self, Self::answer_link_request);
+        runner.queue(self, Self::handle_link_request);
         runner.queue(self, Self::send_claim_link);
         runner.queue(self, Self::send_digest);
         let every = (self.digest_after / 4).clamp(Duration::from_millis(500), Duration::from_mins(15));

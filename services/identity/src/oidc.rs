@@ -57,7 +57,7 @@ use crate::{
 /// Verified access tokens, and the sessions of their subjects: 10 MB each.
 const CACHED_MAX: u64 = 100_000;
 /// How soon a token is verified again, and its subject's roles are compared.
-const CACHED_FOR: Duration = Duration::from_secs(600);
+const CACHE_TTL: Duration = Duration::from_secs(600);
 
 /// Where the pictures from providers' profiles are stored.
 #[async_trait]
@@ -146,8 +146,8 @@ impl Oidc {
             mail,
             avatars,
             outgoing: OutgoingClient::new(config.allowed_networks.clone()),
-            verified: BoundedCache::new(entries).expiring_after(CACHED_FOR),
-            callers: BoundedCache::new(entries).expiring_after(CACHED_FOR),
+            verified: BoundedCache::new(entries).expiring_after(CACHE_TTL),
+            callers: BoundedCache::new(entries).expiring_after(CACHE_TTL),
         })))
     }
 

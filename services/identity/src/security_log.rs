@@ -32,7 +32,7 @@ pub const HEAD_FILE: &str = "security-log-head";
 /// Maximum buffered events: 2 MB.
 const PENDING_MAX: usize = 10_000;
 /// How long a request waits for its event to be written.
-const WRITTEN_WITHIN: Duration = Duration::from_secs(1);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 const PAGE: usize = 1_000;
 const PRUNED: &str = "log.pruned";
 const REPLACED: &str = "log.replaced";
@@ -110,12 +110,12 @@ impl SecurityLog {
             events.push(event);
         }
         let log = self.clone();
-        drop(tokio::time::timeout(WRITTEN_WITHIN, tokio::spawn(async move { log.flush().await })).await);
+        drop(tokio::time::timeout(WRITE_TIMEOUT, tokio::spawn(async move { log.flush().await })).await);
     }
 
     /// Writes the buffered events. They stay buffered if the store is unavailable.
     pub async fn flush(&self) {
-        let Ok(_one_at_a_time) = tokio::time::timeout(WRITTEN_WITHIN, self.0.writing.lock()).await else { return };
+        let Ok(_one_at_a_time) = tokio::time::timeout(WRITE_TIMEOUT, self.0.writing.lock()).await else { return };
         let (mut events, lost) = self.0.pending.lock().clone();
         let count = events.len();
         events.extend(

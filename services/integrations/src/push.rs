@@ -35,7 +35,7 @@ use self::vapid::Vapid;
 use crate::rejection::Rejection;
 
 /// How often the store is polled for due pushes.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// No push in a batch starts after this time, so that all finish within their lease.
 const BATCH_TIME: Duration = Duration::from_millis(LEASE_MS.unsigned_abs() / 2);
 /// Users notified concurrently.
@@ -252,7 +252,7 @@ impl WebPush {
     /// Registers the sending of due pushes.
     pub fn register_jobs(self: &Arc<Self>, runner: &mut Runner) {
         runner.repeat(WEB_PUSH, self, |push| async move {
-            Ok(if push.send_due().await? { Duration::ZERO } else { CHECK_EVERY })
+            Ok(if push.send_due().await? { Duration::ZERO } else { CHECK_INTERVAL })
         });
     }
 }

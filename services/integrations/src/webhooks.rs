@@ -43,9 +43,9 @@ use tokio::sync::OnceCell;
 /// The kind of job that follows the log.
 const FOLLOWER: &str = "webhook_events";
 /// How often the store is polled for due deliveries.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the log of deliveries is kept.
-const KEPT: Duration = Duration::from_hours(7 * 24);
+const RETENTION: Duration = Duration::from_hours(7 * 24);
 
 /// A node's webhooks.
 #[derive(Debug)]
@@ -57,7 +57,7 @@ pub struct Webhooks {
     /// The `Retry-After` deadline of each webhook, removed once it has passed.
     waits: Mutex<HashMap<EntryId, Timestamp>>,
     /// Signs the response URLs of commands.
-    answer_key: OnceCell<Vec<u8>>,
+    response_url_key: OnceCell<Vec<u8>>,
 }
 
 /// Distinguishes a denied permission from a transient failure.
@@ -75,7 +75,7 @@ impl Webhooks {
             placement,
             client,
             waits: Mutex::default(),
-            answer_key: OnceCell::new(),
+            response_url_key: OnceCell::new(),
         })
     }
 
@@ -110,10 +110,11 @@ impl Webhooks {
         runner.repeat(FOLLOWER, self, |this| async move { this.feed.round(&*this).await });
         runner.repeat(WEBHOOK_DELIVERY, self, |this| async move {
             let were_any = Box::pin(this.deliver_due()).await?;
-            Ok(if were_any { Duration::ZERO } else { this.placement.shared_pause(CHECK_EVERY) })
+            Ok(if were_any { Duration::ZERO } else { this.placement.shared_pause(CHECK_INTERVAL) })
         });
-        runner
-            .prune("prune_webhook_deliveries", KEPT, |store, before, limit| store.prune_deliveries(before, limit));
+        runner.prune("prune_webhook_deliveries", RETENTION, |store, before, limit| {
+            store.prune_deliveries(before, limit)
+        });
     }
 
     /// Processes all new events, and attempts each due delivery once.

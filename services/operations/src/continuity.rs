@@ -37,11 +37,11 @@ use self::{
 use crate::{records, restored};
 
 /// How often a running node checks its store.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The lock for marking a rollback, its lifetime, and the retry interval.
 const LOCK: &str = "mark a rollback";
 const LOCK_MS: i64 = 15_000;
-const LOCK_EVERY: Duration = Duration::from_millis(100);
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// How long after a rollback `doctor` warns.
 const RECENT_MS: u64 = 24 * 3_600 * 1_000;
 
@@ -96,7 +96,7 @@ pub async fn mark_rollback(
     whole_at: Option<Timestamp>,
 ) -> Result<(), StoreError> {
     while !store.try_lock(LOCK, SystemClock.now(), SystemClock.now().plus_ms(LOCK_MS)).await? {
-        tokio::time::sleep(LOCK_EVERY).await;
+        tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
     }
     if restored_at(store).await? <= before {
         let at = SystemClock.now().max(before.map_or(Timestamp(0), |before| before.plus_ms(1)));
@@ -170,7 +170,7 @@ impl Continuity {
         let Some(witness) = self.store.witness() else { return std::future::pending().await };
         let check = async {
             loop {
-                tokio::time::sleep(CHECK_EVERY).await;
+                tokio::time::sleep(CHECK_INTERVAL).await;
                 // Requests and `/readyz` report a store that does not answer.
                 drop(self.check(witness).await);
                 self.save_if_changed(witness).await;

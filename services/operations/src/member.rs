@@ -20,7 +20,7 @@ use hubbub_base::{
 };
 use hubbub_cluster::{
     control::{Answer, Command, Refusal},
-    join::{JoinInbox, JoinService, JoinServiceParts, Renewal, renewal::LOOK_EVERY},
+    join::{JoinInbox, JoinService, JoinServiceParts, Renewal, renewal::POLL_INTERVAL},
     raft,
     runtime::{Bootstrap, BootstrapError, Cluster, RuntimeInbox, RuntimeTiming, Start, StartError},
     transport::{QuicConfig, QuicTransport, Transport, TransportError},
@@ -129,7 +129,7 @@ impl Member {
             join_service: join_service.clone(),
             key: membership.key()?,
             keep: Box::new(membership.certificate_writer()),
-            look_every: LOOK_EVERY,
+            look_every: POLL_INTERVAL,
         };
         let renewing = tokio::spawn(renewal.keep_fresh(certificate));
         Ok(Self { cluster, join_service, transport, inbox, membership, renewing })

@@ -35,8 +35,8 @@ pub const NAME: &str = "cluster";
 /// The prefix of the data that is hashed to derive a cluster's number.
 const CONTEXT: &[u8] = b"hubbub cluster 1";
 /// How long the server may go on listing the sessions of a node that has just stopped.
-const DISCONNECTED_WITHIN: Duration = Duration::from_secs(2);
-const POLL_EVERY: Duration = Duration::from_millis(100);
+const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Opens the configured database for this module's functions, which work on any schema and so upgrade none.
 ///
@@ -76,7 +76,7 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
     if cluster?.is_some_and(|cluster| Some(&cluster_id(cluster)) != instead_of) {
         return Ok(());
     }
-    let deadline = Instant::now() + DISCONNECTED_WITHIN;
+    let deadline = Instant::now() + DISCONNECT_TIMEOUT;
     while !nodes.is_empty() {
         if Instant::now() >= deadline {
             let remedy = match instead_of {
@@ -90,7 +90,7 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
                 nodes.join(", ")
             )));
         }
-        tokio::time::sleep(POLL_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         nodes = PostgresStore::connected_nodes(&url).await?;
     }
     Ok(())

@@ -19,7 +19,7 @@ use super::{
 use crate::line::Entry;
 
 /// Bytes of a file that are inspected.
-const BEGINNING: u64 = 8 * 1024;
+const SNIFF_BYTES: u64 = 8 * 1024;
 
 /// The formats, in the order in which they are converted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -78,7 +78,7 @@ pub struct Converted {
 fn beginning(files: &dyn ExportFiles, name: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     // Read errors are ignored here; the converter reports them.
-    drop(text_of(files, name).map(|text| text.take(BEGINNING).read_to_end(&mut bytes)));
+    drop(text_of(files, name).map(|text| text.take(SNIFF_BYTES).read_to_end(&mut bytes)));
     bytes
 }
 

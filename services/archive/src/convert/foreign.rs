@@ -3,7 +3,7 @@
 //! Only a rejected first line is inspected, so a wrong guess affects nothing but the error message.
 
 /// How much of the line is inspected.
-const BEGINNING: usize = 4_096;
+const SNIFF_BYTES: usize = 4_096;
 /// The position of the format identifier in a tar file.
 const TAR: std::ops::Range<usize> = 257..262;
 
@@ -23,7 +23,7 @@ const EXPORTS: [(&str, &[&str]); 7] = [
 
 /// The product whose export begins with `line`.
 pub(crate) fn product_of(line: &[u8]) -> Option<&'static str> {
-    let beginning = String::from_utf8_lossy(&line[..line.len().min(BEGINNING)]);
+    let beginning = String::from_utf8_lossy(&line[..line.len().min(SNIFF_BYTES)]);
     let dense: String = beginning.split_whitespace().collect();
     let is_its = |texts: &[&str]| texts.iter().all(|text| dense.contains(text));
     // A line with a room is in our format, but malformed.

@@ -31,7 +31,7 @@ use crate::line::{Line, RoomLine};
 /// Longer lines are not from IRC, which allows 512 bytes. A message of several lines ends at this length too.
 const LINE_BYTES_MAX: usize = 64 * 1024;
 /// Bytes of a log that are read to detect its format.
-const BEGINNING: u64 = 8 * 1024;
+const SNIFF_BYTES: u64 = 8 * 1024;
 /// IRC services, whose logs may contain passwords.
 const SERVICES: [&str; 7] = ["nickserv", "chanserv", "hostserv", "memoserv", "operserv", "authserv", "saslserv"];
 
@@ -217,7 +217,7 @@ fn is_capitalised(word: &str) -> bool {
 fn beginning(files: &dyn ExportFiles, name: &str) -> Result<String, ConvertError> {
     let mut bytes = Vec::new();
     text_of(files, name)?
-        .take(BEGINNING)
+        .take(SNIFF_BYTES)
         .read_to_end(&mut bytes)
         .map_err(|error| ConvertError::damaged(name, &error))?;
     Ok(decoded(&bytes).into_owned())

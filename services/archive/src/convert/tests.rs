@@ -288,7 +288,7 @@ fn unknown_or_truncated_export_is_refused_with_remedy() {
 
 #[test]
 fn corrupt_exports_never_panic_or_yield_invalid_lines() {
-    let mut dice = StdRng::seed_from_u64(26);
+    let mut rng = StdRng::seed_from_u64(26);
     let pieces: [&[u8]; 14] = [
         b"\"",
         b"\\",
@@ -314,11 +314,11 @@ fn corrupt_exports_never_panic_or_yield_invalid_lines() {
     for sample in samples::all().into_iter().chain([irc]) {
         for _ in 0..300 {
             let mut damaged = sample.clone();
-            let file = dice.random_range(0..damaged.len());
+            let file = rng.random_range(0..damaged.len());
             let bytes = &mut damaged[file].1;
-            let at = dice.random_range(0..bytes.len());
-            let end = bytes.len().min(at + dice.random_range(0..4));
-            bytes.splice(at..end, pieces[dice.random_range(0..pieces.len())].iter().copied());
+            let at = rng.random_range(0..bytes.len());
+            let end = bytes.len().min(at + rng.random_range(0..4));
+            bytes.splice(at..end, pieces[rng.random_range(0..pieces.len())].iter().copied());
             read += usize::from(convert_with(damaged, &Options::default()).is_ok());
         }
     }

@@ -86,9 +86,9 @@ mod tests {
             came("z", ReactionBy::User(ADA)),
         ];
         let now = [reacted("x", &[ADA, BOB], 0), reacted("y", &[ADA], 2), reacted("w", &[BOB], 0)];
-        let mut wanted = first[..4].to_vec();
-        wanted.push(ImportedReaction::reaction_since(&emoji("y"), ReactionBy::User(ADA)));
-        wanted.push(ImportedReaction::reaction_since(&emoji("w"), ReactionBy::User(BOB)));
-        assert_eq!(order_reactions(first, &now), wanted, "`z` was taken back");
+        let mut expected = first[..4].to_vec();
+        expected.push(ImportedReaction::reaction_since(&emoji("y"), ReactionBy::User(ADA)));
+        expected.push(ImportedReaction::reaction_since(&emoji("w"), ReactionBy::User(BOB)));
+        assert_eq!(order_reactions(first, &now), expected, "`z` was taken back");
     }
 }

@@ -26,8 +26,8 @@ pub async fn find_or_make(hub: &Hub, name: &str) -> Result<metadata::Community, 
     }
     let owner = owner(hub).await?;
     let caller = Caller { user: owner, device: DeviceId::from_raw(0) };
-    let wanted = CreateCommunity { name: name.to_owned(), description: String::new(), public: false };
-    let made = hub.communities().create(caller, wanted).await?;
+    let request = CreateCommunity { name: name.to_owned(), description: String::new(), public: false };
+    let made = hub.communities().create(caller, request).await?;
     let read = hub.store().community(made.id).await.map_err(|error| store_refusal(&error))?;
     read.ok_or_else(|| Refusal::not_found("community"))
 }

@@ -152,7 +152,7 @@ mod tests {
             vec![reaction("x", Some("bob"), None), reaction("y", None, Some(5)), reaction("z", None, Some(1))];
         let (was, is) = (ArchivedState::from_line(&before), ArchivedState::from_line(&after));
         let emoji = emoji::resolve;
-        let wanted = MessageChanges {
+        let expected = MessageChanges {
             deleted: false,
             text: Some("b".to_owned()),
             pinned: Some(true),
@@ -161,7 +161,7 @@ mod tests {
             unnamed: vec![(emoji("y"), 3), (emoji("z"), 1)],
             fewer_unnamed: false,
         };
-        assert_eq!(was.changes_to(&is), wanted);
+        assert_eq!(was.changes_to(&is), expected);
         assert_eq!(was.changes_to(&was), MessageChanges::default());
         assert!(is.changes_to(&was).fewer_unnamed);
         let deleted = ArchivedState::from_line(&line(r#","text":"","kind":"deleted""#));

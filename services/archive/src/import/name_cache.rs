@@ -37,7 +37,7 @@ pub struct NameCache {
     /// Rooms of earlier batches.
     used_rooms: HashSet<RoomId>,
     /// Rooms mapped to an archive name other than their own, so their own name no longer resolves to them.
-    spoken_for: HashSet<RoomId>,
+    remapped: HashSet<RoomId>,
     /// Names of new rooms that were another room's in an earlier archive.
     apart: HashSet<String>,
 }
@@ -85,7 +85,7 @@ impl NameCache {
             users,
             threads,
             used_rooms: HashSet::new(),
-            spoken_for: HashSet::new(),
+            remapped: HashSet::new(),
             apart: HashSet::new(),
         })
     }
@@ -121,7 +121,7 @@ impl NameCache {
         let mut unknown = Vec::new();
         for name in missing {
             let recorded = recorded.get(&room_name(&name)).filter(|room| existing.contains(room));
-            let same_name = self.local_rooms.get(&name).filter(|room| !self.spoken_for.contains(room));
+            let same_name = self.local_rooms.get(&name).filter(|room| !self.remapped.contains(room));
             match conversations
                 .get(&name)
                 .or(recorded)
@@ -153,7 +153,7 @@ impl NameCache {
     /// Adds new rooms, by their names in the archive, and users.
     pub fn learn(&mut self, rooms: Vec<(String, Room)>, users: Vec<(String, UserId)>) {
         for (name, room) in rooms {
-            self.spoken_for.extend((name != room.name).then_some(room.id));
+            self.remapped.extend((name != room.name).then_some(room.id));
             self.rooms.insert(name, room.id);
             self.local_rooms.entry(room.name).or_insert(room.id);
         }
@@ -184,7 +184,7 @@ impl NameCache {
 
     /// Maps `name` to `room`, which its own name then no longer resolves to.
     pub fn claim_room(&mut self, name: String, room: RoomId) {
-        self.spoken_for.insert(room);
+        self.remapped.insert(room);
         self.rooms.insert(name, room);
     }
 

@@ -38,13 +38,13 @@ impl ReplayedFiles {
             if sha256_of(path.clone()).await.map_err(disk_failure)? != file.sha256 {
                 continue;
             }
-            let wanted = CreateFile {
+            let request = CreateFile {
                 name: file.name.clone(),
                 description: file.description.clone(),
                 voice: file.voice.clone().and_then(|voice| voice.checked().ok()),
                 ..CreateFile::default()
             };
-            match author.rest().await?.upload_as(&path, wanted, |_, _| {}).await {
+            match author.rest().await?.upload_as(&path, request, |_, _| {}).await {
                 Ok(stored) => ids.push(stored.id.to_string()),
                 Err(UploadError::Node(RestError::Refused(refusal))) if !refusal.retryable => {}
                 Err(error) => {

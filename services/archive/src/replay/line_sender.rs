@@ -27,7 +27,7 @@ use crate::{
 };
 
 /// How long a request is retried: longer than a node takes to restart.
-const WITHIN: Duration = Duration::from_secs(120);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
 /// Delay before a retry when the node does not specify one.
 const PAUSE: Duration = Duration::from_millis(200);
 /// Maximum number of threads and titles remembered: 150 MB at about 150 bytes each.
@@ -190,8 +190,8 @@ impl LineSender {
 
     async fn send_one(&self, by: UserId, draft: &Draft) -> Result<Answer<Sent>, ReplayError> {
         let lease = self.authors.lease(by).await?;
-        let sent = lease.client().send_draft(draft, WITHIN).await;
-        self.check_answer(by, sent)
+        let sent = lease.client().send_draft(draft, RETRY_TIMEOUT).await;
+        self.check_response(by, sent)
     }
 
     async fn begin_thread(
@@ -206,8 +206,8 @@ impl LineSender {
         let title: String = title.chars().take(hubbub_protocol::limits::NAME_CHARS_MAX).collect();
         let title = Some(title.as_str()).filter(|title| !title.trim().is_empty());
         let lease = self.authors.lease(by).await?;
-        let begun = until_answered(|| lease.client().thread(room, seq, title)).await;
-        match self.check_answer(by, begun)? {
+        let begun = retry_until_final(|| lease.client().thread(room, seq, title)).await;
+        match self.check_response(by, begun)? {
             Answer::Done(thread) => {
                 self.tally.lock().threads += u64::from(thread.created);
                 insert(&mut self.threads.lock(), ext, thread.room)?;
@@ -232,9 +232,9 @@ impl LineSender {
                 continue;
             };
             let lease = self.authors.lease(by).await?;
-            let reacted = until_answered(|| lease.client().react(room, seq, emoji.clone())).await;
+            let reacted = retry_until_final(|| lease.client().react(room, seq, emoji.clone())).await;
             let mut tally = self.tally.lock();
-            match self.check_answer(by, reacted)? {
+            match self.check_response(by, reacted)? {
                 Answer::Done(Changed::Event { .. }) => tally.reactions += 1,
                 Answer::Done(_) => {}
                 Answer::Refused(refusal) => {
@@ -247,7 +247,7 @@ impl LineSender {
     }
 
     /// Separates permanent refusals from errors that end the replay.
-    fn check_answer<T>(&self, by: UserId, answer: Result<T, RequestError>) -> Result<Answer<T>, ReplayError> {
+    fn check_response<T>(&self, by: UserId, answer: Result<T, RequestError>) -> Result<Answer<T>, ReplayError> {
         match answer {
             Ok(done) => Ok(Answer::Done(done)),
             Err(RequestError::Refused(refusal)) if !refusal.retryable => Ok(Answer::Refused(refusal)),
@@ -273,11 +273,11 @@ fn insert<T>(map: &mut HashMap<String, T>, name: String, value: T) -> Result<(),
 }
 
 /// Retries an idempotent request until it gets a final response.
-async fn until_answered<T, F>(ask: impl Fn() -> F) -> Result<T, RequestError>
+async fn retry_until_final<T, F>(ask: impl Fn() -> F) -> Result<T, RequestError>
 where
     F: Future<Output = Result<T, RequestError>>,
 {
-    let until = Instant::now() + WITHIN;
+    let until = Instant::now() + RETRY_TIMEOUT;
     loop {
         let error = match ask().await {
             Ok(answer) => return Ok(answer),

@@ -44,7 +44,7 @@ const REACTING_MAX: usize = 16;
 /// Bytes of a file read at once.
 const CHUNK_BYTES: usize = 64 * 1024;
 /// How often progress is shown while a paced replay waits.
-const SHOWN_EVERY: Duration = Duration::from_secs(1);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A replay into one community.
 #[derive(Debug)]
@@ -243,7 +243,7 @@ impl Replay {
         let ts = Timestamp::parse(&line.ts).unwrap_or_default();
         let due = self.started_at + self.pace.due(ts);
         while Instant::now() < due {
-            tokio::time::sleep_until(due.min(Instant::now() + SHOWN_EVERY)).await;
+            tokio::time::sleep_until(due.min(Instant::now() + PROGRESS_INTERVAL)).await;
             show(&self.sender.tally.lock().clone());
         }
         let mut hash = DefaultHasher::new();

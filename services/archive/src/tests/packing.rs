@@ -55,7 +55,7 @@ fn unpacked(sample: &Sample) -> tempfile::TempDir {
 fn export_reads_identically_in_any_container() {
     for sample in samples::all() {
         let folder = unpacked(&sample);
-        let wanted = archive_of(read_path(folder.path()).expect("a folder"));
+        let expected = archive_of(read_path(folder.path()).expect("a folder"));
         let mut tar = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
         tar.append_dir_all("export", folder.path()).expect("memory");
         let tar = tar.into_inner().and_then(GzEncoder::finish).expect("memory");
@@ -63,7 +63,7 @@ fn export_reads_identically_in_any_container() {
         for packed in [zipped(&sample, ""), zipped(&sample, "../../a folder/"), tar, nested] {
             assert_eq!(
                 String::from_utf8(converted(&packed).expect("an export")),
-                String::from_utf8(wanted.clone())
+                String::from_utf8(expected.clone())
             );
         }
     }

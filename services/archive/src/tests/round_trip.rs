@@ -18,7 +18,7 @@ const TEXTS: [&str; 5] = ["hi", "two\nlines", " **bold** 🎉", "\u{200b}x", "a 
 /// Users who perform random actions.
 struct Play {
     world: World,
-    dice: StdRng,
+    rng: StdRng,
     community: CommunityId,
     people: Vec<Caller>,
     /// Rooms and threads, with the messages in them.
@@ -32,44 +32,44 @@ impl Play {
         for name in ["ada", "bob", "eve"] {
             people.push(world.user(name).await);
         }
-        let wanted = CreateCommunity { name: "Play".to_owned(), description: String::new(), public: true };
-        let community = world.hub.communities().create(people[0], wanted).await.expect("a community").id;
+        let request = CreateCommunity { name: "Play".to_owned(), description: String::new(), public: true };
+        let community = world.hub.communities().create(people[0], request).await.expect("a community").id;
         for caller in &people[1..] {
             world.hub.members().join(*caller, community).await.expect("a public community");
         }
         let general = world.hub.room_manager().rooms(people[0], community).await.expect("rooms")[0].id;
-        let dice = StdRng::seed_from_u64(seed);
-        Self { world, dice, community, people, rooms: vec![(general, Vec::new())] }
+        let rng = StdRng::seed_from_u64(seed);
+        Self { world, rng, community, people, rooms: vec![(general, Vec::new())] }
     }
 
     /// Refusals are ignored; every action that succeeds must appear in the archive.
     async fn step(&mut self, number: usize) {
-        self.world.clock.advance(std::time::Duration::from_millis(self.dice.random_range(0..50)));
+        self.world.clock.advance(std::time::Duration::from_millis(self.rng.random_range(0..50)));
         let (hub, owner) = (self.world.hub.clone(), self.people[0]);
         let (hub, rooms) = (hub.clone(), hub.rooms());
-        let caller = *self.people.choose(&mut self.dice).expect("people");
-        let at = self.dice.random_range(0..self.rooms.len());
-        let (room, seq) = (self.rooms[at].0, self.rooms[at].1.choose(&mut self.dice).copied());
-        let text = (*TEXTS.choose(&mut self.dice).expect("texts")).to_owned();
-        match (self.dice.random_range(0..20), seq) {
+        let caller = *self.people.choose(&mut self.rng).expect("people");
+        let at = self.rng.random_range(0..self.rooms.len());
+        let (room, seq) = (self.rooms[at].0, self.rooms[at].1.choose(&mut self.rng).copied());
+        let text = (*TEXTS.choose(&mut self.rng).expect("texts")).to_owned();
+        match (self.rng.random_range(0..20), seq) {
             (0, _) => {
-                let (name, private) = (format!("room {number}"), self.dice.random_bool(0.5));
+                let (name, private) = (format!("room {number}"), self.rng.random_bool(0.5));
                 let topic = if private { text } else { String::new() };
-                let wanted = CreateRoom { name, kind: None, topic, private, category: None };
-                if let Ok(made) = hub.room_manager().create_room(owner, self.community, wanted).await {
+                let request = CreateRoom { name, kind: None, topic, private, category: None };
+                if let Ok(made) = hub.room_manager().create_room(owner, self.community, request).await {
                     self.rooms.push((made.id, Vec::new()));
                 }
             }
             (1, _) => _ = hub.members().add_room_member(owner, room, caller.user).await,
             (2, _) => {
-                let archived = Some(self.dice.random_bool(0.3));
+                let archived = Some(self.rng.random_bool(0.3));
                 let _ = hub
                     .room_manager()
                     .update_room(owner, room, UpdateRoom { archived, ..UpdateRoom::default() })
                     .await;
             }
             (3, Some(seq)) => {
-                let title = self.dice.random_bool(0.5).then(|| format!("thread {number}"));
+                let title = self.rng.random_bool(0.5).then(|| format!("thread {number}"));
                 if let Ok(thread) = rooms.thread(caller, room, seq, title).await
                     && thread.created
                 {
@@ -81,16 +81,16 @@ impl Play {
             (6, Some(seq)) => _ = rooms.pin(owner, room, seq).await,
             (7, Some(seq)) => _ = rooms.unpin(owner, room, seq).await,
             (8..11, Some(seq)) => {
-                let emoji = ["👍", ":own:", "❤️"].choose(&mut self.dice).expect("emoji");
+                let emoji = ["👍", ":own:", "❤️"].choose(&mut self.rng).expect("emoji");
                 let emoji = Emoji::parse(emoji).expect("an emoji");
-                let _ = match self.dice.random_bool(0.8) {
+                let _ = match self.rng.random_bool(0.8) {
                     true => rooms.react(caller, room, seq, emoji).await,
                     false => rooms.unreact(caller, room, seq, emoji).await,
                 };
             }
             _ => {
                 let key = MessageKey(uuid::Uuid::from_u128(number as u128 + 1));
-                let reply_to = seq.filter(|_| self.dice.random_bool(0.3));
+                let reply_to = seq.filter(|_| self.rng.random_bool(0.3));
                 let post = hubbub_actors::room::NewPost {
                     key,
                     text,
@@ -186,8 +186,8 @@ async fn replay_keeps_existing_room_members() {
 async fn duplicate_and_multiline_room_names_are_normalised() {
     let world = World::new().await;
     let caller = world.user("ada").await;
-    let wanted = CreateCommunity { name: "Old".to_owned(), description: String::new(), public: true };
-    let community = world.hub.communities().create(caller, wanted).await.expect("a community").id;
+    let request = CreateCommunity { name: "Old".to_owned(), description: String::new(), public: true };
+    let community = world.hub.communities().create(caller, request).await.expect("a community").id;
     let rooms = world.store.rooms_of(community, false).await.expect("a store");
     let general = rooms.iter().find(|room| room.kind == RoomKind::Text).expect("the first room").clone();
     // Older releases created such rooms.

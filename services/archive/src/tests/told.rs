@@ -113,6 +113,6 @@ async fn imported_deleted_message_has_no_text_or_reply_count() {
     }
     let thread = rooms.iter().find(|room| room.parent.is_some()).expect("a thread").id;
     assert_eq!(world.store.counts(&[thread]).await.expect("a store")[0].0, 1);
-    let wanted = archive.replace("SWORDFISH begins", "").replace("SWORDFISH", "");
-    assert_same(&export(&world).await, wanted.as_bytes(), "all but what was deleted");
+    let expected = archive.replace("SWORDFISH begins", "").replace("SWORDFISH", "");
+    assert_same(&export(&world).await, expected.as_bytes(), "all but what was deleted");
 }

@@ -53,7 +53,7 @@ const TRIES_MAX: u32 = 20;
 /// Maximum attempts while the store does not respond.
 const STORE_TRIES_MAX: u32 = 4;
 /// No retries after this time: a hanging store takes four seconds to fail.
-const STORE_TRIED_FOR: Duration = Duration::from_secs(5);
+const STORE_RETRY_PERIOD: Duration = Duration::from_secs(5);
 /// Pause between two tries.
 const STORE_PAUSE: Duration = Duration::from_millis(250);
 /// How long a repeated registration counts as a retry after a lost response.
@@ -67,7 +67,7 @@ fn name_taken() -> Refusal {
 
 /// Calls the store and retries while it does not respond, so that a few seconds of database load do not cost users
 /// the form they filled in. An unreachable database is reported immediately. Only for idempotent operations.
-async fn patiently<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
+async fn with_store_retries<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
 {
@@ -75,7 +75,7 @@ where
     for _ in 1..STORE_TRIES_MAX {
         match ask().await {
             Err(error @ (StoreError::Read { .. } | StoreError::Write { .. }))
-                if !error.is_unavailable() && begun.elapsed() < STORE_TRIED_FOR =>
+                if !error.is_unavailable() && begun.elapsed() < STORE_RETRY_PERIOD =>
             {
                 tokio::time::sleep(STORE_PAUSE).await;
             }
@@ -140,7 +140,7 @@ impl Auth {
     async fn check_name_free(&self, account: &NewAccount) -> Result<(), Refusal> {
         check(account)?;
         account.password.as_deref().map_or(Ok(()), |password| self.check_new_password(password))?;
-        let found = patiently(|| self.store().user_by_name(&account.name)).await;
+        let found = with_store_retries(|| self.store().user_by_name(&account.name)).await;
         found.map_err(unavailable)?.map_or(Ok(()), |_| Err(name_taken()))
     }
 
@@ -157,7 +157,7 @@ impl Auth {
     async fn has_no_accounts(&self) -> Result<bool, Refusal> {
         let is_known = &self.parts.has_accounts;
         if !is_known.load(Ordering::Relaxed)
-            && patiently(|| self.store().count_users()).await.map_err(unavailable)? > 0
+            && with_store_retries(|| self.store().count_users()).await.map_err(unavailable)? > 0
         {
             is_known.store(true, Ordering::Relaxed);
         }
@@ -182,14 +182,14 @@ impl Auth {
         let user = User { id: placeholder.unwrap_or(user.id), ..user };
         let made = match placeholder {
             Some(id) => self.replace_placeholder(id, &user, hash.as_deref()).await,
-            None => patiently(|| self.write_new(&user, hash.as_deref())).await,
+            None => with_store_retries(|| self.write_new(&user, hash.as_deref())).await,
         };
         made.map_err(|error| match error {
             StoreError::Taken { .. } => name_taken(),
             other => unavailable(other),
         })?;
         if user.owner {
-            patiently(|| setup::close(self.store())).await.map_err(unavailable)?;
+            with_store_retries(|| setup::close(self.store())).await.map_err(unavailable)?;
         }
         tracing::info!(user.id = %user.id, owner = user.owner, "made account {}", user.id);
         Ok(user)
@@ -388,7 +388,7 @@ mod tests {
             tokio::time::sleep(Duration::from_secs(4)).await;
             Err::<(), _>(StoreError::Read { what: "accounts", source: "no answer".into() })
         };
-        assert!(patiently(hangs).await.is_err());
+        assert!(with_store_retries(hangs).await.is_err());
         assert_eq!((asked.get(), begun.elapsed().as_secs()), (2, 8));
     }
 }

@@ -51,8 +51,8 @@ impl Auth {
     ///
     /// # Errors
     /// `registration_closed`, and those of the link and of creating an account.
-    pub async fn admit_by_claim(&self, people: &ImportedPeople, wanted: RegisterByClaim) -> Result<User, Refusal> {
-        let RegisterByClaim { token, name, password } = wanted;
+    pub async fn admit_by_claim(&self, people: &ImportedPeople, request: RegisterByClaim) -> Result<User, Refusal> {
+        let RegisterByClaim { token, name, password } = request;
         let offer = people.claim_offer(&token).await?;
         if self.config().registration == Registration::Closed {
             let message = "only an operator makes accounts here: ask for one, sign in, and open this link again";

@@ -142,7 +142,7 @@ pub struct KeyRing {
 }
 
 /// Minimum interval between reloads caused by unknown key ids.
-const RELOAD_EVERY: Duration = Duration::from_millis(200);
+const RELOAD_INTERVAL: Duration = Duration::from_millis(200);
 
 fn signing_key(seed: &[u8]) -> Result<SigningKey, StoreError> {
     SigningKey::from_seed(seed)
@@ -235,7 +235,7 @@ impl KeyRing {
         if *reloaded > asked {
             return self.at(now).await;
         }
-        tokio::time::sleep_until(*reloaded + RELOAD_EVERY).await;
+        tokio::time::sleep_until(*reloaded + RELOAD_INTERVAL).await;
         *reloaded = Instant::now();
         self.reload(now).await
     }

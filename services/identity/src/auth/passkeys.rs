@@ -18,7 +18,7 @@ use super::{
 };
 use crate::credentials::Stored;
 
-const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
+const CHALLENGE_TTL: Duration = Duration::from_secs(300);
 const PASSKEYS_MAX: usize = 20;
 /// The purpose of a challenge's ticket.
 const CHALLENGE: &str = "passkey";
@@ -39,7 +39,7 @@ impl Auth {
             None => Vec::new(),
         };
         Ok(rest::PasskeyChallenge {
-            challenge: URL_SAFE_NO_PAD.encode(self.issue(CHALLENGE, &user, CHALLENGE_LIFE)),
+            challenge: URL_SAFE_NO_PAD.encode(self.issue(CHALLENGE, &user, CHALLENGE_TTL)),
             rp_id: webauthn::rp_id(origin),
             user_handle: user.map(|user| URL_SAFE_NO_PAD.encode(user.to_string())).unwrap_or_default(),
             exclude: known.into_iter().map(|passkey| passkey.value.id).collect(),
@@ -80,7 +80,7 @@ impl Auth {
                 let message = format!("you have {PASSKEYS_MAX} passkeys: remove one first");
                 return Err(Refusal::new(ErrorCode::Conflict, message));
             }
-            if !self.locks().try_lock(&challenge, 3 * CHALLENGE_LIFE).await?
+            if !self.locks().try_lock(&challenge, 3 * CHALLENGE_TTL).await?
                 || credentials.get::<Passkey>(&id).await?.is_some()
             {
                 return Err(Refusal::new(ErrorCode::Conflict, "this passkey has been added already"));
@@ -107,7 +107,7 @@ impl Auth {
         // A counter that does not increase indicates a cloned key.
         let is_valid = found.value.key.verifies_assertion(&signed, &bytes(&assertion.signature))
             && (count > found.value.count || count == 0 && found.value.count == 0)
-            && self.locks().try_lock(&challenge, 3 * CHALLENGE_LIFE).await?
+            && self.locks().try_lock(&challenge, 3 * CHALLENGE_TTL).await?
             && self
                 .credentials()
                 .replace(&found, &Passkey { count, used_at: self.now(), ..found.value.clone() })

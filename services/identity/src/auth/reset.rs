@@ -26,7 +26,7 @@ use super::{
 };
 
 /// Lifetime of a one-time password: 24 hours.
-const GOOD_FOR_MS: i64 = 24 * 3_600 * 1_000;
+const ONE_TIME_TTL_MS: i64 = 24 * 3_600 * 1_000;
 
 #[derive(Clone)]
 pub struct OneTimePassword {
@@ -63,9 +63,10 @@ impl Auth {
                 self.check_new_password(password)?;
                 None
             }
-            None => {
-                Some(OneTimePassword { password: generate_password(), expires_at: self.now().plus_ms(GOOD_FOR_MS) })
-            }
+            None => Some(OneTimePassword {
+                password: generate_password(),
+                expires_at: self.now().plus_ms(ONE_TIME_TTL_MS),
+            }),
         };
         let password = once.as_ref().map_or(chosen.unwrap_or_default(), |once| once.password.as_str());
         let hash = self.parts.passwords.hash(password).await?;

@@ -1,6 +1,6 @@
 //! Tracks which sessions are valid. Every request needs this, and the result is nearly always cached.
 //!
-//! The store is the source of truth, and its results are cached for [`KNOWN_FOR`]. Sessions ended through this
+//! The store is the source of truth, and its results are cached for [`CACHE_TTL`]. Sessions ended through this
 //! process are remembered for as long as one of their tokens could be valid, and take precedence over the cache. A
 //! session is therefore refused as soon as its end is acknowledged, even if a lookup was in flight, and a restart
 //! loses nothing.
@@ -22,11 +22,11 @@ use parking_lot::Mutex;
 
 /// How long a result from the store is cached. A node that ends a session notifies the others at once; if a broken
 /// link loses the notification, this bounds how long the session is still served.
-const KNOWN_FOR: Duration = Duration::from_secs(6);
+const CACHE_TTL: Duration = Duration::from_secs(6);
 /// Maximum number of cached sessions: 20 MB at about 100 bytes each.
-const KNOWN_MAX: u64 = 200_000;
+const CACHED_MAX: u64 = 200_000;
 /// How long an ended session is remembered beyond the lifetime of its tokens, in milliseconds. Longer than
-/// [`KNOWN_FOR`] plus any lookup.
+/// [`CACHE_TTL`] plus any lookup.
 const ENDED_MARGIN_MS: i64 = 120_000;
 
 /// Cached states of sessions.
@@ -65,7 +65,7 @@ impl SessionStatuses {
                 let store = store.clone();
                 async move { store.signed_in(&sids).await }.boxed()
             }),
-            known: BoundedCache::new(KNOWN_MAX).expiring_after(KNOWN_FOR),
+            known: BoundedCache::new(CACHED_MAX).expiring_after(CACHE_TTL),
             ended: Mutex::default(),
             token_ms: i64::try_from(access_ttl.as_millis()).unwrap_or(i64::MAX / 4),
         }

@@ -25,7 +25,7 @@ use super::{
 /// Maximum characters kept of a device name. Browsers put their own name at the end of 80 to 200 characters.
 const DEVICE_CHARS_KEPT: usize = 256;
 /// How many ended sessions are sent to other nodes before waiting; far fewer than a link can queue.
-const TOLD_AT_ONCE: usize = 256;
+const SIGN_OUT_BATCH: usize = 256;
 
 /// The device that signs in or refreshes a session.
 #[derive(Debug, Clone, Copy, Default)]
@@ -266,7 +266,7 @@ impl Auth {
     pub async fn end_all(&self, user: UserId, kept: Option<DeviceId>, tokens: bool) -> Result<(), Refusal> {
         let now = self.now();
         let ended = self.store().end_sessions(user, kept, tokens, now).await;
-        for some in ended.map_err(|error| store_refusal(&error))?.chunks(TOLD_AT_ONCE) {
+        for some in ended.map_err(|error| store_refusal(&error))?.chunks(SIGN_OUT_BATCH) {
             for sid in some {
                 self.parts.sessions.ended(*sid, now);
                 self.parts.sign_out.sign_out(*sid);

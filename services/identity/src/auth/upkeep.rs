@@ -14,8 +14,8 @@ use super::{
 };
 
 /// How soon a node learns of a rotation.
-const RELOAD_EVERY: Duration = Duration::from_secs(2);
-const PRUNE_EVERY: Duration = Duration::from_mins(10);
+const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
+const PRUNE_INTERVAL: Duration = Duration::from_mins(10);
 /// Each rotation adds three keys that last for a year, and every node publishes them.
 const RETIRED_MAX: usize = 150;
 
@@ -48,13 +48,13 @@ impl Auth {
     pub fn register_jobs(&self, runner: &mut Runner) {
         runner.repeat("reload_keys", self, |auth| async move {
             auth.parts.keys.reload(auth.now()).await?;
-            Ok(RELOAD_EVERY)
+            Ok(RELOAD_INTERVAL)
         });
         runner.repeat("flush_security_log", self, |auth| async move {
             auth.log().flush().await;
-            Ok(RELOAD_EVERY)
+            Ok(RELOAD_INTERVAL)
         });
-        runner.periodic(Periodic::new("prune_security_log", PRUNE_EVERY), self, |auth| async move {
+        runner.periodic(Periodic::new("prune_security_log", PRUNE_INTERVAL), self, |auth| async move {
             Ok(auth.log().prune(auth.config().log_kept).await.map(|()| None)?)
         });
         runner.prune("prune_credentials", Duration::ZERO, |store, now, limit| store.prune_credentials(now, limit));

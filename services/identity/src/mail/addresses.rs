@@ -13,7 +13,7 @@ use hubbub_storage::{OrUnavailable as _, mail::MailAddress, metadata::User};
 use super::{Mailer, letter::Letter, payloads::Requested, smtp::Smtp, texts::Language};
 
 const CONFIRM: &str = "confirm";
-const CONFIRM_LIFE: Duration = Duration::from_secs(24 * 3_600);
+const CONFIRM_TTL: Duration = Duration::from_secs(24 * 3_600);
 pub(super) const STOP: &str = "stop";
 
 pub(super) fn link_is_over() -> Refusal {
@@ -81,7 +81,7 @@ impl Mailer {
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
         let to = user.email.filter(|email| secrets::hash(email) == address_hash).ok_or_else(link_is_over)?;
-        let ticket = self.auth.issue(CONFIRM, &(user.id, address_hash, language), CONFIRM_LIFE);
+        let ticket = self.auth.issue(CONFIRM, &(user.id, address_hash, language), CONFIRM_TTL);
         Ok((to, language.confirmation(site, &user.name, format!("{origin}/mail#confirm.{ticket}"))))
     }
 

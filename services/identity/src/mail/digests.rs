@@ -32,8 +32,8 @@ use super::{
 const QUOTES_MAX: usize = 20;
 /// Limits on quotes, overall and per conversation.
 const CONVERSATIONS_MAX: usize = 10;
-const OF_CONVERSATION_MAX: usize = 3;
-const STOP_LIFE: Duration = Duration::from_secs(5 * 365 * 24 * 3_600);
+const PER_CONVERSATION_MAX: usize = 3;
+const UNSUBSCRIBE_TTL: Duration = Duration::from_secs(5 * 365 * 24 * 3_600);
 
 /// Addresses that are read at a time.
 const PAGE: usize = 100;
@@ -115,7 +115,7 @@ impl Mailer {
         if quotes.is_empty() {
             return Err(none());
         }
-        let ticket = self.auth.issue(STOP, &user.id, STOP_LIFE);
+        let ticket = self.auth.issue(STOP, &user.id, UNSUBSCRIBE_TTL);
         let stop = [format!("{origin}/mail#stop.{ticket}"), format!("{origin}/v1/mail/stop/{ticket}")];
         let letter = Language::of(&to.language).digest(site, &user.name, format!("{origin}/inbox"), stop);
         Ok((to.address, Letter { quotes, ..letter }, quoted))
@@ -153,7 +153,7 @@ impl Mailer {
                 break;
             }
             for message in
-                store.messages(room, Window::Newest, OF_CONVERSATION_MAX).await.or_unavailable()?.messages
+                store.messages(room, Window::Newest, PER_CONVERSATION_MAX).await.or_unavailable()?.messages
             {
                 let quoted = (message.ts, room, message.seq);
                 let is_missed =

@@ -27,9 +27,9 @@ use super::{
 use crate::auth::codes::read_invite;
 
 const RESET: &str = "reset";
-const RESET_LIFE: Duration = Duration::from_secs(3_600);
+const RESET_TTL: Duration = Duration::from_secs(3_600);
 const CLAIM: &str = "claim";
-const CLAIM_LIFE: Duration = Duration::from_secs(24 * 3_600);
+const CLAIM_TTL: Duration = Duration::from_secs(24 * 3_600);
 /// Maximum accounts or imported people considered per address.
 const SHARING_MAX: usize = 50;
 
@@ -56,7 +56,7 @@ impl Mailer {
     }
 
     /// Requests a mail for each account that has confirmed the address, or for each imported person who has it.
-    pub(super) async fn answer_link_request(self: Arc<Self>, request: LinkRequest) -> Result<(), JobError> {
+    pub(super) async fn handle_link_request(self: Arc<Self>, request: LinkRequest) -> Result<(), JobError> {
         let (LinkRequest::Reset { email, .. } | LinkRequest::Claim { email, .. }) = &request;
         for user in self.hub.store().users_by_email(email, SHARING_MAX).await? {
             let mail = match request {
@@ -88,7 +88,7 @@ impl Mailer {
         let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
         let (to, _) =
             self.reset_state(&user).await?.filter(|(_, current)| *current == state).ok_or_else(link_is_over)?;
-        let url = format!("{origin}/mail#reset.{}", self.auth.issue(RESET, &(user.id, state), RESET_LIFE));
+        let url = format!("{origin}/mail#reset.{}", self.auth.issue(RESET, &(user.id, state), RESET_TTL));
         Ok((to.address, language.reset(site, &user.name, url)))
     }
 
@@ -105,7 +105,7 @@ impl Mailer {
 
     /// Sets the password. Of two requests with one link, only one does.
     pub async fn reset(&self, user: UserId, wanted: &rest::ResetByMail) -> Result<(), Refusal> {
-        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_LIFE).await? {
+        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_TTL).await? {
             return Err(link_is_over());
         }
         let done = self.auth.recover(user, &wanted.password, wanted.totp.as_deref()).await;
@@ -189,8 +189,7 @@ impl Mailer {
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, person) = (self.smtp()?, self.account(person).await?);
         let (community, to) = self.claimable_in(&person).await?.zip(person.email).ok_or_else(link_is_over)?;
-        let path =
-            path.unwrap_or_else(|| format!("/mail#claim.{}", self.auth.issue(CLAIM, &person.id, CLAIM_LIFE)));
+        let path = path.unwrap_or_else(|| format!("/mail#claim.{}", self.auth.issue(CLAIM, &person.id, CLAIM_TTL)));
         Ok((to, language.claim(site, &person.display, &community.name, format!("{origin}{path}"))))
     }
 

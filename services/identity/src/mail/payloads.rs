@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::texts::Language;
 
 /// How long a mail is retried.
-const TRIED_FOR: Duration = Duration::from_hours(3 * 24);
+const RETRY_PERIOD: Duration = Duration::from_hours(3 * 24);
 
 /// A mail that somebody waits for.
 #[derive(Serialize, Deserialize)]
@@ -22,7 +22,7 @@ pub(super) enum Requested {
 }
 
 impl Payload for Requested {
-    const QUEUE: Queue = Queue::new("mail", 2).giving_up_after(TRIED_FOR);
+    const QUEUE: Queue = Queue::new("mail", 2).giving_up_after(RETRY_PERIOD);
 }
 
 /// An unauthenticated request for links. The job looks up the address, so that the response's timing and status do
@@ -41,7 +41,7 @@ pub enum LinkRequest {
 }
 
 impl Payload for LinkRequest {
-    const QUEUE: Queue = Queue::new("mail_request", 2).giving_up_after(TRIED_FOR);
+    const QUEUE: Queue = Queue::new("mail_request", 2).giving_up_after(RETRY_PERIOD);
 }
 
 /// A personal link that the owner of a community mails to an imported person.
@@ -53,7 +53,7 @@ pub(super) struct ClaimLink {
 }
 
 impl Payload for ClaimLink {
-    const QUEUE: Queue = Queue::new("claim_mail", 1).giving_up_after(TRIED_FOR);
+    const QUEUE: Queue = Queue::new("claim_mail", 1).giving_up_after(RETRY_PERIOD);
 }
 
 /// A digest of the messages missed in a period, plus earlier ones that were never mailed.
@@ -64,5 +64,5 @@ pub(super) struct Digest {
 }
 
 impl Payload for Digest {
-    const QUEUE: Queue = Queue::new("digest", 1).giving_up_after(TRIED_FOR);
+    const QUEUE: Queue = Queue::new("digest", 1).giving_up_after(RETRY_PERIOD);
 }

@@ -28,7 +28,7 @@ use super::{
 use crate::auth::webauthn::rp_id;
 
 /// Timeout for one mail, including the connection.
-const SENT_WITHIN: Duration = Duration::from_secs(30);
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
 type Transport = AsyncSmtpTransport<Tokio1Executor>;
 
@@ -151,7 +151,7 @@ impl Smtp {
 
     pub(super) async fn send(&self, to: &str, letter: &Letter) -> Result<(), NotSent> {
         let unfit = || NotSent::new(Cause::Recipient, "the recipient is no mail address");
-        let sent = self.offer(Some(self.message(to, letter).ok_or_else(unfit)?), SENT_WITHIN).await;
+        let sent = self.offer(Some(self.message(to, letter).ok_or_else(unfit)?), SEND_TIMEOUT).await;
         match &sent {
             Ok(()) => self.pace.reset(),
             Err(NotSent { cause: Cause::Quota, .. }) => self.pace.slow_down(),

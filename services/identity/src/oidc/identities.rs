@@ -28,7 +28,7 @@ use crate::{
 const PICTURE_BYTES_MAX: usize = 4 << 20;
 const IDENTITIES_MAX: usize = 20;
 /// Lifetime of the lock that a node holds while it creates an account.
-const MAKING_LIFE: Duration = Duration::from_secs(10);
+const CREATION_LOCK_TTL: Duration = Duration::from_secs(10);
 
 /// A link from a subject to an account.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -143,7 +143,7 @@ impl Oidc {
                 let message = "you have no account here yet: open an invite, or sign in another way and link this one in your settings";
                 return Err(Refusal::new(ErrorCode::RegistrationClosed, message));
             }
-            if self.locks().try_lock(&making, MAKING_LIFE).await? {
+            if self.locks().try_lock(&making, CREATION_LOCK_TTL).await? {
                 let (this, subject, invite, making) =
                     (self.clone(), subject.clone(), invite.clone(), making.clone());
                 // In a task of its own, so that a client that disconnects leaves no account without its identity.

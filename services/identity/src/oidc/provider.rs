@@ -29,7 +29,7 @@ use super::{
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);
-const ANSWER_BYTES_MAX: usize = 1 << 20;
+const RESPONSE_BYTES_MAX: usize = 1 << 20;
 /// After this time the keys are fetched again, in the background.
 const FRESH_MS: u64 = 600_000;
 /// Rate limit for fetches, which any unknown key id triggers: a burst of three, then one every ten seconds.
@@ -103,7 +103,7 @@ impl Provider {
         let date_ms =
             date.and_then(|date| date.duration_since(UNIX_EPOCH).ok()).map(|since| millis(since).cast_signed());
         let location = response.headers().get(header::LOCATION).and_then(|to| to.to_str().ok()?.parse().ok());
-        let (status, body) = (response.status(), read_up_to(response, ANSWER_BYTES_MAX).await.map_err(failed)?);
+        let (status, body) = (response.status(), read_up_to(response, RESPONSE_BYTES_MAX).await.map_err(failed)?);
         Ok(Answer { status, body: serde_json::from_slice(&body).unwrap_or_default(), location, date_ms })
     }
 

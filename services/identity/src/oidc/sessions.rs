@@ -31,13 +31,13 @@ const EXPIRED_LEEWAY_MS: i64 = 30_000;
 /// How far in the future a token's start may be, and how old a logout may be.
 pub(super) const CLOCK_LEEWAY_MS: i64 = 360_000;
 /// Lifetime of the session for access tokens. A later token starts a new one.
-const TOKENS_LIFE: Duration = Duration::from_secs(7 * 24 * 3_600);
+const TOKEN_SESSION_TTL: Duration = Duration::from_secs(7 * 24 * 3_600);
 /// How long a link to the provider's session is kept after its last sign-in.
-const KEPT: Duration = Duration::from_secs(400 * 24 * 3_600);
+const RETENTION: Duration = Duration::from_secs(400 * 24 * 3_600);
 /// Maximum browsers per provider session. Beyond that the oldest is signed out, since a logout would miss it.
 const BROWSERS_MAX: usize = 200;
 const TOKENS_PAGE: usize = 100;
-const CODE_LIFE: Duration = Duration::from_secs(600);
+const CODE_TTL: Duration = Duration::from_secs(600);
 const NEEDS_CODE: &str = "second factor";
 
 /// A session at a provider. A subject's sessions without an id share one record.
@@ -81,7 +81,7 @@ impl Oidc {
             oldest = session.browsers.split_off(BROWSERS_MAX.min(session.browsers.len()));
             Ok(())
         };
-        self.credentials().update(name, Some(user.id), Some(KEPT), add).await?;
+        self.credentials().update(name, Some(user.id), Some(RETENTION), add).await?;
         self.end_devices(&oldest).await.map(|()| signed)
     }
 
@@ -96,7 +96,7 @@ impl Oidc {
             return Ok(Outcome::NeedsCode(rest::Secret(self.0.auth.issue(
                 NEEDS_CODE,
                 &(user.id, name, &subject.issuer),
-                CODE_LIFE,
+                CODE_TTL,
             ))));
         }
         Ok(Outcome::SignedIn(Box::new(self.begin_session(user, (&name, &subject.issuer), device).await?)))
@@ -113,7 +113,7 @@ impl Oidc {
         let (user, name, issuer): (UserId, String, String) =
             self.0.auth.redeem(NEEDS_CODE, ticket).ok_or_else(over)?;
         self.0.auth.check_second_factor(user, Some(code)).await?;
-        if !self.locks().try_lock(ticket, 2 * CODE_LIFE).await? {
+        if !self.locks().try_lock(ticket, 2 * CODE_TTL).await? {
             return Err(over());
         }
         self.begin_session(&self.0.auth.enabled(user).await?, (&name, &issuer), device).await
@@ -217,7 +217,7 @@ impl Oidc {
             return Ok((Caller { user: user.id, device: session.id }, since));
         }
         let (fresh, _) =
-            auth.make_token(&user, &subject.provider.settings.label, TOKENS_LIFE, Device::default()).await?;
+            auth.make_token(&user, &subject.provider.settings.label, TOKEN_SESSION_TTL, Device::default()).await?;
         let keep = |session: &mut ProviderSession| {
             if session.tokens == record.tokens || session.tokens.is_none() {
                 (session.issuer, session.tokens, session.ended_at) =
@@ -225,8 +225,12 @@ impl Oidc {
             }
             Ok(())
         };
-        let device =
-            self.credentials().update(&name, Some(user.id), Some(KEPT), keep).await?.tokens.unwrap_or(fresh.id);
+        let device = self
+            .credentials()
+            .update(&name, Some(user.id), Some(RETENTION), keep)
+            .await?
+            .tokens
+            .unwrap_or(fresh.id);
         if device == fresh.id {
             auth.log().record(auth.log().event("sign_in.provider_token", Some(user.id), &subject.issuer)).await;
         } else {
@@ -244,7 +248,7 @@ impl Oidc {
             Ok(())
         };
         let ProviderSession { browsers, tokens, .. } =
-            self.credentials().update(name, None, Some(KEPT), mark).await?;
+            self.credentials().update(name, None, Some(RETENTION), mark).await?;
         let ids: Vec<DeviceId> = browsers.into_iter().filter(|_| with_browsers).chain(tokens).collect();
         self.end_devices(&ids).await
     }

@@ -23,16 +23,16 @@ use uuid::Uuid;
 use super::{Webhooks, is_allowed, mentions, posted::Posted, signing};
 
 /// Lifetime of a response URL: 15 minutes.
-const ANSWER_MS: i64 = 15 * 60 * 1_000;
+const RESPONSE_URL_TTL_MS: i64 = 15 * 60 * 1_000;
 /// How long a bot may take to accept a command, while its user waits.
-const RESPONSE_WITHIN: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest response to a command that is read.
 const RESPONSE_BYTES_MAX: usize = 256 * 1024;
 const KEY_NAME: &str = "command_answers";
 
 /// The command invocation encoded in a response URL.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Asked {
+pub struct Invocation {
     community: CommunityId,
     room: RoomId,
     user: UserId,
@@ -43,10 +43,10 @@ pub struct Asked {
 }
 
 impl Webhooks {
-    async fn answer_key(&self) -> Result<hmac::Key, Refusal> {
+    async fn response_url_key(&self) -> Result<hmac::Key, Refusal> {
         let read =
             || async { self.hub.store().secret_or(KEY_NAME, &rand::random::<[u8; 32]>()).await.or_unavailable() };
-        Ok(hmac::Key::new(hmac::HMAC_SHA256, self.answer_key.get_or_try_init(read).await?))
+        Ok(hmac::Key::new(hmac::HMAC_SHA256, self.response_url_key.get_or_try_init(read).await?))
     }
 
     async fn may_see(&self, user: UserId, room: RoomId) -> Result<bool, Refusal> {
@@ -63,8 +63,8 @@ impl Webhooks {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`; `conflict` if the bot's address does not accept it.
-    pub async fn run_command(&self, user: UserId, room: RoomId, wanted: RunCommand) -> Result<(), Refusal> {
-        let (access, RunCommand { name, text }) = (self.hub.metadata_cache().access(user, room).await?, wanted);
+    pub async fn run_command(&self, user: UserId, room: RoomId, request: RunCommand) -> Result<(), Refusal> {
+        let (access, RunCommand { name, text }) = (self.hub.metadata_cache().access(user, room).await?, request);
         let community = access.room.community.ok_or_else(|| Refusal::not_found("command"))?;
         if !access.permissions.has(Permissions::USE_COMMANDS | Permissions::SEND) {
             return Err(Refusal::forbidden("use commands here"));
@@ -86,10 +86,17 @@ impl Webhooks {
                 format!("the bot of `/{name}` is not in this room: add it first"),
             ));
         }
-        let asked =
-            Asked { community, room, user, bot, name: name.clone(), until: self.hub.now().plus_ms(ANSWER_MS) };
+        let asked = Invocation {
+            community,
+            room,
+            user,
+            bot,
+            name: name.clone(),
+            until: self.hub.now().plus_ms(RESPONSE_URL_TTL_MS),
+        };
         let claims = json!(asked).to_string();
-        let token = [hmac::sign(&self.answer_key().await?, claims.as_bytes()).as_ref(), claims.as_bytes()].concat();
+        let token =
+            [hmac::sign(&self.response_url_key().await?, claims.as_bytes()).as_ref(), claims.as_bytes()].concat();
         let command = CommandUse {
             community,
             room,
@@ -107,8 +114,9 @@ impl Webhooks {
         let (id, now) = (EntryId::from_raw(self.hub.next_id()).to_string(), self.hub.now());
         let body =
             json!({"type": "command", "timestamp": now, "community": community, "data": command}).to_string();
-        let mut response =
-            signing::post(&self.client, &url, &secret, (&id, now), &body, RESPONSE_WITHIN).await.map_err(failed)?;
+        let mut response = signing::post(&self.client, &url, &secret, (&id, now), &body, RESPONSE_TIMEOUT)
+            .await
+            .map_err(failed)?;
         if !response.status().is_success() {
             return Err(failed(format!("it has answered {}", response.status())));
         }
@@ -131,10 +139,10 @@ impl Webhooks {
     ///
     /// # Errors
     /// `not_found` if it is wrong or has expired, `unavailable`.
-    pub async fn asked(&self, token: &str) -> Result<Asked, Refusal> {
-        let (key, token) = (self.answer_key().await?, URL_SAFE_NO_PAD.decode(token).unwrap_or_default());
+    pub async fn asked(&self, token: &str) -> Result<Invocation, Refusal> {
+        let (key, token) = (self.response_url_key().await?, URL_SAFE_NO_PAD.decode(token).unwrap_or_default());
         let signed = token.split_at_checked(32).filter(|(mac, claims)| hmac::verify(&key, claims, mac).is_ok());
-        let asked = signed.and_then(|(_, claims)| serde_json::from_slice::<Asked>(claims).ok());
+        let asked = signed.and_then(|(_, claims)| serde_json::from_slice::<Invocation>(claims).ok());
         asked.filter(|asked| asked.until > self.hub.now()).ok_or_else(|| Refusal::not_found("command"))
     }
 
@@ -142,8 +150,8 @@ impl Webhooks {
     ///
     /// # Errors
     /// `bad_request`, `not_found` if either of them has lost the room, and the refusals of `send`.
-    pub async fn answer(&self, asked: Asked, posted: &Posted) -> Result<(), Refusal> {
-        let Asked { community, room, user, bot, name, .. } = asked;
+    pub async fn answer(&self, asked: Invocation, posted: &Posted) -> Result<(), Refusal> {
+        let Invocation { community, room, user, bot, name, .. } = asked;
         if !self.may_see(bot, room).await? || !self.may_see(user, room).await? {
             return Err(Refusal::not_found("command"));
         }

@@ -33,7 +33,7 @@ const LEASE_MS: i64 = 60_000;
 /// After this time no further delivery of a batch is begun, so that the last ends well within the lease.
 const BATCH_TIME: Duration = Duration::from_secs(2);
 /// How long a receiver may take; Standard Webhooks recommends 15 to 30 seconds.
-const RESPONSE_WITHIN: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the next batch waits for slow receivers before it starts concurrently.
 const NEXT_BATCH_AFTER: Duration = Duration::from_secs(3);
 /// How long a delivery is postponed while an earlier one to its receiver is in flight.
@@ -166,7 +166,7 @@ impl Webhooks {
         let stamp = (delivery.id.to_string(), self.hub.now());
         let (url, body) = (&outgoing.url, body.to_string());
         let sent =
-            signing::post(&self.client, url, &outgoing.secret, (&stamp.0, stamp.1), &body, RESPONSE_WITHIN).await;
+            signing::post(&self.client, url, &outgoing.secret, (&stamp.0, stamp.1), &body, RESPONSE_TIMEOUT).await;
         delivery.status = sent.as_ref().ok().map(|response| response.status().as_u16());
         let mut retry_at = None;
         delivery.error = match sent {

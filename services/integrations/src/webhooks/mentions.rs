@@ -12,7 +12,7 @@ use hubbub_protocol::{
 };
 
 /// Follows the `@` of an intended mention. Like [`TAG`], it is a Unicode noncharacter, reserved for internal use.
-pub(super) const MEANT: char = '\u{fdd0}';
+pub(super) const INTENDED: char = '\u{fdd0}';
 pub(super) const TAG: char = '\u{fdd1}';
 const WORD_JOINER: char = '\u{2060}';
 
@@ -37,7 +37,7 @@ struct Candidate<'a> {
 pub(super) fn meant(text: &str) -> String {
     let mut out = text.to_owned();
     for (before, after) in [("<@", ""), ("@", "everyone"), ("@", "here")] {
-        out = out.replace(&format!("{before}{after}"), &format!("{before}{MEANT}{after}"));
+        out = out.replace(&format!("{before}{after}"), &format!("{before}{INTENDED}{after}"));
     }
     out
 }
@@ -49,14 +49,14 @@ pub(super) fn with_meant_words(text: &str, words: &[&str]) -> String {
         is_bracketed = char == '<' || is_bracketed && !matches!(char, '>' | '\n');
         out.push(char);
         if char == '@' && !is_bracketed && words.iter().any(|word| text[at + 1..].starts_with(word)) {
-            out.push(MEANT);
+            out.push(INTENDED);
         }
     }
     out
 }
 
 pub(super) fn unmarked(text: &str) -> String {
-    text.replace(MEANT, "")
+    text.replace(INTENDED, "")
 }
 
 fn candidate(text: &str, at: usize, is_meant: bool) -> Option<Candidate<'_>> {
@@ -114,7 +114,7 @@ fn live(text: &str, candidates: &[Candidate<'_>]) -> Vec<bool> {
 pub(super) fn silenced(marked: &str, allowed: &dyn Fn(Target) -> bool, names: &HashMap<UserId, String>) -> String {
     let text = unmarked(marked);
     // Markers only follow an `@`, so both texts have the same `@` signs.
-    let marks = marked.split('@').skip(1).map(|after| after.starts_with(MEANT));
+    let marks = marked.split('@').skip(1).map(|after| after.starts_with(INTENDED));
     let candidates: Vec<_> = text
         .match_indices('@')
         .zip(marks)

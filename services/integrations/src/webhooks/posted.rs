@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{
     github,
-    mentions::{self, MEANT, TAG},
+    mentions::{self, INTENDED, TAG},
 };
 
 /// Size limit for a form's fields, excluding files; the same as for any other body.
@@ -47,7 +47,7 @@ fn form_data(body: &str) -> Result<Vec<(String, String)>, Refusal> {
 /// Strips marker characters, so that untrusted input cannot forge them.
 fn remove_marks(value: &mut Value) {
     match value {
-        Value::String(text) => text.retain(|char| char != MEANT && char != TAG),
+        Value::String(text) => text.retain(|char| char != INTENDED && char != TAG),
         Value::Array(items) => items.iter_mut().for_each(remove_marks),
         Value::Object(fields) => fields.values_mut().for_each(remove_marks),
         _ => {}

@@ -10,13 +10,13 @@ use tokio::time::sleep;
 use super::{ANNOUNCE_FILE, Files, health::CHECK_FILE_STORAGE, sweeping::RemoveUnused};
 
 /// How often the store is polled for due files and for other nodes' changes.
-const POLL_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Minimum pause between rounds, so that a burst of uploads is batched.
 const PAUSE: Duration = Duration::from_millis(50);
 
-const REMOVALS_EVERY: Duration = Duration::from_mins(1);
-const SWEEP_EVERY: Duration = Duration::from_hours(1);
+const REMOVAL_INTERVAL: Duration = Duration::from_mins(1);
+const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 
 impl Files {
     /// Registers the jobs that resume due files, announce their states, check the storage and sweep it.
@@ -31,16 +31,16 @@ impl Files {
         runner.repeat("mark_file_storage", self, |files| async move { files.mark_round().await });
         runner.repeat("remove_temporary_files", self, |files| async move {
             files.remove_temporary_files().await;
-            Ok(SWEEP_EVERY)
+            Ok(SWEEP_INTERVAL)
         });
-        runner.periodic(Periodic::new("remove_file_content", REMOVALS_EVERY), self, |files| async move {
+        runner.periodic(Periodic::new("remove_file_content", REMOVAL_INTERVAL), self, |files| async move {
             if !files.is_unshared() {
                 files.finish_removals().await?;
             }
             Ok(None)
         });
-        let every = self.settings.unused_for.clamp(REMOVALS_EVERY, SWEEP_EVERY);
-        let sweep = Periodic { first: REMOVALS_EVERY, ..Periodic::new("remove_unused_files", every) };
+        let every = self.settings.unused_for.clamp(REMOVAL_INTERVAL, SWEEP_INTERVAL);
+        let sweep = Periodic { first: REMOVAL_INTERVAL, ..Periodic::new("remove_unused_files", every) };
         runner.periodic(sweep, self, |files| async move {
             if !files.is_unshared() {
                 files.remove_unused(RemoveUnused::default()).await?;
@@ -70,5 +70,5 @@ impl Files {
 async fn pace(round: Result<(), Refusal>) -> Result<Duration, JobError> {
     round?;
     sleep(PAUSE).await;
-    Ok(POLL_EVERY)
+    Ok(POLL_INTERVAL)
 }

@@ -22,11 +22,11 @@ use tokio::time::timeout;
 use super::{Files, unavailable};
 
 pub(super) const CHECK_FILE_STORAGE: &str = "check_file_storage";
-const CHECK_EVERY: Duration = Duration::from_mins(5);
+const CHECK_INTERVAL: Duration = Duration::from_mins(5);
 const CHECK_AGAIN_AFTER: Duration = Duration::from_mins(1);
-const CHECK_WITHIN: Duration = Duration::from_secs(10);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often a node without peers checks for new ones.
-const PEERS_EVERY: Duration = Duration::from_secs(2);
+const PEER_POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// How many of the oldest files are sampled, in addition to those found by bisection.
 const OLDEST: usize = 4;
 
@@ -80,8 +80,8 @@ impl Files {
     /// # Errors
     /// Why the store or the storage cannot be read.
     pub async fn check_health(&self) -> Result<StorageHealth, String> {
-        let health = timeout(CHECK_WITHIN, self.read_health()).await;
-        let health = health.unwrap_or_else(|_| Err(format!("no response within {} s", CHECK_WITHIN.as_secs())));
+        let health = timeout(CHECK_TIMEOUT, self.read_health()).await;
+        let health = health.unwrap_or_else(|_| Err(format!("no response within {} s", CHECK_TIMEOUT.as_secs())));
         let meter = self.hub.jobs().meter(CHECK_FILE_STORAGE);
         match health.as_ref().map(StorageHealth::fault) {
             Ok(None) => meter.done(1),
@@ -166,18 +166,18 @@ impl Files {
     /// One round of the periodic check.
     pub(super) async fn check_round(&self) -> Duration {
         let is_well = self.check_health().await.is_ok_and(|health| health.fault().is_none());
-        if is_well { CHECK_EVERY } else { CHECK_AGAIN_AFTER }
+        if is_well { CHECK_INTERVAL } else { CHECK_AGAIN_AFTER }
     }
 
     /// Renews this node's marker, if it has peers.
     pub(super) async fn mark_round(&self) -> Result<Duration, JobError> {
         if self.placement.live_peers().is_empty() {
-            return Ok(PEERS_EVERY);
+            return Ok(PEER_POLL_INTERVAL);
         }
         let (node, now) = (self.placement.this_node(), self.hub.now().0.to_string());
         let written = self.storage.put_text(&key::marker(node), now.clone()).await;
         written.map_err(|error| JobError::transient(error.for_operators()))?;
         self.store().put_secret(&marker_name(node), now.as_bytes()).await?;
-        Ok(CHECK_EVERY)
+        Ok(CHECK_INTERVAL)
     }
 }

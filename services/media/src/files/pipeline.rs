@@ -22,7 +22,7 @@ use tokio::sync::{Mutex, OwnedSemaphorePermit};
 use super::Files;
 
 const LEASE_MS: i64 = 10_000;
-const RENEW_EVERY: Duration = Duration::from_secs(3);
+const RENEW_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The pause before another attempt is a tenth of the file's age, within these bounds.
 const PAUSE_MS_MIN: u64 = 2_000;
@@ -172,7 +172,7 @@ impl Work<'_> {
     /// Returns only if the lease is lost.
     async fn renew_lease(&self) {
         loop {
-            tokio::time::sleep(RENEW_EVERY).await;
+            tokio::time::sleep(RENEW_INTERVAL).await;
             let (mut file, until) = (self.file.lock().await, self.files.lease_end());
             let Some(seen) = file.due_at else { continue };
             if !self.files.store().lease_file(file.id(), seen, until).await.unwrap_or(false) {

@@ -47,9 +47,9 @@ impl Files {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn remove_unused(&self, wanted: RemoveUnused) -> Result<RemovedFiles, Refusal> {
+    pub async fn remove_unused(&self, request: RemoveUnused) -> Result<RemovedFiles, Refusal> {
         let older_than =
-            wanted.older_than_s.map_or(self.settings.unused_for, |seconds| Duration::from_secs(seconds.into()));
+            request.older_than_s.map_or(self.settings.unused_for, |seconds| Duration::from_secs(seconds.into()));
         let now = self.hub.now();
         let (before, mut removed) = (now.plus_ms(-millis(older_than).cast_signed()), RemovedFiles::default());
         let (filter, mut after) = (FileFilter { in_no_message: true, ..FileFilter::default() }, None);
@@ -57,7 +57,7 @@ impl Files {
             let page = self.store().list_files(&filter, after, PAGE).await.or_unavailable()?;
             for file in &page {
                 let is_old = self.unused_since(file, now).await?.is_some_and(|since| since <= before);
-                if is_old && (wanted.dry_run || self.delete(file).await?) && file.state() != FileState::Rejected {
+                if is_old && (request.dry_run || self.delete(file).await?) && file.state() != FileState::Rejected {
                     (removed.files, removed.bytes) = (removed.files + 1, removed.bytes + file.attachment.size);
                 }
             }
@@ -66,8 +66,8 @@ impl Files {
                 break;
             }
         }
-        for prefix in std::iter::once(key::UPLOADS).chain(wanted.unknown.then_some(key::CONTENT)) {
-            removed.objects += self.remove_objects(prefix, before, wanted.dry_run).await?;
+        for prefix in std::iter::once(key::UPLOADS).chain(request.unknown.then_some(key::CONTENT)) {
+            removed.objects += self.remove_objects(prefix, before, request.dry_run).await?;
         }
         Ok(removed)
     }

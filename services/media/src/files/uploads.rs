@@ -25,21 +25,21 @@ use tokio::time::{Instant, timeout};
 use super::{Files, unavailable};
 
 /// Lifetime of a slot's URLs. A request in progress may finish later.
-const SLOT_VALID: Duration = Duration::from_secs(3_600);
+const SLOT_TTL: Duration = Duration::from_secs(3_600);
 
 /// Uploads that one user has begun and not completed.
 const UNFINISHED_MAX: u64 = 1_000;
 
 /// Idle timeout of an upload.
-const SILENT_MAX: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How long `complete` waits for the outcome, and how often it polls in case another node has the file.
-const OUTCOME_WITHIN: Duration = Duration::from_secs(20);
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const OUTCOME_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// How long a bucket probe stays valid: for a new upload, and for one resumed after a failure.
-const PROBE_COUNTS: Duration = Duration::from_secs(30);
-const PROBE_COUNTS_AFTER_FAILURE: Duration = Duration::from_secs(1);
+const PROBE_TTL: Duration = Duration::from_secs(30);
+const PROBE_TTL_AFTER_FAILURE: Duration = Duration::from_secs(1);
 
 /// A description as it is stored.
 pub(super) fn description(text: String) -> Result<Option<String>, Refusal> {
@@ -105,8 +105,8 @@ impl Files {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `too_large`, `quota_exceeded`, `conflict`, `unavailable`.
-    pub async fn create(&self, user: UserId, wanted: CreateFile) -> Result<UploadSlot, Refusal> {
-        let CreateFile { name, media_type, size, description: text, room, voice } = wanted;
+    pub async fn create(&self, user: UserId, request: CreateFile) -> Result<UploadSlot, Refusal> {
+        let CreateFile { name, media_type, size, description: text, room, voice } = request;
         let voice = voice.map(Voice::checked).transpose()?;
         if size == 0 {
             return Err(Refusal::field("size", "this file is empty: choose another one"));
@@ -120,7 +120,7 @@ impl Files {
         if let Some(room) = room {
             self.hub.rooms().check_room_for(&self.hub.metadata_cache().access(user, room).await?, size).await?;
         }
-        self.check_storage(size, PROBE_COUNTS).await?;
+        self.check_storage(size, PROBE_TTL).await?;
         let named = Attachment::new(
             FileId::from_raw(self.hub.next_id()),
             file_name::shown(&name),
@@ -164,7 +164,7 @@ impl Files {
         }
         let mut probed = self.probed.lock().await;
         let counts =
-            |outcome: &Result<(), Refusal>| if outcome.is_ok() { probe_counts } else { PROBE_COUNTS_AFTER_FAILURE };
+            |outcome: &Result<(), Refusal>| if outcome.is_ok() { probe_counts } else { PROBE_TTL_AFTER_FAILURE };
         if let Some((_, outcome)) = probed.as_ref().filter(|(at, outcome)| at.elapsed() < counts(outcome)) {
             return outcome.clone();
         }
@@ -189,12 +189,12 @@ impl Files {
         let file = Some(self.own(user, id).await?)
             .filter(|file| file.state() == FileState::Uploading)
             .ok_or_else(is_over)?;
-        self.check_storage(0, PROBE_COUNTS_AFTER_FAILURE).await?;
+        self.check_storage(0, PROBE_TTL_AFTER_FAILURE).await?;
         self.slot(&file, &self.arrived(&file).await.map_err(unavailable)?).await
     }
 
     async fn slot(&self, file: &File, arrived: &[u64]) -> Result<UploadSlot, Refusal> {
-        let (size, expires_at) = (file.attachment.size, self.hub.now().plus_ms(millis(SLOT_VALID).cast_signed()));
+        let (size, expires_at) = (file.attachment.size, self.hub.now().plus_ms(millis(SLOT_TTL).cast_signed()));
         let mut parts = (size > UPLOAD_PART_BYTES).then(Vec::new);
         if let Some(parts) = &mut parts {
             for number in part_numbers(size).filter(|number| !arrived.contains(number) && !arrived.contains(&0)) {
@@ -218,7 +218,7 @@ impl Files {
         let (id, Attachment { media_type, size, .. }) = (file.id(), &file.attachment);
         let url = if let Some(bucket) = self.direct_bucket() {
             bucket
-                .sign_put(&key::part(id, number), part_size(*size, number), media_type, self.hub.now(), SLOT_VALID)
+                .sign_put(&key::part(id, number), part_size(*size, number), media_type, self.hub.now(), SLOT_TTL)
                 .await
                 .map_err(unavailable)?
         } else {
@@ -242,8 +242,8 @@ impl Files {
     /// The keys that hold a file's upload, in order; `None` while any is missing.
     pub(super) async fn uploaded_keys(&self, file: &File) -> Result<Option<Vec<String>>, StorageError> {
         let arrived = self.arrived(file).await?;
-        let wanted = if arrived.contains(&0) { vec![0] } else { part_numbers(file.attachment.size).collect() };
-        Ok(wanted
+        let needed = if arrived.contains(&0) { vec![0] } else { part_numbers(file.attachment.size).collect() };
+        Ok(needed
             .into_iter()
             .map(|number| arrived.contains(&number).then(|| key::part(file.id(), number)))
             .collect())
@@ -289,7 +289,7 @@ impl Files {
             }
             self.begin(file).await?;
         }
-        let until = Instant::now() + OUTCOME_WITHIN;
+        let until = Instant::now() + OUTCOME_TIMEOUT;
         loop {
             let mut advanced = pin!(self.advanced.notified());
             advanced.as_mut().enable();
@@ -301,7 +301,7 @@ impl Files {
                 return Ok(file);
             }
             // The file is read again after a wake-up or a timeout.
-            let _ = timeout(LOOK_EVERY, advanced).await;
+            let _ = timeout(POLL_INTERVAL, advanced).await;
         }
     }
 }
@@ -313,7 +313,7 @@ fn cut_off(size: u64) -> Refusal {
 /// `body`, failing with a [`Refusal`] unless it has exactly `size` bytes.
 fn exactly(size: u64, body: ByteStream) -> ByteStream {
     let next = move |(mut body, left): (ByteStream, u64)| async move {
-        let refusal = match timeout(SILENT_MAX, body.next()).await {
+        let refusal = match timeout(IDLE_TIMEOUT, body.next()).await {
             Ok(Some(Ok(chunk))) => match left.checked_sub(chunk.len() as u64) {
                 Some(left) => return Ok(Some((chunk, (body, left)))),
                 None => Refusal::new(

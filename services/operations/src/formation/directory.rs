@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// How often the leader renews the directory.
-pub(super) const RENEW_EVERY: Duration = Duration::from_secs(1);
+pub(super) const RENEW_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a cluster may be without a leader before it is replaced: several elections, and a restart of all nodes.
 pub(crate) const ABANDONED_AFTER: Duration = Duration::from_secs(15);
 /// The id and lifetime of the join token derived from the secret.
@@ -162,7 +162,7 @@ impl Renewals {
 
     /// Whether a leader has just renewed it.
     pub(super) fn is_current(&self) -> bool {
-        self.has_seen_one && self.last.is_some_and(|(_, seen)| seen.elapsed() < 2 * RENEW_EVERY)
+        self.has_seen_one && self.last.is_some_and(|(_, seen)| seen.elapsed() < 2 * RENEW_INTERVAL)
     }
 
     pub(super) fn is_abandoned(&self) -> bool {

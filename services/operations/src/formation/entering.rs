@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// How often the directory is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A secret with fewer characters can be guessed.
 const SECRET_CHARS_MIN: usize = 16;
 
@@ -120,7 +120,7 @@ pub async fn enter(
             Ok(Step::Entered) => break Ok(()),
             Err(failure) => break Err(failure),
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     };
     on_wait(None);
     store.close().await;

@@ -17,7 +17,7 @@ use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use hubbub_storage::{LogStore as _, Store};
 use tokio::time::{Instant, sleep};
 
-use super::directory::{Directory, Entry, RENEW_EVERY, Renewals, Stored, TOKEN_TTL};
+use super::directory::{Directory, Entry, RENEW_INTERVAL, Renewals, Stored, TOKEN_TTL};
 use crate::{last_error::LastError, member::Member, store_cluster};
 
 /// How long a member may be down before it is removed. One that comes back later joins anew, which takes a few seconds.
@@ -36,7 +36,7 @@ pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &Store
         if let Ok(store) = opened {
             break store;
         }
-        sleep(RENEW_EVERY / 10).await;
+        sleep(RENEW_INTERVAL / 10).await;
     };
     let mut upkeep = Upkeep { member, config, store: &store, renewals: Renewals::default(), down: BTreeMap::new() };
     loop {
@@ -53,7 +53,7 @@ pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &Store
             // Without the database no leader could renew the directory either.
             Err(_) => upkeep.renewals = Renewals::default(),
         }
-        sleep(RENEW_EVERY).await;
+        sleep(RENEW_INTERVAL).await;
     }
 }
 

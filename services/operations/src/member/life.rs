@@ -14,17 +14,17 @@ use super::{Member, quorum::problem};
 use crate::membership::address::misplaced;
 
 /// How often the node reports its state.
-const REPORT_EVERY: Duration = Duration::from_millis(500);
+const REPORT_INTERVAL: Duration = Duration::from_millis(500);
 /// Shard costs are included in every nth report: every 5 s, averaged over 30 s or more.
-const COSTS_EVERY: u32 = 10;
+const REPORTS_PER_COST_REPORT: u32 = 10;
 /// Time limit for the store's health check.
-const STORE_WITHIN: Duration = Duration::from_secs(2);
+const STORE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How often a waiting node checks which members are missing.
-const WAITING_LOOKED_AT_EVERY: Duration = Duration::from_secs(5);
+const WAITING_POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the same missing members are logged again.
-const WAITING_TOLD_EVERY: Duration = Duration::from_mins(1);
+const WAITING_LOG_INTERVAL: Duration = Duration::from_mins(1);
 /// Timeout for handing over shards at shutdown: service managers kill after 60 s or more.
-const LEAVE_WITHIN: Duration = Duration::from_secs(30);
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Member {
     /// Waits until the cluster has registered this incarnation of the node.
@@ -50,10 +50,10 @@ impl Member {
     /// Logs the missing members on each change, and periodically.
     async fn report_waiting(&self) {
         let mut reported: Option<(String, Instant)> = None;
-        while !self.cluster.ready(WAITING_LOOKED_AT_EVERY).await {
+        while !self.cluster.ready(WAITING_POLL_INTERVAL).await {
             let problem = problem(&self.cluster.status());
             let problem = problem.unwrap_or_else(|| "the leader takes this node in".to_owned());
-            if reported.as_ref().is_none_or(|(last, at)| *last != problem || at.elapsed() >= WAITING_TOLD_EVERY) {
+            if reported.as_ref().is_none_or(|(last, at)| *last != problem || at.elapsed() >= WAITING_LOG_INTERVAL) {
                 tracing::warn!("waiting for the cluster: {problem}");
                 reported = Some((problem, Instant::now()));
             }
@@ -79,7 +79,7 @@ impl Member {
 
     /// Hands over the node's shards while it still serves its clients.
     pub async fn leave(&self) {
-        if let Err(error) = self.cluster.leave(LEAVE_WITHIN).await {
+        if let Err(error) = self.cluster.leave(LEAVE_TIMEOUT).await {
             tracing::warn!(
                 error = %ErrorChain(&error),
                 "not everything was handed over; others take it once this node is gone"
@@ -92,10 +92,10 @@ impl Member {
 async fn report(cluster: Arc<Cluster>, hub: Hub, stopping: CancellationToken) {
     let (mut appended, mut delivered) = (0, 0);
     for round in 0_u32.. {
-        if round.is_multiple_of(COSTS_EVERY) {
+        if round.is_multiple_of(REPORTS_PER_COST_REPORT) {
             cluster.report_costs(hub.shard_costs());
         }
-        let checked = tokio::time::timeout(STORE_WITHIN, hub.store().check_writes()).await;
+        let checked = tokio::time::timeout(STORE_TIMEOUT, hub.store().check_writes()).await;
         let status = hub.observe();
         let load = Load {
             sessions: u32::try_from(status.sessions).unwrap_or(u32::MAX),
@@ -105,14 +105,14 @@ async fn report(cluster: Arc<Cluster>, hub: Hub, stopping: CancellationToken) {
         (appended, delivered) = (status.appended, status.delivered);
         cluster.report(Report { storage_ok: checked.is_ok_and(|checked| checked.is_ok()), load });
         tokio::select! {
-            () = tokio::time::sleep(REPORT_EVERY) => {}
+            () = tokio::time::sleep(REPORT_INTERVAL) => {}
             () = stopping.cancelled() => return,
         }
     }
 }
 
 fn per_s(now: u64, before: u64) -> u32 {
-    let every_ms = u64::try_from(REPORT_EVERY.as_millis()).unwrap_or(1);
+    let every_ms = u64::try_from(REPORT_INTERVAL.as_millis()).unwrap_or(1);
     u32::try_from(now.saturating_sub(before) * 1_000 / every_ms).unwrap_or(u32::MAX)
 }
 

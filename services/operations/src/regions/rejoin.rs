@@ -22,8 +22,8 @@ use super::{
 };
 
 /// How long the new standby may take to start and to catch up.
-const FOLLOWS_WITHIN: Duration = Duration::from_secs(600);
-const POLL_EVERY: Duration = Duration::from_millis(500);
+const STANDBY_TIMEOUT: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The files of a data directory that describe its server, not its data.
 const SERVER_FILES: [&str; 6] =
     ["postgresql.conf", "pg_hba.conf", "pg_ident.conf", "postmaster.opts", "server.crt", "server.key"];
@@ -71,7 +71,7 @@ impl Rejoin<'_> {
             Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.other_region).await?),
             Self::Command(command) => run_shell("--command", command).await?,
         }
-        let deadline = Instant::now() + FOLLOWS_WITHIN;
+        let deadline = Instant::now() + STANDBY_TIMEOUT;
         while !reach(&regions.own).await.is_ok_and(|(_, own)| own.is_standby && own.active == other.active) {
             if Instant::now() >= deadline {
                 return Err(Failure::Failed(format!(
@@ -79,7 +79,7 @@ impl Rejoin<'_> {
                     regions.own, regions.other
                 )));
             }
-            sleep(POLL_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(rejoined)
     }

@@ -17,12 +17,12 @@ use super::active::{Active, Observation, Regions};
 use crate::{continuity, formation::directory::Stored, records, store_cluster};
 
 /// How long the standby may take to catch up, during which nobody can write.
-const CATCH_UP_WITHIN: Duration = Duration::from_secs(20);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a promotion by a command may take.
-const PROMOTED_WITHIN: Duration = Duration::from_secs(120);
+const PROMOTION_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes every second.
 const SILENCE: Duration = Duration::from_secs(3);
-const POLL_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The operator's options for a switch.
 #[derive(Debug, Clone, Copy)]
@@ -155,13 +155,13 @@ impl Switch<'_> {
             Some(command) => run_shell("--promote-command", command).await?,
             None => reach(&regions.own).await?.0.promote().await?,
         }
-        let deadline = Instant::now() + PROMOTED_WITHIN;
+        let deadline = Instant::now() + PROMOTION_TIMEOUT;
         while !reach(&regions.own).await.is_ok_and(|(_, own)| !own.is_standby) {
             if Instant::now() >= deadline {
                 let url = &regions.own;
                 return Err(Failure::Failed(format!("{url} is still a standby: see its log, then run this again")));
             }
-            sleep(POLL_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
@@ -200,7 +200,7 @@ async fn hand_over(
         });
     }
     old.fence(records::REGION, &Active::RECORD.encode(next)).await?;
-    let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_WITHIN);
+    let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_TIMEOUT);
     // A standby that fails meanwhile must not leave the old region fenced.
     let has_caught_up = async || {
         let Ok((mut standby, state)) = reach(&regions.own).await else { return false };
@@ -217,10 +217,10 @@ async fn hand_over(
             return Err(Failure::Failed(format!(
                 "{} has not caught up in {} s, so nothing was switched: repair its replication, and run this again",
                 regions.own,
-                CATCH_UP_WITHIN.as_secs()
+                CATCH_UP_TIMEOUT.as_secs()
             )));
         }
-        sleep(POLL_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(Observation::of(old).await?)
 }

@@ -21,7 +21,7 @@ use super::active::{Active, Observation, Observer, Regions};
 use crate::{formation::directory::ABANDONED_AFTER, records, startup::OnWait};
 
 /// How often each database is polled.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a node serves without its own database before it leaves its clients to the other region. Longer than a
 /// failover within the region takes.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(30);
@@ -35,7 +35,7 @@ async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
     let mut observer = Observer::of(&regions.other);
     loop {
         latest.send_replace(Some(observer.observe().await));
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -64,7 +64,7 @@ pub async fn wait_until_usable(
             if is_usable {
                 return Ok(());
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     };
     tokio::select! {
@@ -171,7 +171,7 @@ impl RegionWatch {
             if let Some(own) = own {
                 *self.lag.lock() = Some(lag(&own, standby.as_ref(), is_standby));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 }

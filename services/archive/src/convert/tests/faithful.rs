@@ -169,10 +169,10 @@ fn misnested_html_loses_no_text() {
         "<code>",
         "`",
     ];
-    let mut dice = StdRng::seed_from_u64(11);
+    let mut rng = StdRng::seed_from_u64(11);
     for _ in 0..500 {
         let text: String =
-            (0..dice.random_range(0..200)).map(|_| pieces[dice.random_range(0..pieces.len())]).collect();
+            (0..rng.random_range(0..200)).map(|_| pieces[rng.random_range(0..pieces.len())]).collect();
         assert_eq!(
             html::markdown(&text, &mut |_| None).matches("word").count(),
             text.matches("word").count(),

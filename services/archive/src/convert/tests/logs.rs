@@ -163,9 +163,9 @@ fn arbitrary_log_lines_and_names_never_panic() {
         "/",
         "\n",
     ];
-    let mut dice = StdRng::seed_from_u64(7);
+    let mut rng = StdRng::seed_from_u64(7);
     let mut random =
-        |count: usize| (0..count).map(|_| pieces[dice.random_range(0..pieces.len())]).collect::<String>();
+        |count: usize| (0..count).map(|_| pieces[rng.random_range(0..pieces.len())]).collect::<String>();
     for _ in 0..1_000 {
         let text = format!("[2024-03-30 10:00] <ana> hi\n10:00 {}\n{}", random(3), random(6).replace('\n', ""));
         assert!(convert(vec![(&*random(6).leak(), text.into())]).0.messages > 0);

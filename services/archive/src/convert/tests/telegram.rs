@@ -75,7 +75,7 @@ fn direct_chats_of_different_accounts_stay_separate() {
 #[test]
 fn entities_become_markdown() {
     let entity = |kind: &str, text: &str| json!({"type": kind, "text": text, "href": "https://a.example", "language": "rust"});
-    for (text, wanted) in [
+    for (text, expected) in [
         (json!([entity("bold", "a "), entity("italic", "b"), " ", entity("spoiler", "c")]), "**a** *b* ||c||"),
         (json!([entity("text_link", "map"), " ", entity("code", "a`b")]), "[map](https://a.example) `` a`b ``"),
         (
@@ -84,7 +84,7 @@ fn entities_become_markdown() {
         ),
         (json!("*a*"), "\\*a\\*"),
     ] {
-        assert_eq!(markdown(&text), wanted);
+        assert_eq!(markdown(&text), expected);
     }
 }
 
@@ -92,9 +92,9 @@ fn entities_become_markdown() {
 fn emphasis_never_changes_the_words() {
     let (kinds, pieces) =
         (["plain", "bold", "italic", "strikethrough", "underline"], ["a", "é", " b ", "!", "(", "語", "*", "__"]);
-    let mut dice = StdRng::seed_from_u64(5);
+    let mut rng = StdRng::seed_from_u64(5);
     for _ in 0..500 {
-        let mut part = |_| json!({"type": kinds[dice.random_range(0..kinds.len())], "text": pieces[dice.random_range(0..pieces.len())]});
+        let mut part = |_| json!({"type": kinds[rng.random_range(0..kinds.len())], "text": pieces[rng.random_range(0..pieces.len())]});
         let parts: Vec<Value> = [json!({"text": "x"})].into_iter().chain((0..4).map(&mut part)).collect();
         let typed: String = parts.iter().filter_map(|part| part["text"].as_str()).collect();
         assert_eq!(plain_text(&markdown(&json!(parts)), |_| None), typed.trim_end(), "{parts:?}");
