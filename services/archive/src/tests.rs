@@ -174,7 +174,7 @@ fn assert_same(got: &[u8], wanted: &[u8], what: &str) {
     let shown = differ.map(|(line, (got, wanted))| {
         format!("line {line}:\n{}\n{}", String::from_utf8_lossy(got), String::from_utf8_lossy(wanted))
     });
-    panic!("{what} came out otherwise: {} bytes for {}; {}", got.len(), wanted.len(), shown.unwrap_or_default());
+    panic!("{what} differs: {} bytes instead of {}; {}", got.len(), wanted.len(), shown.unwrap_or_default());
 }
 
 #[tokio::test]
@@ -256,7 +256,7 @@ async fn import_resumes_after_failure_at_any_point() {
         let progress = import(&world, &archive, 16).await.expect("an import");
         assert!(failed.is_err() || progress.messages == 0, "{failed:?}");
         assert_eq!(digests(&world).await, wanted, "after fault {good}");
-        assert_same(&export(&world).await, &archive, "what was repeated");
+        assert_same(&export(&world).await, &archive, "the resumed import");
     }
 }
 
@@ -292,7 +292,7 @@ async fn title_is_kept_before_or_after_its_thread() {
         let community = community::find(&*world.store, COMMUNITY).await.expect("a store").expect("imported");
         let rooms = world.store.rooms_of(community.id, true).await.expect("a store");
         let thread = rooms.iter().find(|room| room.name == "Given").expect("the thread");
-        assert!(thread.parent.is_some_and(|parent| parent.seq > Seq(0)), "it hangs on its message");
+        assert!(thread.parent.is_some_and(|parent| parent.seq > Seq(0)), "the thread is attached to its message");
     }
 }
 
@@ -331,7 +331,7 @@ async fn bad_line_stops_import_and_keeps_earlier_lines() {
     let archive = [quirky(10), b"{\"id\":1}\n".to_vec(), quirky(20)].concat();
     let refused = import(&world, &archive, 4).await.expect_err("a bad line");
     assert!(refused.starts_with("line 11: not a line of an archive"), "{refused}");
-    assert_same(&export(&world).await, &quirky(10), "what came before");
+    assert_same(&export(&world).await, &quirky(10), "the lines before the bad one");
 }
 
 #[tokio::test]
@@ -340,6 +340,6 @@ async fn bad_first_line_creates_no_community() {
     let refused = import(&world, b"name,text\nada,hello\n", 2).await.expect_err("a table");
     assert!(refused.starts_with("line 1: "), "{refused}");
     assert_eq!(community::find(&*world.store, COMMUNITY).await.expect("a store"), None);
-    import(&world, b"", 2).await.expect("an empty archive is one");
+    import(&world, b"", 2).await.expect("an empty archive is valid");
     assert!(community::find(&*world.store, COMMUNITY).await.expect("a store").is_some());
 }

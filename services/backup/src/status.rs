@@ -307,12 +307,12 @@ mod tests {
         let backups = Backups::of(&config, Path::new("/data"), now);
         let made = |cut| LastBackup { cut, file: String::new(), bytes: 1, node: NodeId(1) };
         *backups.last.lock() = Some(made(now.plus_ms(60_000)));
-        assert!(backups.status(now).due > Some(now), "it is of this moment");
+        assert!(backups.status(now).due > Some(now), "small clock skew is tolerated");
         assert!(backups.request(now).is_err(), "there is one");
         *backups.last.lock() = Some(made(now.plus_ms(400 * 24 * 3_600 * 1_000)));
         assert_eq!(backups.status(now).due, Some(now));
         assert!(backups.status(now.plus_ms(24 * 3_600 * 1_000)).missed);
-        backups.request(now).expect("nobody knows of one of the last minutes");
+        backups.request(now).expect("a future-dated backup is ignored");
     }
 
     #[test]

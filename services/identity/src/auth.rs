@@ -307,7 +307,7 @@ impl Auth {
         let (auth, now) = (self.clone(), self.now());
         tokio::spawn(async move {
             if let Err(error) = auth.store().note_use(sid, now).await {
-                tracing::debug!(error = %ErrorChain(&error), "could not note that a token is in use");
+                tracing::debug!(error = %ErrorChain(&error), "could not record a token's last use");
             }
         });
     }

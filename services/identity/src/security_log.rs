@@ -176,7 +176,7 @@ impl SecurityLog {
         let Some(file) = self.0.head_file.clone() else { return };
         let written = tokio::task::spawn_blocking(move || disk::replace(&file, head.as_bytes())).await;
         if let Ok(Err(error)) = written {
-            tracing::debug!(%error, "could not note the newest entry of the security log");
+            tracing::debug!(%error, "could not save the security log's head");
         }
     }
 

@@ -32,7 +32,7 @@ pub async fn open(
     }
     let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
     match cache.probe().await {
-        Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
+        Ok(_) => tracing::info!(redis = %cache.url(), "using Redis as the shared hint cache"),
         Err(why) => tracing::warn!(
             redis = %cache.url(),
             "Redis does not answer ({why}): the node goes on without it, and tries again"

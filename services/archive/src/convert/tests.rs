@@ -322,7 +322,7 @@ fn corrupt_exports_never_panic_or_yield_invalid_lines() {
             read += usize::from(convert_with(damaged, &Options::default()).is_ok());
         }
     }
-    assert!(read > 800, "much of the damage is of a kind that is read past: {read}");
+    assert!(read > 800, "many corrupt samples should still convert: {read}");
 }
 
 #[test]

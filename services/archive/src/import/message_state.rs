@@ -166,6 +166,6 @@ mod tests {
         assert!(is.changes_to(&was).fewer_unnamed);
         let deleted = ArchivedState::from_line(&line(r#","text":"","kind":"deleted""#));
         assert_eq!(was.changes_to(&deleted), MessageChanges { deleted: true, ..MessageChanges::default() });
-        assert_eq!(deleted.changes_to(&is), MessageChanges::default(), "what is deleted stays so");
+        assert_eq!(deleted.changes_to(&is), MessageChanges::default(), "deleted messages stay deleted");
     }
 }

@@ -87,7 +87,7 @@ mod tests {
         pace.begin(Timestamp(1_000));
         assert!(!pace.is_stopped());
         assert_eq!(pace.due(Timestamp(61_000)), Duration::from_secs(6));
-        assert_eq!(pace.due(Timestamp(0)), Duration::ZERO, "an archive in disorder does not go back");
+        assert_eq!(pace.due(Timestamp(0)), Duration::ZERO, "an out-of-order line is due immediately");
     }
 
     #[test]

@@ -22,7 +22,7 @@ async fn import_lines(world: &World, lines: &[String]) -> Progress {
 
 async fn texts(world: &World) -> Vec<String> {
     let lines = export(world).await;
-    let text = |line: &[u8]| match Entry::read(line).expect("a line of ours") {
+    let text = |line: &[u8]| match Entry::read(line).expect("a valid line") {
         Entry::Message(line) => Some(format!("{} {} {}", line.room, line.user, line.text)),
         _ => None,
     };

@@ -191,7 +191,7 @@ impl Auth {
         if user.owner {
             with_store_retries(|| setup::close(self.store())).await.map_err(unavailable)?;
         }
-        tracing::info!(user.id = %user.id, owner = user.owner, "made account {}", user.id);
+        tracing::info!(user.id = %user.id, owner = user.owner, "created account {}", user.id);
         Ok(user)
     }
 
@@ -266,7 +266,7 @@ impl Auth {
         let none_made =
             refusal.code != ErrorCode::Unavailable || matches!(self.store().user_by_name(name).await, Ok(None));
         if none_made && let Err(error) = self.store().give_back_invite(&invite.code).await {
-            tracing::warn!(error = %ErrorChain(&error), "could not give the use of an invite back; it stays used");
+            tracing::warn!(error = %ErrorChain(&error), "could not restore an invite's use count");
         }
     }
 

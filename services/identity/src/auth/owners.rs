@@ -73,7 +73,7 @@ impl Auth {
     pub async fn demote(&self, id: UserId, next: Option<UserId>) -> Result<User, Refusal> {
         self.ensure_other_owner(id, next).await?;
         let user = self.take_from_owner(id, |user| user.owner = false, |user| user.owner = true).await?;
-        tracing::info!(user.id = %id, "account {id} owns the installation no more");
+        tracing::info!(user.id = %id, "account {id} is no longer an owner of the installation");
         Ok(user)
     }
 

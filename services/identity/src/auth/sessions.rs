@@ -209,7 +209,7 @@ impl Auth {
                     self.catch_up(&session, &old).await.map_err(lost)?;
                 }
                 Verdict::Reused => {
-                    tracing::warn!(session.id = %old.sid, "a used refresh token came back");
+                    tracing::warn!(session.id = %old.sid, "refresh token reuse detected");
                     self.end(old.sid).await?;
                     let event = self.log().event(
                         "session.token_reused",

@@ -72,7 +72,7 @@ impl Mailer {
             match self.request(user.id, email, &mail).await {
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal.into()),
                 // Requests beyond a limit are dropped, so that strangers cannot pile them up.
-                Err(refusal) => tracing::debug!(%refusal, "a mail that was asked for is not sent"),
+                Err(refusal) => tracing::debug!(%refusal, "dropping a requested mail"),
                 Ok(()) => {}
             }
         }

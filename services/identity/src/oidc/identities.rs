@@ -243,7 +243,7 @@ impl Oidc {
         if is_nameless && let Some(display) = self.display_for(&subject.profile, &user.name).await? {
             match update(rest::UpdateMe { display: Some(display), ..rest::UpdateMe::default() }).await {
                 Ok(_) => hub.changed(vec![MetadataChange::User(user.id)]).await,
-                Err(refusal) => tracing::debug!(%refusal, "a provider's display name is not taken"),
+                Err(refusal) => tracing::debug!(%refusal, "ignoring a provider's display name"),
             }
         }
         let Some((address, is_verified)) = profile::email(&subject.profile) else { return Ok(()) };

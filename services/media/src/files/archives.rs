@@ -32,7 +32,7 @@ impl Files {
     pub async fn export_content(&self, sha256: &str) -> Result<Option<ByteStream>, Refusal> {
         match self.storage.read(&key::content(sha256), None).await {
             Err(error) if error.is_missing() => {
-                tracing::warn!(sha256, "an export lacks a file that the file storage does not have");
+                tracing::warn!(sha256, "export skips a file that is missing from the file storage");
                 Ok(None)
             }
             found => Ok(Some(found.map_err(unavailable)?.1)),

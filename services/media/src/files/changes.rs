@@ -137,7 +137,7 @@ impl Files {
     /// Best effort: the next sweep removes any leftovers.
     pub(super) async fn delete_upload(&self, id: FileId) {
         if let Err(error) = self.storage.delete_all(&key::upload(id)).await {
-            tracing::debug!(error = %ErrorChain(&error), "an upload is left for the next sweep");
+            tracing::debug!(error = %ErrorChain(&error), "could not delete an upload; the next sweep will retry");
         }
     }
 }

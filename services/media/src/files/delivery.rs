@@ -275,7 +275,7 @@ impl Files {
         let content = self.storage.fetch(vec![key::content(sha256)]).await.map_err(unavailable)?;
         let made = self.storage.temp_file().map_err(unavailable)?;
         if let Err(error) = self.decoder.run(Job::Resize(variant), &content, Some(&made)).await {
-            tracing::warn!(file.id = %file.id(), %error, "a variant could not be made");
+            tracing::warn!(file.id = %file.id(), %error, "could not generate a picture variant");
             return Err(Refusal::new(
                 ErrorCode::Unavailable,
                 "this size cannot be made just now: ask for the original",

@@ -58,7 +58,7 @@ impl From<StoreError> for Stop {
 
 impl From<StorageError> for Stop {
     fn from(error: StorageError) -> Self {
-        tracing::warn!(error = %ErrorChain(&error), "a file is delayed");
+        tracing::warn!(error = %ErrorChain(&error), "file processing is delayed");
         Self::Later { state: None, reason: error.to_string(), counts: false }
     }
 }
@@ -66,7 +66,7 @@ impl From<StorageError> for Stop {
 impl From<JobError> for Stop {
     fn from(error: JobError) -> Self {
         let JobError::Rejected(reason) = error else {
-            tracing::warn!(%error, "a file is delayed");
+            tracing::warn!(%error, "file processing is delayed");
             let reason = "the server could not read the file just now, and tries again".to_owned();
             return Self::Later { state: None, reason, counts: true };
         };
@@ -117,7 +117,7 @@ impl Files {
             () = work.renew_lease() => Err(Stop::Lost),
         };
         if let Err(refusal) = self.conclude(work.file.into_inner(), outcome).await {
-            tracing::debug!(%refusal, "the outcome of a file is left to a later attempt");
+            tracing::debug!(%refusal, "could not record a file's outcome; it will be retried");
         }
     }
 

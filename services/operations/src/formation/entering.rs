@@ -71,7 +71,7 @@ pub async fn check_secret(data: &DataDir, config: &ClusterSettings, database: &S
     }
     if directory.is_some_and(|directory| !directory.has_secret(&config.secret.0)) {
         tracing::warn!(
-            "`cluster.secret` is not the cluster's: it becomes so when this node leads, so set it on all nodes"
+            "`cluster.secret` differs from the cluster's: it replaces that when this node leads, so set it on all nodes"
         );
     }
     Ok(())
@@ -149,7 +149,7 @@ impl Entering<'_> {
             Ok(Some(member)) if is_current(&member, owner, directory) => return Ok(Step::Entered),
             Ok(Some(_)) | Err(Failure::Refused(_) | Failure::Conflict(_)) => {
                 check_newcomer(self.config, self.database, owner, directory)?;
-                tracing::warn!("this node's membership has ended: it joins anew");
+                tracing::warn!("this node's membership has ended; rejoining");
                 membership::forget(self.data)?;
             }
             Err(failure) => return Err(failure),

@@ -123,7 +123,7 @@ impl Upkeep<'_> {
         }
         for command in [Command::DropToken { id: wanted.id }, wanted.command()] {
             if let Err(error) = cluster.propose(command).await {
-                return tracing::warn!(%error, "the token for `cluster.secret` is not renewed yet");
+                return tracing::warn!(%error, "could not renew the join token for `cluster.secret`; retrying");
             }
         }
     }

@@ -36,7 +36,7 @@ pub(super) fn current_certificate(
     let credentials = Credentials { certificate: certificate.clone(), key: membership.key()?.for_tls() };
     transport.renew(credentials).map_err(|error| failed(&error))?;
     tracing::info!(
-        "this node's certificate ended on {}; as one that may vote it has signed a new one",
+        "this node's certificate expired on {}; as a possible voter it has signed a new one",
         ended.date()
     );
     Ok(certificate)

@@ -63,7 +63,7 @@ impl Member {
         let all = all.filter_map(|(node, addresses)| Some((node, addresses.first()?.as_str())));
         for (node, address) in misplaced(all) {
             tracing::warn!(
-                "node {node} tells nodes on other machines that it is at {address}, where they find themselves: set its \
+                "node {node} advertises the loopback address {address}, which nodes on other machines cannot reach: set its \
                  `cluster.advertise` to how they reach it"
             );
         }
@@ -82,7 +82,7 @@ impl Member {
         if let Err(error) = self.cluster.leave(LEAVE_TIMEOUT).await {
             tracing::warn!(
                 error = %ErrorChain(&error),
-                "not everything was handed over; others take it once this node is gone"
+                "handover is incomplete; other nodes take over once this node is gone"
             );
         }
     }

@@ -88,7 +88,7 @@ mod tests {
         assert_eq!(listens("chat-1.internal:7400"), "0.0.0.0:7400");
         assert_eq!(listens("10.0.0.5:7500"), "0.0.0.0:7500");
         assert_eq!(listens("[fd00::5]:7400"), "[::]:7400");
-        assert_eq!(listens("127.0.0.2:7401"), "127.0.0.2:7401", "nodes of one machine leave each other room");
+        assert_eq!(listens("127.0.0.2:7401"), "127.0.0.2:7401", "nodes can share a machine");
         assert_eq!(listens("localhost:7401"), "127.0.0.1:7401");
         assert_eq!(PeerListen::Auto.socket(&[]).to_string(), "127.0.0.1:7400");
         let set = PeerListen::At(([10, 0, 0, 5], 7400).into());

@@ -52,9 +52,9 @@ fn load(path: &Path) -> Result<Option<Membership>, Failure> {
 #[test]
 fn membership_round_trips_with_private_files() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
-    assert!(load(folder.path()).expect("nothing is wrong").is_none(), "a fresh directory is no member's");
+    assert!(load(folder.path()).expect("nothing is wrong").is_none(), "a fresh directory has no membership");
     let sealing = member(folder.path());
-    let membership = load(folder.path()).expect("whole").expect("a member's");
+    let membership = load(folder.path()).expect("whole").expect("a membership");
     assert_eq!((membership.node, membership.cluster, membership.role), (NodeId(7), 9, Role::Voter));
     assert_eq!((membership.election_slot, membership.id_slot, membership.capacity), (3, 4, 2));
     assert_eq!(membership.sealing, Some(sealing));
@@ -66,7 +66,7 @@ fn membership_round_trips_with_private_files() {
     }
     let renewed = membership.certificate.clone();
     membership.certificate_writer()(&renewed).expect("kept");
-    assert_eq!(load(folder.path()).expect("whole").expect("a member's").certificate, renewed);
+    assert_eq!(load(folder.path()).expect("whole").expect("a membership").certificate, renewed);
 }
 
 #[test]
@@ -90,9 +90,9 @@ fn copied_directory_does_not_start() {
     );
     assert_eq!(refused.to_string(), sentence);
     fs::remove_file(place).expect("deleted");
-    load(&copy).expect("as the sentence says").expect("a member's");
+    load(&copy).expect("the suggested remedy works").expect("a membership");
     fs::rename(&original, folder.path().join("c")).expect("moved");
-    load(&folder.path().join("c")).expect("a directory may move").expect("a member's");
+    load(&folder.path().join("c")).expect("a directory may move").expect("a membership");
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn directory_joins_once_and_a_retry_keeps_its_key() {
     assert_eq!((first.sha256(), place), (again.sha256(), same));
     drop(data);
     member(&path);
-    let refused = begin(&DataDir::lock(&path).expect("free")).expect_err("a member's");
+    let refused = begin(&DataDir::lock(&path).expect("free")).expect_err("a membership");
     let sentence = format!(
         "the data directory {} is that of a member (node 7 `ada`) already: `hubbub serve` runs it; choose an empty \
          --data-dir for another node",
@@ -131,7 +131,7 @@ fn error_names_damaged_file() {
 fn removed_node_reports_removal_on_every_load() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     member(folder.path());
-    let ended = load(folder.path()).expect("whole").expect("a member's").end();
+    let ended = load(folder.path()).expect("whole").expect("a membership").end();
     let refused = load(folder.path()).expect_err("removed");
     assert_eq!((refused.exit_code(), refused.to_string()), (4, ended.to_string()));
     assert!(ended.to_string().contains("removed this node, number 7") && ended.to_string().contains("hubbub join"));
@@ -141,7 +141,7 @@ fn removed_node_reports_removal_on_every_load() {
 fn configured_address_may_omit_port() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     member(folder.path());
-    let membership = load(folder.path()).expect("whole").expect("a member's");
+    let membership = load(folder.path()).expect("whole").expect("a membership");
     let told = |set: &str| {
         membership.advertised(&ClusterSettings { advertise: set.to_owned(), ..ClusterSettings::default() })
     };

@@ -55,7 +55,7 @@ fn undated_log_requires_date_and_text_stays_literal() {
         "café rm *.a *b*"
     );
     assert_eq!(lines[1][1], "2024-03-30T13:00:00.000Z", "the clock has twelve hours");
-    assert_ne!(lines[1][2], lines[2][2], "what is said twice is two messages");
+    assert_ne!(lines[1][2], lines[2][2], "a repeated line is two messages");
 }
 fn log(name: &'static str) -> (&'static str, Vec<u8>) {
     (name, format!("2024-03-30 10:00:00\tana\tin {name}\n").into_bytes())
