@@ -227,7 +227,7 @@ fn archives() -> Vec<(&'static str, Vec<u8>)> {
 }
 
 #[tokio::test]
-async fn real_archives_round_trip() {
+async fn heavy_real_archives_round_trip() {
     for (name, archive) in archives() {
         let (first, second) = (World::new().await, World::new().await);
         import(&first, &archive, 2_000).await.expect("an import");
