@@ -63,7 +63,7 @@ impl Member {
         let all = all.filter_map(|(node, addresses)| Some((node, addresses.first()?.as_str())));
         for (node, address) in misplaced(all) {
             tracing::warn!(
-                "node {node} advertises the loopback address {address}, which nodes on other machines cannot reach: set its \
+                "node {node} advertises the loopback address {address}, which other machines cannot reach: set its \
                  `cluster.advertise` to how they reach it"
             );
         }
