@@ -21,6 +21,7 @@ pub mod local_shards;
 pub mod look_alike;
 pub mod markers;
 mod member_lists;
+pub mod message_key;
 pub mod metadata_cache;
 pub mod meter;
 pub mod notifications;

@@ -10,9 +10,11 @@ use hubbub_actors::{Hub, HubConfig, Ports};
 use hubbub_app::{
     avatars::AvatarFiles,
     drill_state::DrillState,
+    import_upload::UploadedExport,
     meters::Routes,
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
 };
+use hubbub_backup::status::Backups;
 use hubbub_base::{
     clock::{MachineClock, SystemClock, millis},
     config::{NodeConfig, StoreConfig},
@@ -34,8 +36,12 @@ use hubbub_identity::{
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
 use hubbub_operations::{
-    backup::status::Backups, cache, continuity::Continuity, imports::UploadedExport, member::Member, membership,
-    membership::Membership, startup::Startup, store_cluster,
+    cache,
+    continuity::Continuity,
+    member::Member,
+    membership::{self, Membership},
+    startup::Startup,
+    store_cluster,
 };
 use hubbub_protocol::{
     ids::TsidGenerator,

@@ -31,6 +31,7 @@ pub mod metadata;
 pub mod moderation;
 pub mod notes;
 pub mod notifications;
+pub mod placeholder_owner;
 pub mod pool;
 pub mod postgres;
 pub mod preferences;

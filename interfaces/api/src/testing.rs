@@ -21,9 +21,11 @@ use hubbub_actors::{
 use hubbub_app::{
     avatars::AvatarFiles,
     drill_state::DrillState,
+    import_upload::UploadedExport,
     meters::Routes,
     state::{App, AppState, DoctorSettings, PERSONAL_DATA_MAX, Settings},
 };
+use hubbub_backup::status::Backups;
 use hubbub_base::{
     config::{
         FileSettings, NodeConfig, SearchSettings,
@@ -43,7 +45,7 @@ use hubbub_identity::{
 };
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
-use hubbub_operations::{backup::status::Backups, imports::UploadedExport, testing::cluster_status};
+use hubbub_operations::testing::cluster_status;
 use hubbub_protocol::{
     ids::{DeviceId, NodeId},
     peer::{BoxFuture, NoPeers},

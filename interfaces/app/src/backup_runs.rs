@@ -11,15 +11,14 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use hubbub_base::{disk::Disk, failure::Failure};
-use hubbub_jobs::{Backoff, JobError, Periodic, Runner};
-use hubbub_operations::backup::{
+use hubbub_backup::{
     routine,
     sealing::Passphrase,
     status::{BackupStatus, Backups, Kind},
-    writing,
-    writing::{CHUNKS_AHEAD, FinishedBackup},
+    writing::{self, CHUNKS_AHEAD, FinishedBackup},
 };
+use hubbub_base::{disk::Disk, failure::Failure};
+use hubbub_jobs::{Backoff, JobError, Periodic, Runner};
 use hubbub_storage::transfer::backup::UnfinishedBackup;
 use tokio::{sync::mpsc, task::spawn_blocking};
 

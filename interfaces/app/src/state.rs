@@ -7,6 +7,7 @@ use std::{
 
 use axum::http::{header, request::Parts};
 use hubbub_actors::Hub;
+use hubbub_backup::status::Backups;
 use hubbub_base::{
     config::{
         NodeConfig, urls,
@@ -20,10 +21,7 @@ use hubbub_identity::{auth::Auth, mail::Mailer, oidc::Oidc};
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_jobs::Runner;
 use hubbub_media::{files::Files, link_previews::LinkPreviews};
-use hubbub_operations::{
-    backup, backup::status::Backups, cache, continuity::Rollback, imports::UploadedExport, member::Member,
-    regions::RegionWatch,
-};
+use hubbub_operations::{cache, continuity::Rollback, member::Member, regions::RegionWatch};
 use hubbub_protocol::{
     ids::TsidGenerator,
     ports::{Clock, Placement},
@@ -34,7 +32,7 @@ use hubbub_storage::{Store, transfer::backup::BackupInfo};
 use serde::Serialize;
 use tokio::sync::{Mutex, Semaphore};
 
-use crate::{drill_state::DrillState, erasure::Erasure, meters::Routes};
+use crate::{drill_state::DrillState, erasure::Erasure, import_upload::UploadedExport, meters::Routes};
 
 /// The settings that an operator may see: `GET /v1/admin/settings`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
@@ -190,7 +188,7 @@ impl AppState {
     /// What a backup that begins now records about the node, and where it gets the bytes of files.
     #[must_use]
     pub fn backup_info(&self) -> BackupInfo {
-        let content = Some(backup::content::source(
+        let content = Some(hubbub_backup::content::source(
             self.files.storage(),
             self.backups.settings().files,
             Some(self.hub.store().clone()),

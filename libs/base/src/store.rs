@@ -1,6 +1,7 @@
 //! Opens the store that the configuration names.
 
 pub mod location;
+pub mod record;
 pub mod restored;
 pub mod schemas;
 

@@ -32,7 +32,12 @@ impl Upkeep {
     /// Starts it, if the node has `cluster.secret`.
     pub(super) fn start(startup: &Arc<Startup>) -> Self {
         let (has_secret, startup) = (!startup.config.cluster.secret.0.is_empty(), startup.clone());
-        Self(has_secret.then(|| tokio::spawn(async move { formation::keep_up(&startup).await })))
+        Self(has_secret.then(|| {
+            tokio::spawn(async move {
+                let member = startup.wait_for_member().await;
+                formation::keep_up(member, &startup.config.cluster, &startup.config.store).await
+            })
+        }))
     }
 
     /// Returns once the node's membership has ended.
@@ -68,7 +73,7 @@ pub(super) async fn of_serving(
         member.ended().await
     };
     let region = async {
-        let Ok(Some(regions)) = Regions::of(config) else { return pending().await };
+        let Ok(Some(regions)) = Regions::of(&config.cluster, &config.store) else { return pending().await };
         app.region.run(&regions, app.store()).await
     };
     let disowned = async {

@@ -39,8 +39,9 @@ pub(super) async fn prepare(data: &DataDir, startup: &Startup) -> Result<(), Fai
 
 async fn form(data: &DataDir, startup: &Startup) -> Result<(), Failure> {
     let config = &startup.config;
-    regions::wait_until_usable(startup).await?;
-    formation::check_secret(data, config).await?;
+    let on_wait = |what: Option<String>| startup.wait_for(what);
+    regions::wait_until_usable(&startup.data_dir, &config.cluster, &config.store, &on_wait).await?;
+    formation::check_secret(data, &config.cluster, &config.store).await?;
     store_upgrade::database(&config.store, Schemas::of(data.path(), &config.store).await?).await?;
-    formation::enter(data, startup).await
+    formation::enter(data, &config.cluster, &config.store, &on_wait).await
 }

@@ -10,7 +10,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Store, refusal::store_refusal};
 
 const PREFIX: &str = "hub:";
-/// Moves of one message that are followed between its id and its place.
+/// Maximum number of moves followed from a message's id to its current position.
 pub(crate) const MOVES_MAX: usize = 16;
 
 /// The id of a message.
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_leads_back_to_its_message_and_sorts_as_it_does() {
+    fn message_ids_round_trip_and_sort_by_seq() {
         let room = RoomId::from_raw(7);
         assert_eq!(parse_message(&message(room, Seq(12))), Some((room, Seq(12))));
         assert!(message(room, Seq(9)) < message(room, Seq(10)));

@@ -43,7 +43,7 @@ const PACKED: [(&[u8], &str); 6] = [
     (b"7z\xbc\xaf", "7z"),
 ];
 /// Length of the longest magic byte sequence.
-const BEGINNING: usize = 5;
+const SNIFF_BYTES: usize = 5;
 /// Advice for an export from another product.
 const CONVERT: &str = "is imported without `jsonl`: `hubbub import FILE`";
 
@@ -54,14 +54,12 @@ pub struct ArchiveLine<T> {
     pub number: u64,
     /// Whether its id appeared earlier.
     pub id_seen: SeenBefore,
-    /// Its content.
     pub content: T,
 }
 
 /// Lines in the order of the archive.
 #[derive(Debug, Default)]
 pub struct Batch {
-    /// The lines.
     pub entries: Vec<ArchiveLine<Entry>>,
     /// Raw bytes read from the archive so far.
     pub bytes: u64,
@@ -77,7 +75,6 @@ pub enum SourceError {
     Line {
         /// Its number.
         line: u64,
-        /// What is wrong.
         source: LineError,
     },
     /// The text cannot be decoded.
@@ -94,7 +91,6 @@ pub enum SourceError {
     Read {
         /// The last whole line.
         line: u64,
-        /// What went wrong.
         source: io::Error,
     },
 }
@@ -135,8 +131,8 @@ pub fn batches(archive: Chunks, lines: usize) -> mpsc::Receiver<Result<Batch, So
     tokio::task::spawn_blocking(move || {
         let mut counted = CountingReader { inner: archive, bytes_read: Rc::default() };
         let taken = counted.bytes_read.clone();
-        let mut beginning = Vec::with_capacity(BEGINNING);
-        if let Err(source) = counted.by_ref().take(BEGINNING as u64).read_to_end(&mut beginning) {
+        let mut beginning = Vec::with_capacity(SNIFF_BYTES);
+        if let Err(source) = counted.by_ref().take(SNIFF_BYTES as u64).read_to_end(&mut beginning) {
             let _ = sender.blocking_send(Err(SourceError::Read { line: 0, source }));
             return;
         }
@@ -249,7 +245,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn plain_and_gzipped_archives_are_told_apart_by_their_bytes() {
+    async fn gzip_is_detected_by_content() {
         let plain = format!("{LINE}\n\n{LINE}\r\n{LINE}\n").into_bytes();
         let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         gzip.write_all(&plain).expect("memory");
@@ -262,7 +258,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_bad_line_is_named_and_a_cut_file_too() {
+    async fn bad_line_and_truncated_file_are_reported() {
         let bad = read(format!("{LINE}\n{{}}\n").into_bytes(), 1_000).await.expect_err("a bad line");
         assert!(bad.starts_with("line 2: not a line of an archive: missing field `id`"), "{bad}");
         let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -277,7 +273,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_archive_is_read_as_people_save_it() {
+    async fn archive_is_read_in_common_saved_forms() {
         let lines = format!("\u{feff}{LINE},\r\n  \r\n{LINE}\r\n");
         let utf16 = lines.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [lines.clone().into_bytes(), utf16] {

@@ -151,10 +151,9 @@ fn title(thread: &str, room: &str, title: &str) -> Vec<u8> {
     line
 }
 
-/// The folder of real archives: `$HUBBUB_CORPORA`, or next to the repository.
+/// The folder of real archives: `chat` in `$HUBBUB_CORPORA`, if that is set.
 fn corpora() -> Option<PathBuf> {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
-    let folder = std::env::var_os("HUBBUB_CORPORA").map_or(beside, PathBuf::from).join("chat");
+    let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?).join("chat");
     folder.is_dir().then_some(folder)
 }
 
@@ -175,11 +174,11 @@ fn assert_same(got: &[u8], wanted: &[u8], what: &str) {
     let shown = differ.map(|(line, (got, wanted))| {
         format!("line {line}:\n{}\n{}", String::from_utf8_lossy(got), String::from_utf8_lossy(wanted))
     });
-    panic!("{what} came out otherwise: {} bytes for {}; {}", got.len(), wanted.len(), shown.unwrap_or_default());
+    panic!("{what} differs: {} bytes instead of {}; {}", got.len(), wanted.len(), shown.unwrap_or_default());
 }
 
 #[tokio::test]
-async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
+async fn archive_round_trips_twice() {
     let mut archive = quirky(2_500);
     archive.extend(title("th0", "general", "A title"));
     archive.extend(title("th30", "general", "Another"));
@@ -194,7 +193,7 @@ async fn an_archive_comes_out_as_it_went_in_and_a_second_time_too() {
 }
 
 #[tokio::test]
-async fn polls_and_forwards_come_out_as_they_went_in() {
+async fn polls_and_forwards_round_trip() {
     let head = |id: u8| format!(r#"{{"id":"{id}","room":"general","user":"ada","ts":"2015-06-06T10:00:0{id}Z""#);
     let votes = r#"[{"user":"ada","answers":[1]},{"user":"bob","answers":[0,1]}]"#;
     let poll = format!(
@@ -228,7 +227,7 @@ fn archives() -> Vec<(&'static str, Vec<u8>)> {
 }
 
 #[tokio::test]
-async fn real_archives_come_out_as_they_went_in() {
+async fn heavy_real_archives_round_trip() {
     for (name, archive) in archives() {
         let (first, second) = (World::new().await, World::new().await);
         import(&first, &archive, 2_000).await.expect("an import");
@@ -240,7 +239,7 @@ async fn real_archives_come_out_as_they_went_in() {
 }
 
 #[tokio::test]
-async fn an_import_that_fails_anywhere_goes_on_when_it_is_repeated() {
+async fn import_resumes_after_failure_at_any_point() {
     let archive = quirky(160);
     let whole = World::new().await;
     import(&whole, &archive, 16).await.expect("an import");
@@ -257,7 +256,7 @@ async fn an_import_that_fails_anywhere_goes_on_when_it_is_repeated() {
         let progress = import(&world, &archive, 16).await.expect("an import");
         assert!(failed.is_err() || progress.messages == 0, "{failed:?}");
         assert_eq!(digests(&world).await, wanted, "after fault {good}");
-        assert_same(&export(&world).await, &archive, "what was repeated");
+        assert_same(&export(&world).await, &archive, "the resumed import");
     }
 }
 
@@ -273,7 +272,7 @@ async fn importing_again_stores_nothing() {
 }
 
 #[tokio::test]
-async fn a_title_is_kept_whether_it_comes_before_or_after_its_thread() {
+async fn title_is_kept_before_or_after_its_thread() {
     let mut one = line(1, "r", "ada", "first words");
     one.thread = Some("t".to_owned());
     let mut message = Vec::new();
@@ -293,12 +292,12 @@ async fn a_title_is_kept_whether_it_comes_before_or_after_its_thread() {
         let community = community::find(&*world.store, COMMUNITY).await.expect("a store").expect("imported");
         let rooms = world.store.rooms_of(community.id, true).await.expect("a store");
         let thread = rooms.iter().find(|room| room.name == "Given").expect("the thread");
-        assert!(thread.parent.is_some_and(|parent| parent.seq > Seq(0)), "it hangs on its message");
+        assert!(thread.parent.is_some_and(|parent| parent.seq > Seq(0)), "the thread is attached to its message");
     }
 }
 
 #[tokio::test]
-async fn what_was_written_here_is_exported_and_known_again() {
+async fn local_messages_are_exported_and_matched_on_reimport() {
     let world = World::new().await;
     import(&world, &quirky(50), 100).await.expect("an import");
     let community = community::find(&*world.store, COMMUNITY).await.expect("a store").expect("imported");
@@ -327,20 +326,20 @@ async fn what_was_written_here_is_exported_and_known_again() {
 }
 
 #[tokio::test]
-async fn a_bad_line_ends_the_import_and_keeps_what_came_before() {
+async fn bad_line_stops_import_and_keeps_earlier_lines() {
     let world = World::new().await;
     let archive = [quirky(10), b"{\"id\":1}\n".to_vec(), quirky(20)].concat();
     let refused = import(&world, &archive, 4).await.expect_err("a bad line");
     assert!(refused.starts_with("line 11: not a line of an archive"), "{refused}");
-    assert_same(&export(&world).await, &quirky(10), "what came before");
+    assert_same(&export(&world).await, &quirky(10), "the lines before the bad one");
 }
 
 #[tokio::test]
-async fn an_archive_whose_first_line_is_refused_leaves_no_community() {
+async fn bad_first_line_creates_no_community() {
     let world = World::new().await;
     let refused = import(&world, b"name,text\nada,hello\n", 2).await.expect_err("a table");
     assert!(refused.starts_with("line 1: "), "{refused}");
     assert_eq!(community::find(&*world.store, COMMUNITY).await.expect("a store"), None);
-    import(&world, b"", 2).await.expect("an empty archive is one");
+    import(&world, b"", 2).await.expect("an empty archive is valid");
     assert!(community::find(&*world.store, COMMUNITY).await.expect("a store").is_some());
 }

@@ -82,7 +82,7 @@ pub const REFRESH_TTL: Duration = Duration::from_secs(30 * 24 * 3_600);
 /// At about 300 bytes each, 30 MB.
 const VERIFIED_MAX: u64 = 100_000;
 /// How often the use of a long-lived token is recorded.
-const USE_RECORDED_EVERY: Duration = Duration::from_secs(5 * 60);
+const USE_RECORD_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// Tokens whose use was recorded lately; at about 100 bytes each, 1 MB.
 const RECENTLY_USED_MAX: u64 = 10_000;
 
@@ -101,7 +101,7 @@ pub struct AuthConfig {
     pub registration: Registration,
     /// Whether cookies are restricted to encrypted connections.
     pub cookies_secure: bool,
-    /// Whether new passwords may not be common ones.
+    /// Whether common passwords are rejected.
     pub refuse_common_passwords: bool,
     /// How long entries stay in the security log.
     pub log_kept: Duration,
@@ -184,7 +184,7 @@ struct Parts {
     sign_out: Arc<dyn SignOut>,
     /// Held from reading an account to writing it back, so that no change undoes another.
     account_lock: Mutex<()>,
-    /// Set once an account was found, so that they are not counted for every new one.
+    /// Set once any account is known to exist, which saves a count on each registration.
     has_accounts: AtomicBool,
 }
 
@@ -206,7 +206,7 @@ impl Auth {
         let parts = Parts {
             keys: KeyRing::open(Arc::clone(&store), clock.now()).await?,
             verified: BoundedCache::new(VERIFIED_MAX).expiring_after(access_ttl),
-            recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORDED_EVERY),
+            recently_used: BoundedCache::new(RECENTLY_USED_MAX).expiring_after(USE_RECORD_INTERVAL),
             sessions: SessionStatuses::new(Arc::clone(&store), access_ttl),
             refresh: RefreshTokens::new(&refresh_key),
             ticket_key: mac::hmac(&[b"tickets", &refresh_key[..]].concat()),
@@ -226,13 +226,11 @@ impl Auth {
         Ok(Self { parts: Arc::new(parts) })
     }
 
-    /// The settings.
     #[must_use]
     pub fn config(&self) -> &AuthConfig {
         &self.parts.config
     }
 
-    /// The security log.
     #[must_use]
     pub fn log(&self) -> &SecurityLog {
         &self.parts.log
@@ -285,7 +283,7 @@ impl Auth {
         let parts = &*self.parts;
         let unread = |error| VerifyError::Store(BatchLoadError::Store(Arc::new(error)));
         let mut keys = parts.keys.at(self.now()).await.map_err(unread)?;
-        // With the generation, so that a revoked key's tokens are verified again.
+        // The cache key includes the key generation, so that tokens of a revoked key are verified again.
         let digest: [u8; 32] =
             Sha256::new_with_prefix(keys.generation().to_be_bytes()).chain_update(token).finalize().into();
         if let Some(claims) = parts.verified.get(&digest) {
@@ -309,7 +307,7 @@ impl Auth {
         let (auth, now) = (self.clone(), self.now());
         tokio::spawn(async move {
             if let Err(error) = auth.store().note_use(sid, now).await {
-                tracing::debug!(error = %ErrorChain(&error), "could not note that a token is in use");
+                tracing::debug!(error = %ErrorChain(&error), "could not record a token's last use");
             }
         });
     }

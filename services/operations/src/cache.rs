@@ -32,7 +32,7 @@ pub async fn open(
     }
     let cache = to_redis(url, membership, &secret(store).await?).map_err(Failure::Usage)?;
     match cache.probe().await {
-        Ok(_) => tracing::info!(redis = %cache.url(), "hints are shared by Redis"),
+        Ok(_) => tracing::info!(redis = %cache.url(), "using Redis as the shared hint cache"),
         Err(why) => tracing::warn!(
             redis = %cache.url(),
             "Redis does not answer ({why}): the node goes on without it, and tries again"
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_url_is_known_when_it_is_empty_or_names_a_redis() {
+    fn cache_url_must_be_empty_or_redis() {
         assert!(is_cache_url("") && is_cache_url("redis://:secret@127.0.0.1:6379/1"));
         assert!(!is_cache_url("127.0.0.1:6379") && !is_cache_url("rediss://127.0.0.1"));
         assert_eq!(display_url("redis://:secret@127.0.0.1:6379/1"), "redis://127.0.0.1:6379/1");

@@ -1,4 +1,4 @@
-//! Makes a store that has gone back in time look like a restored one to everybody.
+//! Detects a store rollback, and presents it to nodes and clients as a restore.
 //!
 //! The store's [`Witness`] stops the node's writes, and the node restarts. What the
 //! witness knew is kept in the data directory, so one check at each start covers both a node that was running and one that
@@ -18,9 +18,15 @@ use std::{
     time::Duration,
 };
 
-use hubbub_base::{clock::SystemClock, store::restored::restored_at};
+use hubbub_base::{
+    clock::SystemClock,
+    store::{record::Record, restored::restored_at},
+};
 use hubbub_protocol::{ports::Clock as _, time::Timestamp};
-use hubbub_storage::{Store, StoreError, witness::Witness};
+use hubbub_storage::{
+    Store, StoreError,
+    witness::{Lineage, Witness},
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -28,30 +34,34 @@ use self::{
     saved::Saved,
     verdict::{Evidence, Verdict},
 };
-use crate::{backup::restored, records};
+use crate::{records, restored};
 
 /// How often a running node checks its store.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// The lock under which a rollback is marked, how long it lasts, and how often it is asked for.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// The lock for marking a rollback, its lifetime, and the retry interval.
 const LOCK: &str = "mark a rollback";
 const LOCK_MS: i64 = 15_000;
-const LOCK_EVERY: Duration = Duration::from_millis(100);
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// How long after a rollback `doctor` warns.
 const RECENT_MS: u64 = 24 * 3_600 * 1_000;
+
+const LINEAGE: Record<Lineage> =
+    Record::new(records::LINEAGE, "a rollback of the database while all nodes were off may then go unnoticed");
+const ROLLBACK: Record<Rollback> = Record::new(records::ROLLBACK, "only the report of the last rollback is lost");
 
 /// A rollback that was marked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rollback {
-    /// When.
+    /// When it was detected.
     pub at: Timestamp,
-    /// How many acknowledged events are known to be lost. With 0, nobody could tell.
+    /// How many acknowledged events are known to be lost; 0 if unknown.
     pub lost: u64,
-    /// When the store was last known to be whole.
+    /// When the store was last known to be complete.
     pub whole_at: Option<Timestamp>,
 }
 
 impl Rollback {
-    /// Whether operators are still told of it at `now`.
+    /// Whether it is still reported to operators at `now`.
     #[must_use]
     pub fn is_recent(&self, now: Timestamp) -> bool {
         now.ms_since(self.at) < RECENT_MS
@@ -86,12 +96,12 @@ pub async fn mark_rollback(
     whole_at: Option<Timestamp>,
 ) -> Result<(), StoreError> {
     while !store.try_lock(LOCK, SystemClock.now(), SystemClock.now().plus_ms(LOCK_MS)).await? {
-        tokio::time::sleep(LOCK_EVERY).await;
+        tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
     }
     if restored_at(store).await? <= before {
         let at = SystemClock.now().max(before.map_or(Timestamp(0), |before| before.plus_ms(1)));
         let rollback = Rollback { at, lost, whole_at };
-        store.put_secret(records::ROLLBACK, &records::encode(&rollback)).await?;
+        ROLLBACK.write(store, &rollback).await?;
         restored::apply(store, &restored::for_clients(at)).await?;
         tracing::error!(lost, "{rollback}. Clients are told as after a restore: see docs/backups.md");
     }
@@ -104,10 +114,10 @@ pub async fn mark_rollback(
 /// [`StoreError`].
 pub async fn accept_lineage(store: &dyn Store) -> Result<(), StoreError> {
     let lineage = store.position(&[]).await?.lineage;
-    store.put_secret(records::LINEAGE, &records::encode(&lineage)).await
+    LINEAGE.write(store, &lineage).await
 }
 
-/// One node's watch over its store.
+/// Monitors a node's store for rollbacks.
 #[derive(Debug)]
 pub struct Continuity {
     store: Arc<dyn Store>,
@@ -126,7 +136,7 @@ impl Continuity {
     pub async fn begin(store: Arc<dyn Store>, data_dir: &Path, is_alone: bool) -> Result<Self, StoreError> {
         let before = Saved::read(data_dir);
         let mut marked = restored_at(&*store).await?;
-        let recorded = records::read(&*store, records::LINEAGE).await?;
+        let recorded = LINEAGE.read(&*store).await?;
         let rooms = before.as_ref().map(|saved| saved.seen.rooms()).unwrap_or_default();
         let position = store.position(&rooms).await?;
         let evidence =
@@ -142,18 +152,25 @@ impl Continuity {
         let saved = Saved::new(seen, &position, marked, SystemClock.now());
         saved.write(data_dir, true);
         if verdict != Verdict::Unknown && recorded != Some(position.lineage) {
-            store.put_secret(records::LINEAGE, &records::encode(&position.lineage)).await?;
+            LINEAGE.write(&*store, &position.lineage).await?;
         }
-        let rollback = records::read(&*store, records::ROLLBACK).await?;
+        let rollback = match ROLLBACK.read(&*store).await {
+            // No decision depends on this record, so the node can start.
+            Err(StoreError::Damaged(damage)) => {
+                tracing::error!("{damage}");
+                None
+            }
+            read => read?,
+        };
         Ok(Self { store, data_dir: data_dir.to_owned(), saved: Mutex::new(saved), rollback })
     }
 
-    /// Returns once the store has gone back in time.
+    /// Returns once a rollback is detected.
     pub async fn watch(self: &Arc<Self>) {
         let Some(witness) = self.store.witness() else { return std::future::pending().await };
         let check = async {
             loop {
-                tokio::time::sleep(CHECK_EVERY).await;
+                tokio::time::sleep(CHECK_INTERVAL).await;
                 // Requests and `/readyz` report a store that does not answer.
                 drop(self.check(witness).await);
                 self.save_if_changed(witness).await;
@@ -195,15 +212,34 @@ impl Continuity {
                 saved.write(&this.data_dir, false);
             }
         };
-        // It fails only when the runtime stops.
+        // This fails only at runtime shutdown.
         drop(tokio::task::spawn_blocking(write).await);
     }
 
-    /// Keeps all that the witness knows. To be called once nothing is appended any more.
+    /// Saves the witness's final state. Call it after the last append.
     pub fn end(&self) {
         let Some(witness) = self.store.witness() else { return };
         let mut saved = self.saved.lock();
         (saved.seen, saved.lost, saved.is_complete) = (witness.seen(), witness.lost().unwrap_or(0), true);
         saved.write(&self.data_dir, true);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_storage::MemStore;
+
+    use super::*;
+
+    /// Regression: it was read as absent and overwritten, which could hide a rollback.
+    #[tokio::test]
+    async fn damaged_lineage_stops_start_until_removed() {
+        let store: Arc<dyn Store> = Arc::new(MemStore::new());
+        let folder = tempfile::tempdir().expect("a folder");
+        store.put_secret("lineage", b"{").await.expect("a write");
+        let started = Continuity::begin(store.clone(), folder.path(), true).await;
+        assert!(matches!(started, Err(StoreError::Damaged(_))));
+        store.delete_secret("lineage").await.expect("a write");
+        Continuity::begin(store, folder.path(), true).await.expect("the remedy works");
     }
 }

@@ -20,7 +20,7 @@ use hubbub_base::{
 };
 use hubbub_cluster::{
     control::{Answer, Command, Refusal},
-    join::{JoinInbox, JoinService, JoinServiceParts, Renewal, renewal::LOOK_EVERY},
+    join::{JoinInbox, JoinService, JoinServiceParts, Renewal, renewal::POLL_INTERVAL},
     raft,
     runtime::{Bootstrap, BootstrapError, Cluster, RuntimeInbox, RuntimeTiming, Start, StartError},
     transport::{QuicConfig, QuicTransport, Transport, TransportError},
@@ -31,7 +31,6 @@ use tokio::task::JoinHandle;
 
 use crate::membership::{FORMATS, FoundingFile, Membership, address::behind_name};
 
-/// A member.
 pub struct Member {
     /// This node's handle to the cluster.
     pub cluster: Arc<Cluster>,
@@ -130,7 +129,7 @@ impl Member {
             join_service: join_service.clone(),
             key: membership.key()?,
             keep: Box::new(membership.certificate_writer()),
-            look_every: LOOK_EVERY,
+            look_every: POLL_INTERVAL,
         };
         let renewing = tokio::spawn(renewal.keep_fresh(certificate));
         Ok(Self { cluster, join_service, transport, inbox, membership, renewing })
@@ -196,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_that_another_node_has_is_a_conflict_with_its_remedy() {
+    fn port_in_use_is_conflict_with_remedy() {
         let taken = |kind: std::io::ErrorKind| TransportError::Listen {
             listen: ([127, 0, 0, 1], 7401).into(),
             source: kind.into(),

@@ -3,6 +3,7 @@
 use std::{
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
+    time::Duration,
 };
 
 use hubbub_base::{config::NodeConfig, net::Proxies};
@@ -10,11 +11,14 @@ use parking_lot::Mutex;
 
 use crate::member::{Member, quorum::problem};
 
+const MEMBER_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Receives what a starting node is waiting for; see [`Startup::wait_for`].
+pub type OnWait<'a> = &'a (dyn Fn(Option<String>) + Sync);
+
 /// A node that is starting.
 pub struct Startup {
-    /// Where its data is.
     pub data_dir: PathBuf,
-    /// Its configuration.
     pub config: NodeConfig,
     /// Identifies clients behind proxies.
     pub proxies: Arc<Proxies>,
@@ -48,7 +52,7 @@ impl Startup {
 
     /// Records that the node has started participating in its cluster, and may have to wait for it.
     pub fn set_member(&self, member: Arc<Member>) {
-        // A node comes up once.
+        // It is only set once.
         let _ = self.member.set(member);
     }
 
@@ -56,6 +60,16 @@ impl Startup {
     #[must_use]
     pub fn member(&self) -> Option<&Arc<Member>> {
         self.member.get()
+    }
+
+    /// Waits until the node participates in its cluster.
+    pub async fn wait_for_member(&self) -> &Member {
+        loop {
+            if let Some(member) = self.member() {
+                return member;
+            }
+            tokio::time::sleep(MEMBER_POLL_INTERVAL).await;
+        }
     }
 
     /// Records what the node waits for before it opens its store, and logs it if that is new; `None` ends the wait.
@@ -73,7 +87,6 @@ impl Startup {
         self.waiting.lock().is_some()
     }
 
-    /// What it waits for.
     #[must_use]
     pub fn waits_for(&self) -> String {
         if let Some(what) = &*self.waiting.lock() {

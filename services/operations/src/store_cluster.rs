@@ -35,8 +35,8 @@ pub const NAME: &str = "cluster";
 /// The prefix of the data that is hashed to derive a cluster's number.
 const CONTEXT: &[u8] = b"hubbub cluster 1";
 /// How long the server may go on listing the sessions of a node that has just stopped.
-const DISCONNECTED_WITHIN: Duration = Duration::from_secs(2);
-const POLL_EVERY: Duration = Duration::from_millis(100);
+const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Opens the configured database for this module's functions, which work on any schema and so upgrade none.
 ///
@@ -76,7 +76,7 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
     if cluster?.is_some_and(|cluster| Some(&cluster_id(cluster)) != instead_of) {
         return Ok(());
     }
-    let deadline = Instant::now() + DISCONNECTED_WITHIN;
+    let deadline = Instant::now() + DISCONNECT_TIMEOUT;
     while !nodes.is_empty() {
         if Instant::now() >= deadline {
             let remedy = match instead_of {
@@ -90,7 +90,7 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
                 nodes.join(", ")
             )));
         }
-        tokio::time::sleep(POLL_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         nodes = PostgresStore::connected_nodes(&url).await?;
     }
     Ok(())
@@ -109,8 +109,8 @@ pub fn number(data_dir: u128) -> u128 {
 /// # Errors
 /// The store cannot be read.
 pub async fn of(store: &dyn Store) -> Result<Option<u128>, Failure> {
-    let stored = store.secret(NAME).await?;
-    Ok(stored.and_then(|bytes| bytes.try_into().ok()).map(u128::from_be_bytes))
+    let advice = "stop all nodes first, and found the cluster again afterwards, which keeps its data";
+    Ok(store::record::read_bytes(store, NAME, advice).await?.map(u128::from_be_bytes))
 }
 
 /// Assigns `store`, at `url`, to `cluster`. The store must belong to no cluster, or to `instead_of`.
@@ -182,4 +182,19 @@ fn no_cluster(url: &str) -> String {
         "{display} is the database of no cluster: set `store.url` to the one that the other members have; a new cluster \
          begins with `hubbub init` in an empty --data-dir"
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use hubbub_storage::MemStore;
+
+    use super::*;
+
+    /// Regression: it was read as absent, so a node outside the cluster could serve from the store.
+    #[tokio::test]
+    async fn damaged_cluster_number_is_an_error() {
+        let store: &dyn Store = &MemStore::new();
+        store.put_secret(NAME, &[1, 2, 3]).await.expect("a write");
+        assert!(matches!(check(store, "postgres://db/chat", None).await, Err(Failure::Damaged(_))));
+    }
 }

@@ -31,7 +31,7 @@ const RULES: [(&str, Reach, &[&str]); 10] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 11] = [
+const OURS: [(&str, &[&str]); 12] = [
     ("hubbub-protocol", &[]),
     ("hubbub-trace", &[]),
     ("hubbub-storage", &["hubbub-protocol", "hubbub-trace"]),
@@ -42,6 +42,7 @@ const OURS: [(&str, &[&str]); 11] = [
     ("hubbub-actors", &["hubbub-protocol", "hubbub-trace", "hubbub-storage", "hubbub-jobs"]),
     ("hubbub-client", &["hubbub-protocol"]),
     ("hubbub-textfile", &[]),
+    ("hubbub-markup", &["hubbub-protocol"]),
     (
         "hubbub-archive",
         &[
@@ -52,6 +53,7 @@ const OURS: [(&str, &[&str]); 11] = [
             "hubbub-actors",
             "hubbub-client",
             "hubbub-textfile",
+            "hubbub-markup",
         ],
     ),
 ];
@@ -60,7 +62,14 @@ const OURS: [(&str, &[&str]); 11] = [
 const LAYERS: [&[&str]; 9] = [
     &["hubbub-base"],
     &["hubbub-actors"],
-    &["hubbub-identity", "hubbub-integrations", "hubbub-media", "hubbub-search-service"],
+    &[
+        "hubbub-archive",
+        "hubbub-backup",
+        "hubbub-identity",
+        "hubbub-integrations",
+        "hubbub-media",
+        "hubbub-search-service",
+    ],
     &["hubbub-operations"],
     &["hubbub-app"],
     &["hubbub-pages"],

@@ -7,7 +7,7 @@ use std::{
 
 use axum::{Json, extract::State, http::request::Parts, response::Response};
 use hubbub_actors::Caller;
-use hubbub_app::state::App;
+use hubbub_app::{archive_files, state::App};
 use hubbub_archive::bundle::{Bundle, file_path};
 use hubbub_protocol::{
     attachment::{Attachment, FileState},
@@ -175,7 +175,7 @@ async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusa
         }
     }
     bundle.file("files.json", zipped::pretty(&files.into())).await?;
-    bundle.add_content(&*app.files.for_archives(), &content).await?;
+    bundle.add_content(&*archive_files::of(&app.files), &content).await?;
     bundle.finish().await
 }
 

@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use axum::{Json, body::Body, extract::State, response::Response};
 use futures_util::StreamExt;
-use hubbub_app::state::App;
+use hubbub_app::{archive_files, state::App};
 use hubbub_archive::{
     export::{self, Exporter},
     import::{community, importer::Importer},
@@ -127,7 +127,7 @@ async fn import(
         // The import continues even if the client stops reading its reports.
         let done = Importer::import_with_files(
             app.hub.clone(),
-            app.files.for_archives(),
+            archive_files::of(&app.files),
             &query.community,
             batches(archive, BATCH_LINES),
             |progress| {
@@ -191,7 +191,7 @@ async fn export(
 ) -> ApiResult<Response> {
     let community = community::named(app.store(), &query.community).await?;
     let exporter = Exporter::begin(app.store.clone(), community.id, query.private).await?;
-    let exporter = exporter.with_files(app.files.for_archives());
+    let exporter = exporter.with_files(archive_files::of(&app.files));
     let (lines, mut written) = mpsc::channel(export::CHUNKS_AHEAD);
     let (chunks, answer) = mpsc::channel(1);
     tokio::spawn(async move {

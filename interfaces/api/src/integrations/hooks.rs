@@ -7,8 +7,8 @@ use axum::{
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse as _, Response},
 };
+use hubbub_actors::message_key;
 use hubbub_app::state::App;
-use hubbub_archive::names;
 use hubbub_integrations::webhooks::posted::Posted;
 use hubbub_protocol::{
     error::Refusal,
@@ -63,7 +63,7 @@ async fn receive(
     let key = parts
         .headers
         .get(if github_event.is_some() { "x-github-delivery" } else { "idempotency-key" })
-        .map(|key| names::key(webhook.0.community, &String::from_utf8_lossy(key.as_bytes())));
+        .map(|key| message_key::derive(webhook.0.community, &String::from_utf8_lossy(key.as_bytes())));
     let is_form =
         parts.headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"multipart/"));
     let mut body =

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use hubbub_api::testing::World;
-use hubbub_operations::backup::status::{Kind, LastBackup};
+use hubbub_backup::status::{Kind, LastBackup};
 use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use serde_json::{Value, json};
 

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use hubbub_backup::status::BackupStatus;
 use hubbub_base::{config::values::Connections, net::proxies::SharedAddress};
 use hubbub_cluster::control::{MemberState, VersionRange};
 use hubbub_jobs::KindStatus;
-use hubbub_operations::{backup::status::BackupStatus, continuity::Rollback, regions::Lag};
+use hubbub_operations::{continuity::Rollback, regions::Lag};
 use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_search_service::SearchStatus;
 use hubbub_storage::StoreInfo;

@@ -1,5 +1,6 @@
 //! The record of the running drill and of the last pass, which all nodes share through the store.
 
+use hubbub_base::store::record;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, NodeId, RoomId, UserId},
@@ -9,6 +10,8 @@ use hubbub_storage::{OrUnavailable as _, Store};
 use serde::{Deserialize, Serialize};
 
 const NAME: &str = "drill";
+const RECORD: record::Record<Record> =
+    record::Record::new(NAME, "if a drill was interrupted, delete its community and undrain its node yourself");
 /// Compare-and-swap attempts before the caller gets `busy`.
 const ATTEMPTS_MAX: usize = 8;
 
@@ -36,13 +39,13 @@ pub(super) struct Running {
 }
 
 impl Record {
-    /// A record that cannot be read counts as empty.
-    fn decode(bytes: Option<&[u8]>) -> Self {
-        bytes.and_then(|bytes| serde_json::from_slice(bytes).ok()).unwrap_or_default()
+    fn decode(bytes: Option<&[u8]>) -> Result<Self, Refusal> {
+        let record = RECORD.decode(bytes).or_unavailable()?;
+        Ok(record.unwrap_or_default())
     }
 
     pub(super) async fn read(store: &dyn Store) -> Result<Self, Refusal> {
-        Ok(Self::decode(store.secret(NAME).await.or_unavailable()?.as_deref()))
+        Self::decode(store.secret(NAME).await.or_unavailable()?.as_deref())
     }
 
     /// Changes the record atomically, unless `change` refuses.
@@ -52,9 +55,9 @@ impl Record {
     ) -> Result<T, Refusal> {
         for _ in 0..ATTEMPTS_MAX {
             let before = store.secret(NAME).await.or_unavailable()?;
-            let mut record = Self::decode(before.as_deref());
+            let mut record = Self::decode(before.as_deref())?;
             let result = change(&mut record)?;
-            let after = serde_json::to_vec(&record).expect("a record is plain data");
+            let after = RECORD.encode(&record);
             if store.swap_secret(NAME, before.as_deref(), &after).await.or_unavailable()? {
                 return Ok(result);
             }
@@ -81,5 +84,17 @@ impl Running {
 
     pub(super) fn users(&self) -> Vec<UserId> {
         [&[self.owner, self.guest], self.talkers.as_slice()].concat()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// It read as empty, so an interrupted drill was never undone.
+    #[test]
+    fn damaged_record_is_an_error() {
+        assert!(Record::decode(None).is_ok());
+        assert!(Record::decode(Some(b"{")).is_err());
     }
 }

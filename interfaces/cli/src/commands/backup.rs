@@ -10,6 +10,10 @@ mod stopped;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use hubbub_backup::{
+    folder::{self, Entry, State},
+    status::{BackupStatus, Backups},
+};
 use hubbub_base::{
     clock::SystemClock,
     config::NodeConfig,
@@ -17,11 +21,6 @@ use hubbub_base::{
     failure::Failure,
     output,
     output::table,
-};
-use hubbub_operations::backup::{
-    folder,
-    folder::{Entry, State},
-    status::{BackupStatus, Backups},
 };
 use hubbub_protocol::ports::Clock;
 use indicatif::HumanBytes;

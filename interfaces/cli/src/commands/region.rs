@@ -11,7 +11,7 @@ use hubbub_operations::regions::{
     rejoin::{Rejoin, Rejoined},
     switch::{Switch, Switched},
 };
-use hubbub_storage::{PostgresUrl, postgres::Server};
+use hubbub_storage::{PostgresUrl, StoreError, postgres::Server};
 use serde_json::json;
 
 pub(super) const EXAMPLES: &str = "Examples:
@@ -67,21 +67,22 @@ impl Region {
     /// # Errors
     /// A sentence with the remedy.
     pub async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
-        let Some(regions) = Regions::of(config)? else {
+        let Some(regions) = Regions::of(&config.cluster, &config.store)? else {
             let remedy = "set `cluster.region` and `cluster.other_region`, as docs/regions.md describes";
             return Err(Failure::Usage(format!("there is only one region: {remedy}")));
         };
         let (json, text) = match &self.command {
-            RegionCommand::Status => status(&regions).await,
+            RegionCommand::Status => status(&regions).await?,
             RegionCommand::Switch { fenced, promote_command } => {
                 let switch = Switch { is_fenced: *fenced, promote_command: promote_command.as_deref(), data_dir };
-                let switched = Box::pin(switch.run(&regions, config)).await?;
+                let switched = Box::pin(switch.run(&regions, &config.store)).await?;
                 (json!(switched), switched_text(&regions.name, &switched))
             }
             RegionCommand::Rejoin(How { pgdata, command }) => {
                 let by_command = Rejoin::Command(command.as_deref().unwrap_or_default());
                 let rejoined =
-                    Box::pin(pgdata.as_deref().map_or(by_command, Rejoin::Copy).run(&regions, config)).await?;
+                    Box::pin(pgdata.as_deref().map_or(by_command, Rejoin::Copy).run(&regions, &config.cluster))
+                        .await?;
                 (json!(rejoined), rejoined_text(&regions.name, &rejoined))
             }
         };
@@ -93,12 +94,16 @@ impl Region {
     }
 }
 
-async fn observe(url: &PostgresUrl) -> Option<Observation> {
-    Observation::of(&mut Server::connect(url).await.ok()?).await.ok()
+async fn observe(url: &PostgresUrl) -> Result<Option<Observation>, Failure> {
+    let Ok(mut server) = Server::connect(url).await else { return Ok(None) };
+    match Observation::of(&mut server).await {
+        Err(StoreError::Damaged(damage)) => Err(Failure::Damaged(format!("{url}: {damage}"))),
+        observed => Ok(observed.ok()),
+    }
 }
 
-async fn status(regions: &Regions) -> (serde_json::Value, String) {
-    let (own, other) = tokio::join!(observe(&regions.own), observe(&regions.other));
+async fn status(regions: &Regions) -> Result<(serde_json::Value, String), Failure> {
+    let (own, other) = tokio::try_join!(observe(&regions.own), observe(&regions.other))?;
     let records = own.iter().chain(&other).filter_map(|seen| seen.active.as_ref());
     let active = records.max_by_key(|active| active.generation).map(|active| &active.region);
     let behind = match (&own, &other) {
@@ -135,7 +140,7 @@ async fn status(regions: &Regions) -> (serde_json::Value, String) {
     let json = json!({
         "region": regions.name, "active": active, "own": role(&own), "other": role(&other), "unreplicated_events": behind,
     });
-    (json, text)
+    Ok((json, text))
 }
 
 fn switched_text(region: &str, switched: &Switched) -> String {

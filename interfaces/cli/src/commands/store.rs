@@ -11,7 +11,10 @@ use hubbub_base::{
     logs, output,
     store::{location, schemas::Schemas},
 };
-use hubbub_operations::{backup::restored, store_cluster, store_upgrade, store_upgrade::upgraded_copy};
+use hubbub_operations::{
+    restored, store_cluster,
+    store_upgrade::{self, upgraded_copy},
+};
 use hubbub_protocol::ports::Clock as _;
 use hubbub_storage::{
     LogStore as _, PostgresStore, PostgresUrl, SqliteStore,

@@ -19,7 +19,7 @@ const MOVED: [(&str, &str); 7] = [
     ("hubbub_identity", "auth credentials locks mail oidc security_log"),
     ("hubbub_media", "files link_previews"),
     ("hubbub_integrations", "push webhooks"),
-    ("hubbub_operations", "backup cache imports member membership startup store_cluster store_upgrade"),
+    ("hubbub_operations", "cache member membership startup store_cluster store_upgrade"),
     ("hubbub_app", "backup_runs doctor erasure meters node_status state"),
     ("hubbub_pages", "web"),
 ];
@@ -86,6 +86,7 @@ fn moved(directive: &str) -> Option<String> {
     match module {
         // The API's files were regrouped, so a level for one of them applies to all.
         "http" => directive.rsplit_once('=').map(|(_, level)| format!("hubbub_api={level}")),
+        "backup" => Some(format!("hubbub_backup{rest}")),
         "pages" => Some(format!("hubbub_pages{rest}")),
         "search" => Some(format!("hubbub_search_service{rest}")),
         _ => {

@@ -5,15 +5,20 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use hubbub_markup::{
+    discord::{self, embed},
+    fields::Fields as _,
+    text::{is_in_word, outside_code, quoted, replace_after, replace_words, stacked},
+};
 use hubbub_protocol::room::RoomKind;
 use serde_json::Value;
 
 use super::{
     input::{ConvertError, split_name},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    text::{Mentioned, bold, is_in_word, link, outside_code, quoted, replace_after, replace_words, stacked, until},
-    values::{digest, reactions, time_in_words},
+    values::{digest, reactions},
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -36,7 +41,7 @@ const NOTICES: [&str; 12] = [
 /// A channel or a thread.
 #[derive(Debug, Default)]
 struct Place {
-    /// The folder of its file, against which the paths of media are read.
+    /// The folder of its file; media paths are relative to it.
     folder: String,
     room: String,
     thread: Option<String>,
@@ -48,7 +53,7 @@ fn media(folder: &str, path: &str) -> String {
 }
 
 fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
-    // A webhook has one id, and any name for each message.
+    // A webhook has one id, but can use a different name for each message.
     let is_webhook = user.flag("isBot") && user.text("discriminator") == "0000" && user.list("roles").is_empty();
     let suffix = if is_webhook { format!("/{}", digest(user.text("name"))) } else { String::new() };
     out.person(&format!("discord:{}{suffix}", user.id("id")), |out| PersonLine {
@@ -61,70 +66,12 @@ fn person(out: &mut Output<'_>, folder: &str, user: &Value) -> String {
     })
 }
 
-/// Converts what Discord writes differently. `mention` gives the text for `@ID` or `#ID`, if that is known.
-pub fn text(content: &str, mention: &mut dyn FnMut(&str) -> Option<String>) -> String {
-    let mut tag = |after: &str| {
-        let inner = until(after, ">")?;
-        let parts: Vec<&str> = inner.split(':').collect();
-        let with = match parts[..] {
-            ["" | "a", name, _] => format!(":{name}:"),
-            ["t", seconds] | ["t", seconds, _] => time_in_words(seconds.parse().ok()?)?,
-            ["http" | "https", ..] if !inner.contains(' ') => inner.to_owned(),
-            _ => mention(&inner.replacen("@!", "@", 1))?,
-        };
-        Some((inner.len() + 1, with))
-    };
-    let content =
-        outside_code(content, &mut |part| replace_after(part, '<', false, &mut tag).replace("\n-# ", "\n"));
-    let content = content.strip_prefix("-# ").unwrap_or(&content);
-    // Discord takes a code block that begins and ends on the lines of its code; here the fences stand alone.
-    let (mut parts, mut rest) = (Vec::new(), content);
-    while let Some((before, (block, after))) =
-        rest.split_once("```").and_then(|(before, after)| Some((before, after.split_once("```")?)))
-    {
-        let is_language = |(first, _): &(&str, &str)| {
-            first.chars().all(|char| char.is_ascii_alphanumeric() || "+#-".contains(char))
-        };
-        let (language, code) = block.split_once('\n').filter(is_language).unwrap_or(("", block));
-        parts
-            .extend([before.trim_end().to_owned(), format!("```{language}\n{}\n```", code.trim_end_matches('\n'))]);
-        rest = after.trim_start();
-    }
-    let last = rest.strip_prefix(">>> ").map(|quote| ("", quote)).or_else(|| rest.split_once("\n>>> "));
-    parts.extend(
-        last.map_or_else(|| [rest.to_owned(), String::new()], |(before, quote)| [before.to_owned(), quoted(quote)]),
-    );
-    stacked(parts)
-}
-
-/// An embed as a quote. Exports and incoming webhooks share this.
-#[must_use]
-pub fn embed(embed: &Value) -> String {
-    let plain = |content: &str| text(content, &mut |_| None);
-    let mut parts = vec![
-        embed["author"].text("name").to_owned(),
-        bold(&link(embed.text("title"), embed.text("url"))),
-        plain(embed.text("description")),
-    ];
-    parts.extend(
-        embed
-            .list("fields")
-            .iter()
-            .map(|field| format!("{} {}", bold(field.text("name")), plain(&field.id("value")))),
-    );
-    parts.extend(
-        Some(embed["image"].any_text(&["canonicalUrl", "url"]).to_owned()).filter(|url| url.starts_with("http")),
-    );
-    parts.push(embed["footer"].text("text").to_owned());
-    quoted(&stacked(parts))
-}
-
 /// The exporter writes mentions as `@nickname` and `#name`, unless it was told to keep the tags.
 fn content(out: &mut Output<'_>, place: &Place, message: &Value, mentioned: &mut Mentioned) -> String {
     let named = |user: &Value| (user.any_text(&["nickname", "name"]).to_owned(), person(out, &place.folder, user));
     let mut people: Vec<(String, String)> = message.list("mentions").iter().map(named).collect();
     people.sort_by_key(|(shown, _)| std::cmp::Reverse(shown.len()));
-    let text = text(message.text("content"), &mut |target| match target.split_at_checked(1)? {
+    let text = discord::text(message.text("content"), &mut |target| match target.split_at_checked(1)? {
         ("@", id) => Some(mentioned.person(out.person_name(&format!("discord:{id}"))?)),
         ("#", id) => Some(mentioned.room(out.room_called(out.room_name(&format!("discord:{id}"))?)?)),
         _ => None,
@@ -233,7 +180,7 @@ fn place(
     };
     let (room, thread) = match kind {
         "DirectTextChat" | "DirectGroupTextChat" => (out.conversation(&id, Vec::new()), None),
-        // A thread here is as open as its room.
+        // Hubbub has no private threads, so this becomes a private room.
         "GuildPrivateThread" => (out.room(&id, RoomLine { private: true, ..line }), None),
         _ if kind.ends_with("Thread") => {
             let (parent, called) = (format!("discord:{}", channel.id("categoryId")), channel.text("category"));
@@ -249,7 +196,6 @@ fn place(
     Ok(Place { folder: split_name(file).0.to_owned(), room, thread })
 }
 
-/// Converts these files.
 pub(super) fn convert(out: &mut Output<'_>, names: &[&str]) -> Result<(), ConvertError> {
     out.has_titles = true;
     let (files, mut heads) = (out.files, Vec::new());

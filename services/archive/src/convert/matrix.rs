@@ -5,24 +5,29 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use hubbub_markup::{
+    fields::Fields as _,
+    text::{is_in_word, literal, outside_code, with_everyone},
+    times::time_of,
+};
 use serde_json::Value;
 
 use super::{
     html,
     input::{ConvertError, ExportFiles, below, split_name, stem_of},
-    json::{Fields as _, JsonReader},
+    json::JsonReader,
+    mentioned::Mentioned,
     output::Output,
-    text::{Mentioned, is_in_word, literal, outside_code, with_everyone},
-    values::{reactions, time_of},
+    values::reactions,
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
-/// What later events say about a room and its messages.
+/// The state of a room and its messages, collected in the first pass.
 #[derive(Debug, Default)]
 struct Room {
     id: String,
     is_public: bool,
-    /// Whether at some time people could not read what was written before they came.
+    /// Whether history was ever hidden from new members.
     hid_history: bool,
     /// Whether each person is in the room at the end.
     members: BTreeMap<String, bool>,
@@ -101,7 +106,7 @@ impl Room {
             text = answer;
         }
         let html = content.text("formatted_body").rsplit("</mx-reply>").next().unwrap_or_default();
-        let links: Vec<(String, String)> = html::links(html).collect();
+        let links = html::links(html);
         let is_lost = |(address, _): &(String, String)| {
             let bare = address.split_once("://").map(|(_, bare)| bare.trim_end_matches('/'));
             bare.is_some_and(|bare| !bare.starts_with("matrix.to/") && !text.contains(bare))

@@ -6,6 +6,12 @@
 use std::collections::{HashMap, HashSet};
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hubbub_markup::{
+    fields::Fields as _,
+    slack,
+    text::{doubled_marks, outside_code, replace_after, replace_words, stacked, until, with_known_emoji},
+    times::time_of,
+};
 use hubbub_protocol::emoji::by_name;
 use serde_json::{Value, json};
 
@@ -13,13 +19,10 @@ use super::{
     bson::documents,
     emoji::by_other_name,
     input::{ConvertError, ExportFiles, split_name},
-    json::{EachItem, Fields as _},
+    json::EachItem,
+    mentioned::Mentioned,
     output::{Output, UNREADABLE},
-    slack,
-    text::{
-        Mentioned, doubled_marks, outside_code, replace_after, replace_words, stacked, until, with_known_emoji,
-    },
-    values::{reactions, time_of},
+    values::reactions,
 };
 use crate::line::{Line, PersonLine, RoomLine};
 
@@ -42,12 +45,12 @@ pub(crate) fn grid_files(
     })
 }
 
-/// What the collections other than the messages say.
+/// The data from all collections except the messages.
 #[derive(Debug, Default)]
 struct Server<'a> {
     /// Ids of people by their user names.
     people: HashMap<String, String>,
-    /// The files of the export by their last names.
+    /// The export's files by base name.
     files: HashMap<&'a str, &'a str>,
 }
 
@@ -55,7 +58,7 @@ fn id_of(id: &str) -> String {
     format!("rocketchat:{id}")
 }
 
-/// The words for a message that Rocket.Chat writes itself, whose text is only a name or a value.
+/// The text for a system message, for which Rocket.Chat stores only a name or a value.
 fn notice(kind: &str, text: &str) -> String {
     match kind {
         "uj" | "ujt" | "ut" => "has joined".to_owned(),
@@ -79,7 +82,7 @@ fn own_emoji(out: &Output<'_>, name: &str) -> Option<&'static str> {
     if out.is_custom_emoji(name) || by_name(name).is_some() { None } else { by_other_name(name) }
 }
 
-/// What integrations and quotes show below the text, which has the form of Slack's attachments and blocks.
+/// Converts the cards of integrations and quotes, which use Slack's attachment and block format.
 fn cards(message: &Value) -> String {
     let is_upload =
         |one: &&Value| one.text("type") == "file" || one.text("title_link").starts_with("/file-upload/");
@@ -87,7 +90,7 @@ fn cards(message: &Value) -> String {
     if cards.is_empty() && message.list("blocks").is_empty() {
         return String::new();
     }
-    slack::markup::message(&json!({"attachments": cards, "blocks": message["blocks"]}), &mut |_| None)
+    slack::message(&json!({"attachments": cards, "blocks": message["blocks"]}), &mut |_| None)
 }
 
 impl Server<'_> {
@@ -209,7 +212,7 @@ pub(super) fn convert(out: &mut Output<'_>, root: &str) -> Result<(), ConvertErr
         Ok(())
     })?;
     read("rocketchat_subscription", &mut |subscription| {
-        // These are more reliable than the lists of the users.
+        // Subscriptions are more reliable than the users' own room lists.
         if !std::mem::replace(&mut has_subscriptions, true) {
             members.clear();
         }

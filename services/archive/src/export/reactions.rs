@@ -7,7 +7,6 @@ use hubbub_protocol::{emoji::Emoji, ids::UserId, message::EmojiReactions};
 /// Who reacted: a user, or a number of anonymous users.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReactionBy {
-    /// A user.
     User(UserId),
     /// A number of anonymous users.
     Unnamed(u32),
@@ -16,11 +15,9 @@ pub enum ReactionBy {
 /// A reaction that came with a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedReaction {
-    /// The emoji.
     pub emoji: Emoji,
     /// What the archive calls it.
     pub name: String,
-    /// Who reacted.
     pub by: ReactionBy,
 }
 
@@ -76,7 +73,7 @@ mod tests {
     const BOB: UserId = UserId::from_raw(2);
 
     #[test]
-    fn what_an_archive_said_keeps_its_order_and_later_reactions_follow() {
+    fn imported_reactions_keep_order_and_precede_later_ones() {
         let emoji = Emoji::from_archive;
         let reacted =
             |name, users: &[UserId], unnamed| EmojiReactions { emoji: emoji(name), users: users.to_vec(), unnamed };
@@ -89,9 +86,9 @@ mod tests {
             came("z", ReactionBy::User(ADA)),
         ];
         let now = [reacted("x", &[ADA, BOB], 0), reacted("y", &[ADA], 2), reacted("w", &[BOB], 0)];
-        let mut wanted = first[..4].to_vec();
-        wanted.push(ImportedReaction::reaction_since(&emoji("y"), ReactionBy::User(ADA)));
-        wanted.push(ImportedReaction::reaction_since(&emoji("w"), ReactionBy::User(BOB)));
-        assert_eq!(order_reactions(first, &now), wanted, "`z` was taken back");
+        let mut expected = first[..4].to_vec();
+        expected.push(ImportedReaction::reaction_since(&emoji("y"), ReactionBy::User(ADA)));
+        expected.push(ImportedReaction::reaction_since(&emoji("w"), ReactionBy::User(BOB)));
+        assert_eq!(order_reactions(first, &now), expected, "`z` was taken back");
     }
 }

@@ -17,13 +17,11 @@ use crate::{convert::emoji, line::Line};
 /// The state of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ArchivedState {
-    /// Its text.
     pub text: String,
     /// Whether it is marked as edited.
     pub edited: bool,
     /// Whether it was deleted; the rest is empty then.
     pub deleted: bool,
-    /// Whether it is pinned.
     pub pinned: bool,
     /// Who reacted with what.
     pub reactions: BTreeSet<(Emoji, String)>,
@@ -141,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happened_between_two_archives_is_told() {
+    fn diff_lists_changes_between_archived_states() {
         let reaction = |emoji: &str, user: Option<&str>, count| Reaction {
             emoji: emoji.to_owned(),
             user: user.map(str::to_owned),
@@ -154,7 +152,7 @@ mod tests {
             vec![reaction("x", Some("bob"), None), reaction("y", None, Some(5)), reaction("z", None, Some(1))];
         let (was, is) = (ArchivedState::from_line(&before), ArchivedState::from_line(&after));
         let emoji = emoji::resolve;
-        let wanted = MessageChanges {
+        let expected = MessageChanges {
             deleted: false,
             text: Some("b".to_owned()),
             pinned: Some(true),
@@ -163,11 +161,11 @@ mod tests {
             unnamed: vec![(emoji("y"), 3), (emoji("z"), 1)],
             fewer_unnamed: false,
         };
-        assert_eq!(was.changes_to(&is), wanted);
+        assert_eq!(was.changes_to(&is), expected);
         assert_eq!(was.changes_to(&was), MessageChanges::default());
         assert!(is.changes_to(&was).fewer_unnamed);
         let deleted = ArchivedState::from_line(&line(r#","text":"","kind":"deleted""#));
         assert_eq!(was.changes_to(&deleted), MessageChanges { deleted: true, ..MessageChanges::default() });
-        assert_eq!(deleted.changes_to(&is), MessageChanges::default(), "what is deleted stays so");
+        assert_eq!(deleted.changes_to(&is), MessageChanges::default(), "deleted messages stay deleted");
     }
 }

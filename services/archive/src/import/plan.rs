@@ -6,6 +6,7 @@
 
 use std::collections::HashMap;
 
+use hubbub_actors::message_key;
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq, UserId};
 use hubbub_storage::metadata::Room;
 
@@ -36,11 +37,9 @@ pub struct NewThread {
 /// A message to store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
-    /// The line.
     pub line: Line,
     /// Its external ids.
     pub external_ids: Vec<String>,
-    /// Its key.
     pub key: MessageKey,
     /// Its author.
     pub by: UserId,
@@ -59,9 +58,7 @@ pub struct Item {
 /// The messages for one room.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Group {
-    /// The community.
     pub community: CommunityId,
-    /// The room.
     pub room: RoomId,
     /// The messages, in order.
     pub items: Vec<Item>,
@@ -139,7 +136,7 @@ pub fn plan(
             external_ids.into_iter().filter(|name| !names.messages.contains_key(name)).collect();
         names.messages.extend(external_ids.iter().map(|name| (name.clone(), (RoomId::from_raw(0), Seq(0)))));
         let id = line.id.clone();
-        let key = names::key(community, &matching::name(&line, is_apart));
+        let key = message_key::derive(community, &matching::name(&line, is_apart));
         let item = Item { line, external_ids, key, by, reply_to, reactors, voters, forwarded_from, thread };
         let place = groups.add(room, existing.is_some(), item);
         placed.entry((room, id)).or_insert(place);

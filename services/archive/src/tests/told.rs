@@ -58,7 +58,7 @@ fn said(id: &str, room: &str, user: &str, more: &str) -> String {
 }
 
 #[tokio::test]
-async fn an_open_page_is_told_of_the_rooms_and_members_that_an_import_brings() {
+async fn import_pushes_new_rooms_and_members_to_clients() {
     let world = World::new().await;
     let caller = world.owner("ada").await;
     import(&world, said("1", "first", "x", r#""text":"hi""#).as_bytes(), 10).await.expect("an import");
@@ -88,7 +88,7 @@ async fn an_open_page_is_told_of_the_rooms_and_members_that_an_import_brings() {
 
 /// Some programs leave the text of a deleted message in their exports.
 #[tokio::test]
-async fn a_message_that_was_deleted_elsewhere_says_nothing_here_and_is_no_reply() {
+async fn imported_deleted_message_has_no_text_or_reply_count() {
     let world = World::new().await;
     let deleted = |text: &str| format!(r#""text":"{text}","thread":"t","kind":"deleted""#);
     let archive = [
@@ -113,6 +113,6 @@ async fn a_message_that_was_deleted_elsewhere_says_nothing_here_and_is_no_reply(
     }
     let thread = rooms.iter().find(|room| room.parent.is_some()).expect("a thread").id;
     assert_eq!(world.store.counts(&[thread]).await.expect("a store")[0].0, 1);
-    let wanted = archive.replace("SWORDFISH begins", "").replace("SWORDFISH", "");
-    assert_same(&export(&world).await, wanted.as_bytes(), "all but what was deleted");
+    let expected = archive.replace("SWORDFISH begins", "").replace("SWORDFISH", "");
+    assert_same(&export(&world).await, expected.as_bytes(), "all but what was deleted");
 }

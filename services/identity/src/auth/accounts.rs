@@ -3,7 +3,6 @@
 use std::{sync::atomic::Ordering, time::Duration};
 
 use hubbub_actors::Caller;
-use hubbub_archive::import::community;
 use hubbub_base::config::values::Registration;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -13,6 +12,7 @@ use hubbub_protocol::{
 use hubbub_storage::{
     Effect, ErrorChain, StoreError,
     metadata::{Invite, User},
+    placeholder_owner,
     refusal::store_refusal,
 };
 use tokio::time::Instant;
@@ -28,13 +28,11 @@ use super::{
 /// An account to create.
 #[derive(Clone, Default)]
 pub struct NewAccount {
-    /// Its name.
     pub name: String,
     /// Its password; without one nobody can sign in by password.
     pub password: Option<String>,
     /// The display name; defaults to `name`.
     pub display: Option<String>,
-    /// An email address.
     pub email: Option<String>,
     /// Whether it owns the installation.
     pub owner: bool,
@@ -55,7 +53,7 @@ const TRIES_MAX: u32 = 20;
 /// Maximum attempts while the store does not respond.
 const STORE_TRIES_MAX: u32 = 4;
 /// No retries after this time: a hanging store takes four seconds to fail.
-const STORE_TRIED_FOR: Duration = Duration::from_secs(5);
+const STORE_RETRY_PERIOD: Duration = Duration::from_secs(5);
 /// Pause between two tries.
 const STORE_PAUSE: Duration = Duration::from_millis(250);
 /// How long a repeated registration counts as a retry after a lost response.
@@ -69,7 +67,7 @@ fn name_taken() -> Refusal {
 
 /// Calls the store and retries while it does not respond, so that a few seconds of database load do not cost users
 /// the form they filled in. An unreachable database is reported immediately. Only for idempotent operations.
-async fn patiently<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
+async fn with_store_retries<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
 {
@@ -77,7 +75,7 @@ where
     for _ in 1..STORE_TRIES_MAX {
         match ask().await {
             Err(error @ (StoreError::Read { .. } | StoreError::Write { .. }))
-                if !error.is_unavailable() && begun.elapsed() < STORE_TRIED_FOR =>
+                if !error.is_unavailable() && begun.elapsed() < STORE_RETRY_PERIOD =>
             {
                 tokio::time::sleep(STORE_PAUSE).await;
             }
@@ -142,7 +140,7 @@ impl Auth {
     async fn check_name_free(&self, account: &NewAccount) -> Result<(), Refusal> {
         check(account)?;
         account.password.as_deref().map_or(Ok(()), |password| self.check_new_password(password))?;
-        let found = patiently(|| self.store().user_by_name(&account.name)).await;
+        let found = with_store_retries(|| self.store().user_by_name(&account.name)).await;
         found.map_err(unavailable)?.map_or(Ok(()), |_| Err(name_taken()))
     }
 
@@ -159,7 +157,7 @@ impl Auth {
     async fn has_no_accounts(&self) -> Result<bool, Refusal> {
         let is_known = &self.parts.has_accounts;
         if !is_known.load(Ordering::Relaxed)
-            && patiently(|| self.store().count_users()).await.map_err(unavailable)? > 0
+            && with_store_retries(|| self.store().count_users()).await.map_err(unavailable)? > 0
         {
             is_known.store(true, Ordering::Relaxed);
         }
@@ -180,20 +178,20 @@ impl Auth {
             None => None,
         };
         let placeholder =
-            if inherits { community::placeholder_owner(self.store()).await.map_err(unavailable)? } else { None };
+            if inherits { placeholder_owner::find(self.store()).await.map_err(unavailable)? } else { None };
         let user = User { id: placeholder.unwrap_or(user.id), ..user };
         let made = match placeholder {
             Some(id) => self.replace_placeholder(id, &user, hash.as_deref()).await,
-            None => patiently(|| self.write_new(&user, hash.as_deref())).await,
+            None => with_store_retries(|| self.write_new(&user, hash.as_deref())).await,
         };
         made.map_err(|error| match error {
             StoreError::Taken { .. } => name_taken(),
             other => unavailable(other),
         })?;
         if user.owner {
-            patiently(|| setup::close(self.store())).await.map_err(unavailable)?;
+            with_store_retries(|| setup::close(self.store())).await.map_err(unavailable)?;
         }
-        tracing::info!(user.id = %user.id, owner = user.owner, "made account {}", user.id);
+        tracing::info!(user.id = %user.id, owner = user.owner, "created account {}", user.id);
         Ok(user)
     }
 
@@ -211,7 +209,7 @@ impl Auth {
         if let Some(hash) = hash {
             self.store().set_password_hash(id, hash).await?;
         }
-        community::forget_placeholder_owner(self.store()).await
+        placeholder_owner::forget(self.store()).await
     }
 
     /// Registers an account; returns the invite that was used. The first account inherits previously imported
@@ -268,7 +266,7 @@ impl Auth {
         let none_made =
             refusal.code != ErrorCode::Unavailable || matches!(self.store().user_by_name(name).await, Ok(None));
         if none_made && let Err(error) = self.store().give_back_invite(&invite.code).await {
-            tracing::warn!(error = %ErrorChain(&error), "could not give the use of an invite back; it stays used");
+            tracing::warn!(error = %ErrorChain(&error), "could not restore an invite's use count");
         }
     }
 
@@ -314,7 +312,7 @@ impl Auth {
     /// Signs in by name and password, and by `code` if the account has a second factor.
     ///
     /// # Errors
-    /// Those of [`Auth::authenticate`] and [`Auth::begin`].
+    /// The errors of [`Auth::authenticate`] and [`Auth::begin`].
     pub async fn sign_in(
         &self,
         name: &str,
@@ -383,14 +381,14 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_store_that_hangs_is_asked_twice() {
+    async fn hanging_store_is_tried_twice() {
         let (begun, asked) = (Instant::now(), std::cell::Cell::new(0));
         let hangs = || async {
             asked.set(asked.get() + 1);
             tokio::time::sleep(Duration::from_secs(4)).await;
             Err::<(), _>(StoreError::Read { what: "accounts", source: "no answer".into() })
         };
-        assert!(patiently(hangs).await.is_err());
+        assert!(with_store_retries(hangs).await.is_err());
         assert_eq!((asked.get(), begun.elapsed().as_secs()), (2, 8));
     }
 }

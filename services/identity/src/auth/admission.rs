@@ -26,7 +26,7 @@ impl Auth {
     /// comes from the node's own machine. No session is started.
     ///
     /// # Errors
-    /// Those of [`Auth::register`], and of joining.
+    /// The errors of [`Auth::register`], and of joining.
     pub async fn admit(
         &self,
         members: Members,
@@ -51,8 +51,8 @@ impl Auth {
     ///
     /// # Errors
     /// `registration_closed`, and those of the link and of creating an account.
-    pub async fn admit_by_claim(&self, people: &ImportedPeople, wanted: RegisterByClaim) -> Result<User, Refusal> {
-        let RegisterByClaim { token, name, password } = wanted;
+    pub async fn admit_by_claim(&self, people: &ImportedPeople, request: RegisterByClaim) -> Result<User, Refusal> {
+        let RegisterByClaim { token, name, password } = request;
         let offer = people.claim_offer(&token).await?;
         if self.config().registration == Registration::Closed {
             let message = "only an operator makes accounts here: ask for one, sign in, and open this link again";

@@ -1,4 +1,4 @@
-//! What an account may be called, and what a password may look like.
+//! Validates account names, passwords, display names and email addresses.
 //!
 //! # Invariants
 //!
@@ -14,7 +14,7 @@ pub const NAME_CHARS_MIN: usize = 3;
 pub const ACCOUNT_NAME_CHARS_MAX: usize = 32;
 /// Shortest password, in characters.
 pub const PASSWORD_CHARS_MIN: usize = 10;
-/// Longest password, in characters: long enough for any sentence, short enough to hash at once.
+/// Longest password, in characters: enough for a passphrase, and still quick to hash.
 pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Longest mail address, in bytes (RFC 5321 allows 254 between the angle brackets).
 pub const EMAIL_BYTES_MAX: usize = 254;
@@ -46,7 +46,7 @@ pub fn check_password(password: &str) -> Result<(), Refusal> {
     Err(Refusal::field("password", rule))
 }
 
-/// Checks a display name and takes the white space around it away.
+/// Validates and trims a display name.
 ///
 /// # Errors
 /// `bad_request` for `display`.
@@ -54,8 +54,8 @@ pub fn check_display(display: &str) -> Result<String, Refusal> {
     names::checked("display", display.trim().to_owned())
 }
 
-/// Checks that a text may be a mail address: something, an `@`, something, without white space.
-/// Only a message sent there would tell more.
+/// Checks that an email address has text on both sides of an `@`, and no whitespace. Only sending mail can verify
+/// more.
 ///
 /// # Errors
 /// `bad_request` for `email`.
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_has_3_to_32_of_the_documented_characters() {
+    fn name_requires_3_to_32_allowed_characters() {
         for good in ["ada", "a.b-c_9", &"x".repeat(32)] {
             assert_eq!(check_name(good), Ok(()), "{good}");
         }
@@ -86,14 +86,14 @@ mod tests {
     }
 
     #[test]
-    fn the_words_that_mention_everyone_are_no_names() {
+    fn broadcast_mentions_are_reserved_names() {
         assert!(["everyone", "here", "here.", "_everyone_"].iter().all(|name| check_name(name).is_err()));
         assert!(["Everyone", "@here", "ｈｅｒｅ"].iter().all(|name| check_not_reserved("display", name).is_err()));
         assert!(["hereward", "not-here", "everyone2"].iter().all(|name| check_name(name).is_ok()));
     }
 
     #[test]
-    fn a_password_is_counted_in_characters_not_bytes() {
+    fn password_is_counted_in_characters_not_bytes() {
         assert!(check_password("päßwörter!").is_ok());
         assert!(check_password("123456789").is_err());
         assert!(check_password("öööööö").is_err(), "12 bytes, 6 characters");
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_display_name_is_trimmed_and_not_empty() {
+    fn display_name_is_trimmed_and_not_empty() {
         assert_eq!(check_display("  Ada  ").as_deref(), Ok("Ada"));
         assert!(check_display("  ").is_err() && check_display("\u{200b}\u{3164}").is_err());
         assert!(check_display("a\nb").is_err());
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mail_address_has_two_sides() {
+    fn email_requires_local_part_and_domain() {
         assert!(check_email("ada@example.org").is_ok());
         for bad in ["ada", "@x", "x@", "a b@c", "a@b\n"] {
             assert!(check_email(bad).is_err(), "{bad}");

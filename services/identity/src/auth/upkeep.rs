@@ -1,4 +1,4 @@
-//! Replaces the signing keys, and removes what has expired.
+//! Rotates the signing keys, and removes expired data.
 
 use std::time::Duration;
 
@@ -14,8 +14,8 @@ use super::{
 };
 
 /// How soon a node learns of a rotation.
-const RELOAD_EVERY: Duration = Duration::from_secs(2);
-const PRUNE_EVERY: Duration = Duration::from_mins(10);
+const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
+const PRUNE_INTERVAL: Duration = Duration::from_mins(10);
 /// Each rotation adds three keys that last for a year, and every node publishes them.
 const RETIRED_MAX: usize = 150;
 
@@ -28,7 +28,7 @@ impl Auth {
         let now = self.now();
         let rotate = |rotations: &mut Rotations| {
             let [keys, lasting] = KeyRing::names_at(now, rotations.generation);
-            // Twice the life, for nodes whose clocks are off.
+            // Twice the token lifetime, to allow for clock skew.
             let (soon, later) = (millis(2 * ACCESS_TTL_MAX), millis(LASTING_TTL_MAX + ACCESS_TTL_MAX));
             rotations.retired.extend(keys.map(|name| (name, now.plus_ms(soon.cast_signed()))));
             rotations.retired.extend(lasting.map(|name| (name, now.plus_ms(later.cast_signed()))));
@@ -44,17 +44,17 @@ impl Auth {
         Ok(self.parts.keys.reload(now).await.or_unavailable()?.current().kid.clone())
     }
 
-    /// Registers the following of rotations, the writing of what the security log still holds, and the clean-ups.
+    /// Registers the jobs that reload keys, flush the security log and remove expired data.
     pub fn register_jobs(&self, runner: &mut Runner) {
         runner.repeat("reload_keys", self, |auth| async move {
             auth.parts.keys.reload(auth.now()).await?;
-            Ok(RELOAD_EVERY)
+            Ok(RELOAD_INTERVAL)
         });
         runner.repeat("flush_security_log", self, |auth| async move {
             auth.log().flush().await;
-            Ok(RELOAD_EVERY)
+            Ok(RELOAD_INTERVAL)
         });
-        runner.periodic(Periodic::new("prune_security_log", PRUNE_EVERY), self, |auth| async move {
+        runner.periodic(Periodic::new("prune_security_log", PRUNE_INTERVAL), self, |auth| async move {
             Ok(auth.log().prune(auth.config().log_kept).await.map(|()| None)?)
         });
         runner.prune("prune_credentials", Duration::ZERO, |store, now, limit| store.prune_credentials(now, limit));

@@ -1,4 +1,4 @@
-//! Confirmed addresses. One counts only while it is still the account's.
+//! Address confirmation. A confirmation lapses when the account's address changes.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use hubbub_storage::{OrUnavailable as _, mail::MailAddress, metadata::User};
 use super::{Mailer, letter::Letter, payloads::Requested, smtp::Smtp, texts::Language};
 
 const CONFIRM: &str = "confirm";
-const CONFIRM_LIFE: Duration = Duration::from_secs(24 * 3_600);
+const CONFIRM_TTL: Duration = Duration::from_secs(24 * 3_600);
 pub(super) const STOP: &str = "stop";
 
 pub(super) fn link_is_over() -> Refusal {
@@ -61,8 +61,8 @@ impl Mailer {
         .await
     }
 
-    /// [`Self::send_confirmation`] as part of another request, which only a failure of the store may fail: there may
-    /// be no mail server or address, and a link that a limit has held back can be asked for again.
+    /// Best-effort [`Self::send_confirmation`] within another request. Only store failures are returned: there may
+    /// be no mail server or address, and a rate-limited link can be requested again.
     pub async fn offer_confirmation(&self, user: UserId, language: Language) -> Result<(), Refusal> {
         match self.send_confirmation(user, language).await {
             Err(refusal) if refusal.code == ErrorCode::Unavailable => {
@@ -81,7 +81,7 @@ impl Mailer {
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
         let to = user.email.filter(|email| secrets::hash(email) == address_hash).ok_or_else(link_is_over)?;
-        let ticket = self.auth.issue(CONFIRM, &(user.id, address_hash, language), CONFIRM_LIFE);
+        let ticket = self.auth.issue(CONFIRM, &(user.id, address_hash, language), CONFIRM_TTL);
         Ok((to, language.confirmation(site, &user.name, format!("{origin}/mail#confirm.{ticket}"))))
     }
 
@@ -126,7 +126,7 @@ impl Mailer {
     pub async fn stop_digests(&self, ticket: &str) -> Result<(), Refusal> {
         match self.change(self.auth.redeem(STOP, ticket).ok_or_else(link_is_over)?, Some(false), None).await {
             Err(refusal) if refusal.retryable => Err(refusal),
-            // An account that is gone, or has no confirmed address, gets none either.
+            // A deleted account, or one without a confirmed address, gets no digests anyway.
             _ => Ok(()),
         }
     }

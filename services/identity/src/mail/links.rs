@@ -1,4 +1,4 @@
-//! Mails with a link that lets somebody in: a new password, an invite, an imported person's history.
+//! Mails with an access link: password resets, invites, and claims of an imported person's history.
 
 use std::{sync::Arc, time::Duration};
 
@@ -27,19 +27,19 @@ use super::{
 use crate::auth::codes::read_invite;
 
 const RESET: &str = "reset";
-const RESET_LIFE: Duration = Duration::from_secs(3_600);
+const RESET_TTL: Duration = Duration::from_secs(3_600);
 const CLAIM: &str = "claim";
-const CLAIM_LIFE: Duration = Duration::from_secs(24 * 3_600);
-/// Accounts and imported people with one address that are looked at.
+const CLAIM_TTL: Duration = Duration::from_secs(24 * 3_600);
+/// Maximum accounts or imported people considered per address.
 const SHARING_MAX: usize = 50;
 
 impl Mailer {
-    /// The ways without mail.
+    /// The alternatives that are suggested when mail is off.
     pub const RESET_BY_LINK: &str = "ask the operator for a link, which `hubbub user reset-password` makes";
     pub const CLAIM_BY_LINK: &str = "the community's owner can hand out personal links";
 
-    /// What a link to reset a password rests on: it ends when the password or the address changes. An account that
-    /// signs in only through a provider gets none, which would outlast its access there.
+    /// The state that a reset link is bound to, so that changing the password or address invalidates it.
+    /// Provider-only accounts get no link, since a password would outlive their access at the provider.
     async fn reset_state(&self, user: &User) -> Result<Option<(MailAddress, String)>, Refusal> {
         let (address, hash) =
             (self.confirmed(user).await?, self.hub.store().password_hash(user.id).await.or_unavailable()?);
@@ -50,13 +50,13 @@ impl Mailer {
         Ok(address.zip(hash).map(with_state))
     }
 
-    /// Stores a request for links. Whether the address is known makes no difference to it.
+    /// Enqueues a request for links, without revealing whether the address is known.
     pub async fn request_links(&self, request: &LinkRequest) -> Result<(), Refusal> {
         self.enqueue(None, request).await
     }
 
     /// Requests a mail for each account that has confirmed the address, or for each imported person who has it.
-    pub(super) async fn answer_link_request(self: Arc<Self>, request: LinkRequest) -> Result<(), JobError> {
+    pub(super) async fn handle_link_request(self: Arc<Self>, request: LinkRequest) -> Result<(), JobError> {
         let (LinkRequest::Reset { email, .. } | LinkRequest::Claim { email, .. }) = &request;
         for user in self.hub.store().users_by_email(email, SHARING_MAX).await? {
             let mail = match request {
@@ -72,7 +72,7 @@ impl Mailer {
             match self.request(user.id, email, &mail).await {
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal.into()),
                 // Requests beyond a limit are dropped, so that strangers cannot pile them up.
-                Err(refusal) => tracing::debug!(%refusal, "a mail that was asked for is not sent"),
+                Err(refusal) => tracing::debug!(%refusal, "dropping a requested mail"),
                 Ok(()) => {}
             }
         }
@@ -88,7 +88,7 @@ impl Mailer {
         let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(user).await?);
         let (to, _) =
             self.reset_state(&user).await?.filter(|(_, current)| *current == state).ok_or_else(link_is_over)?;
-        let url = format!("{origin}/mail#reset.{}", self.auth.issue(RESET, &(user.id, state), RESET_LIFE));
+        let url = format!("{origin}/mail#reset.{}", self.auth.issue(RESET, &(user.id, state), RESET_TTL));
         Ok((to.address, language.reset(site, &user.name, url)))
     }
 
@@ -105,7 +105,7 @@ impl Mailer {
 
     /// Sets the password. Of two requests with one link, only one does.
     pub async fn reset(&self, user: UserId, wanted: &rest::ResetByMail) -> Result<(), Refusal> {
-        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_LIFE).await? {
+        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_TTL).await? {
             return Err(link_is_over());
         }
         let done = self.auth.recover(user, &wanted.password, wanted.totp.as_deref()).await;
@@ -154,7 +154,7 @@ impl Mailer {
         self.has_space::<ClaimLink>(count).await?.then_some(()).ok_or(busy.after_ms(5_000))
     }
 
-    /// Mails personal links to the addresses in the export. One whose address is unfit is left out.
+    /// Mails personal links to the addresses in the export, skipping invalid ones.
     pub async fn mail_claim_links(
         &self,
         links: &mut Vec<rest::ClaimLink>,
@@ -189,12 +189,11 @@ impl Mailer {
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, person) = (self.smtp()?, self.account(person).await?);
         let (community, to) = self.claimable_in(&person).await?.zip(person.email).ok_or_else(link_is_over)?;
-        let path =
-            path.unwrap_or_else(|| format!("/mail#claim.{}", self.auth.issue(CLAIM, &person.id, CLAIM_LIFE)));
+        let path = path.unwrap_or_else(|| format!("/mail#claim.{}", self.auth.issue(CLAIM, &person.id, CLAIM_TTL)));
         Ok((to, language.claim(site, &person.display, &community.name, format!("{origin}{path}"))))
     }
 
-    /// Turns such a link into the path of a personal one.
+    /// Exchanges a mailed claim ticket for the path of a personal link.
     pub async fn open_claim(&self, ticket: &str) -> Result<String, Refusal> {
         let person = self.account(self.auth.redeem(CLAIM, ticket).ok_or_else(link_is_over)?).await?;
         let community = self.claimable_in(&person).await?.ok_or_else(link_is_over)?;

@@ -1,5 +1,5 @@
-//! Which messages a member has been mailed. A time alone cannot say that: a mention reaches the inbox a while after
-//! it was written, and a digest may never be accepted.
+//! Tracks which messages a member has been mailed. A timestamp is not enough: mentions reach the inbox with a
+//! delay, and a digest may fail.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -16,13 +16,13 @@ const TRIES_MAX: usize = 20;
 /// More than a digest chooses from. Beyond it the oldest are forgotten, and `since` moves past them.
 const QUOTED_MAX: usize = 200;
 
-/// A message, with the time at which it came to concern the member.
+/// A message, with the time at which it became relevant to the member.
 pub(super) type Quoted = (Timestamp, RoomId, Seq);
 
 /// One member's record, named by their id.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Mailed {
-    /// Earlier messages are in no further digest.
+    /// Earlier messages are excluded from future digests.
     pub(super) since: Timestamp,
     /// The messages in digests that the server has accepted.
     quoted: Vec<Quoted>,
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_that_is_forgotten_does_not_become_due_again() {
+    fn evicted_message_is_not_mailed_again() {
         let message = |number: u32| (Timestamp(number.into()), RoomId::from_raw(1), Seq(number.into()));
         let mut mailed = Mailed::default();
         mailed.add((0..300).filter(|number| *number != 250).map(message));

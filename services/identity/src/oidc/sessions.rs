@@ -1,4 +1,4 @@
-//! The sessions that rest on a provider's: those of browsers, and one for its access tokens. They end together.
+//! Local sessions tied to a provider's session: one per browser, and one for its access tokens. They end together.
 
 use std::{sync::Arc, time::Duration};
 
@@ -26,21 +26,21 @@ use crate::{
     mail::Language,
 };
 
-/// How long an access token is accepted after its end.
+/// How long an access token is accepted after it expires.
 const EXPIRED_LEEWAY_MS: i64 = 30_000;
-/// How far ahead its beginning may be, and how old a logout may be.
+/// How far in the future a token's start may be, and how old a logout may be.
 pub(super) const CLOCK_LEEWAY_MS: i64 = 360_000;
-/// The life of the session for access tokens. A later token begins the next.
-const TOKENS_LIFE: Duration = Duration::from_secs(7 * 24 * 3_600);
+/// Lifetime of the session for access tokens. A later token starts a new one.
+const TOKEN_SESSION_TTL: Duration = Duration::from_secs(7 * 24 * 3_600);
 /// How long a link to the provider's session is kept after its last sign-in.
-const KEPT: Duration = Duration::from_secs(400 * 24 * 3_600);
-/// Browsers that can rest on one session at a provider. The oldest is signed out, since no logout could reach it.
+const RETENTION: Duration = Duration::from_secs(400 * 24 * 3_600);
+/// Maximum browsers per provider session. Beyond that the oldest is signed out, since a logout would miss it.
 const BROWSERS_MAX: usize = 200;
 const TOKENS_PAGE: usize = 100;
-const CODE_LIFE: Duration = Duration::from_secs(600);
+const CODE_TTL: Duration = Duration::from_secs(600);
 const NEEDS_CODE: &str = "second factor";
 
-/// A session at a provider, or all of a subject's that have no id.
+/// A session at a provider. A subject's sessions without an id share one record.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct ProviderSession {
     issuer: String,
@@ -81,7 +81,7 @@ impl Oidc {
             oldest = session.browsers.split_off(BROWSERS_MAX.min(session.browsers.len()));
             Ok(())
         };
-        self.credentials().update(name, Some(user.id), Some(KEPT), add).await?;
+        self.credentials().update(name, Some(user.id), Some(RETENTION), add).await?;
         self.end_devices(&oldest).await.map(|()| signed)
     }
 
@@ -96,7 +96,7 @@ impl Oidc {
             return Ok(Outcome::NeedsCode(rest::Secret(self.0.auth.issue(
                 NEEDS_CODE,
                 &(user.id, name, &subject.issuer),
-                CODE_LIFE,
+                CODE_TTL,
             ))));
         }
         Ok(Outcome::SignedIn(Box::new(self.begin_session(user, (&name, &subject.issuer), device).await?)))
@@ -113,7 +113,7 @@ impl Oidc {
         let (user, name, issuer): (UserId, String, String) =
             self.0.auth.redeem(NEEDS_CODE, ticket).ok_or_else(over)?;
         self.0.auth.check_second_factor(user, Some(code)).await?;
-        if !self.locks().try_lock(ticket, 2 * CODE_LIFE).await? {
+        if !self.locks().try_lock(ticket, 2 * CODE_TTL).await? {
             return Err(over());
         }
         self.begin_session(&self.0.auth.enabled(user).await?, (&name, &issuer), device).await
@@ -174,7 +174,7 @@ impl Oidc {
         let subject = Subject::new(provider, issuer, id, jwt.claims.sid.clone(), &jwt.all_claims());
         let subject = subject.incomplete(Groups::NotInToken);
         let name = subject.session_name();
-        // A session that was begun after an earlier one ended takes no tokens from before that end.
+        // A new session rejects tokens issued before the previous session ended.
         if let Some((caller, since)) = self.0.callers.get(&name)
             && issued >= since
             && self.0.auth.is_signed_in(caller.user, caller.device).await?
@@ -217,7 +217,7 @@ impl Oidc {
             return Ok((Caller { user: user.id, device: session.id }, since));
         }
         let (fresh, _) =
-            auth.make_token(&user, &subject.provider.settings.label, TOKENS_LIFE, Device::default()).await?;
+            auth.make_token(&user, &subject.provider.settings.label, TOKEN_SESSION_TTL, Device::default()).await?;
         let keep = |session: &mut ProviderSession| {
             if session.tokens == record.tokens || session.tokens.is_none() {
                 (session.issuer, session.tokens, session.ended_at) =
@@ -225,18 +225,22 @@ impl Oidc {
             }
             Ok(())
         };
-        let device =
-            self.credentials().update(&name, Some(user.id), Some(KEPT), keep).await?.tokens.unwrap_or(fresh.id);
+        let device = self
+            .credentials()
+            .update(&name, Some(user.id), Some(RETENTION), keep)
+            .await?
+            .tokens
+            .unwrap_or(fresh.id);
         if device == fresh.id {
             auth.log().record(auth.log().event("sign_in.provider_token", Some(user.id), &subject.issuer)).await;
         } else {
-            // Another request was first.
+            // Another request won the race.
             auth.end(fresh.id).await?;
         }
         Ok((Caller { user: user.id, device }, since))
     }
 
-    /// Ends the sessions that rest on one of the provider's. `is_all` also refuses the subject's other tokens.
+    /// Ends the sessions tied to a provider session. `is_all` also rejects the subject's other tokens.
     pub(super) async fn end_session(&self, name: &str, with_browsers: bool, is_all: bool) -> Result<(), Refusal> {
         let now = Some(self.0.hub.now());
         let mark = |session: &mut ProviderSession| {
@@ -244,7 +248,7 @@ impl Oidc {
             Ok(())
         };
         let ProviderSession { browsers, tokens, .. } =
-            self.credentials().update(name, None, Some(KEPT), mark).await?;
+            self.credentials().update(name, None, Some(RETENTION), mark).await?;
         let ids: Vec<DeviceId> = browsers.into_iter().filter(|_| with_browsers).chain(tokens).collect();
         self.end_devices(&ids).await
     }
@@ -292,7 +296,7 @@ impl Oidc {
         Ok(())
     }
 
-    /// Ends the programs' tokens that the node has signed until `time`. Providers' tokens rest on other keys, and stay.
+    /// Revokes the program tokens signed here up to `time`. Providers' tokens use other keys, and stay valid.
     pub async fn end_own_tokens(&self, time: Timestamp) -> Result<(), Refusal> {
         let mut after = None;
         loop {

@@ -4,15 +4,14 @@ use clap::ValueEnum;
 use hubbub_base::config::{OidcConfig, providers::ProviderSettings, values::Registration};
 use serde_json::Value;
 
-/// The tenants of Microsoft that stand for many.
+/// Microsoft's multi-tenant aliases.
 const SHARED_TENANTS: [&str; 3] = ["/common/", "/organizations/", "/consumers/"];
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Settings {
     pub(super) name: String,
     pub(super) preset: String,
-    /// Without a slash at its end.
+    /// Without a trailing slash.
     pub(super) issuer: String,
     pub(super) label: String,
     pub(super) scopes: String,
@@ -107,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn providers_that_anyone_can_join_follow_the_registration_of_the_node() {
+    fn public_providers_follow_node_registration_setting() {
         for name in ["github", "google", "microsoft"] {
             assert_eq!(preset(name).expect("it is ready").registration, Registration::Invite);
         }
@@ -115,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_of_microsoft_must_name_its_own_tenant() {
+    fn microsoft_issuer_must_match_tenant() {
         let (microsoft, iss) =
             (preset("microsoft").expect("it is ready"), "https://login.microsoftonline.com/t1/v2.0");
         assert_eq!(

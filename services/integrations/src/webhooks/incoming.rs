@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use hubbub_actors::{Caller, claims::Claims, room::NewPost, secrets};
-use hubbub_archive::{names, replay::parts::parts_within};
+use hubbub_actors::{Caller, claims::Claims, message_key, room::NewPost, secrets};
+use hubbub_markup::parts::parts_within;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, EntryId, ID_CHARS, MessageKey, RoleId, RoomId, UserId},
@@ -24,7 +24,7 @@ use super::{
     posted::Posted,
 };
 
-/// The ids in a list of `allowed_mentions` that count, as on Discord.
+/// Maximum ids per list in `allowed_mentions`, as on Discord.
 const ALLOWED_MAX: usize = 100;
 
 impl Webhooks {
@@ -96,18 +96,19 @@ impl Webhooks {
         text: &str,
     ) -> Result<Message, Refusal> {
         let (rooms, mut first) = (self.hub.rooms(), None);
-        // Silencing what a cut has exposed adds one character to a mention, which has at least five.
+        // Splitting can expose mentions. Silencing one adds a character to at least five.
         let is_long = text.chars().count() > TEXT_CHARS_MAX;
         let reserve = if is_long { text.matches('@').count().min(TEXT_CHARS_MAX / 5) } else { 0 };
         for (number, part) in parts_within(text, TEXT_CHARS_MAX - reserve).into_iter().enumerate() {
-            let key = if number == 0 { key } else { names::key(community, &format!("{} {number}", key.0)) };
+            let key =
+                if number == 0 { key } else { message_key::derive(community, &format!("{} {number}", key.0)) };
             let post = NewPost::of(key, mentions::finished(&part));
             first.get_or_insert(rooms.post_and_show(Caller::without_device(by), room, post).await?.0);
         }
         first.ok_or_else(|| Refusal::new(ErrorCode::Empty, "there is nothing but white space in the text"))
     }
 
-    /// The incoming webhook that an address leads to, and its room.
+    /// Resolves a URL to its incoming webhook and room.
     ///
     /// # Errors
     /// `not_found`, `unavailable`.

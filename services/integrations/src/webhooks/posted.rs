@@ -1,16 +1,15 @@
-//! The body that is posted to an incoming webhook, as Markdown in which the mentions that would have notified on its
-//! platform are marked. Pure.
+//! Converts an incoming webhook's body to Markdown, marking the mentions that would notify on its platform. Pure.
 
-use hubbub_archive::convert::{discord, slack::markup};
+use hubbub_markup::{discord, slack};
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use serde_json::{Value, json};
 
 use super::{
     github,
-    mentions::{self, MEANT, TAG},
+    mentions::{self, INTENDED, TAG},
 };
 
-/// The size of a form's fields without its files: that of any other body.
+/// Size limit for a form's fields, excluding files; the same as for any other body.
 const FIELDS_BYTES_MAX: usize = 256 * 1024;
 /// Discord's flag for a message that notifies nobody.
 const SUPPRESS_NOTIFICATIONS: u64 = 1 << 12;
@@ -45,10 +44,10 @@ fn form_data(body: &str) -> Result<Vec<(String, String)>, Refusal> {
     Ok(fields)
 }
 
-/// Removes the characters that serve as marks, so that a stranger cannot write one.
+/// Strips marker characters, so that untrusted input cannot forge them.
 fn remove_marks(value: &mut Value) {
     match value {
-        Value::String(text) => text.retain(|char| char != MEANT && char != TAG),
+        Value::String(text) => text.retain(|char| char != INTENDED && char != TAG),
         Value::Array(items) => items.iter_mut().for_each(remove_marks),
         Value::Object(fields) => fields.values_mut().for_each(remove_marks),
         _ => {}
@@ -60,9 +59,9 @@ fn list(value: &Value) -> &[Value] {
 }
 
 /// The words and the link buttons of Discord's components.
-fn component(one: &Value, mention: &mut markup::Mention<'_>) -> String {
+fn component(one: &Value, mention: &mut slack::Mention<'_>) -> String {
     if let Some(url) = one["url"].as_str() {
-        return markup::text(&format!("<{url}|{}>", one["label"].as_str().unwrap_or_default()), &mut |_| None);
+        return slack::text(&format!("<{url}|{}>", one["label"].as_str().unwrap_or_default()), &mut |_| None);
     }
     let mut parts = vec![mentions::meant(&discord::text(one["content"].as_str().unwrap_or_default(), mention))];
     parts
@@ -132,7 +131,7 @@ impl Posted {
         let flags = flags.as_u64().or_else(|| flags.as_str()?.parse().ok()).unwrap_or_default();
         match &self.0["allowed_mentions"] {
             _ if flags & SUPPRESS_NOTIFICATIONS != 0 => Value::Null,
-            // In a form.
+            // Form fields carry it as a JSON string.
             Value::String(json) => serde_json::from_str(json).unwrap_or_default(),
             Value::Null if self.is_discord() && self.words("markdown").is_none() => json!({"parse": ["users"]}),
             Value::Null => json!({"parse": ["users", "roles", "everyone"]}),
@@ -140,8 +139,8 @@ impl Posted {
         }
     }
 
-    /// The words that notify without Slack's brackets. Mattermost takes Slack's bodies, and only a field of its own
-    /// shows that one was written for it.
+    /// The bare words that notify without Slack's brackets. Mattermost uses Slack's format, and is recognised only
+    /// by its extra fields.
     fn bare_words(&self) -> &'static [&'static str] {
         let link_names = &self.0["link_names"];
         if ["props", "priority"].iter().any(|field| self.0[field].is_object()) {
@@ -154,7 +153,7 @@ impl Posted {
     }
 
     /// Its text. `mention` gives the text for `@ID` or `#ID`.
-    pub(super) fn text(&self, mention: &mut markup::Mention<'_>) -> String {
+    pub(super) fn text(&self, mention: &mut slack::Mention<'_>) -> String {
         let own = self.words("markdown").map(str::to_owned);
         let own = own.or_else(|| Some(discord::text(self.words("content")?, mention)));
         let mut slack = json!({"attachments": self.0["attachments"]});
@@ -163,7 +162,7 @@ impl Posted {
             slack["text"] =
                 mentions::with_meant_words(self.words("text").unwrap_or_default(), self.bare_words()).into();
         }
-        let slack = markup::message(&slack, &mut |target| {
+        let slack = slack::message(&slack, &mut |target| {
             let text = target.strip_prefix('!').map(|word| format!("@{word}")).or_else(|| mention(target))?;
             Some(mentions::meant(&text))
         });

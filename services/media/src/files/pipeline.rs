@@ -22,13 +22,13 @@ use tokio::sync::{Mutex, OwnedSemaphorePermit};
 use super::Files;
 
 const LEASE_MS: i64 = 10_000;
-const RENEW_EVERY: Duration = Duration::from_secs(3);
+const RENEW_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The pause before another attempt is a tenth of the file's age, within these bounds.
 const PAUSE_MS_MIN: u64 = 2_000;
 const PAUSE_MS_MAX: u64 = 60_000;
 
-/// A file is given up after this many failures that it may have caused, and after a week of any failures.
+/// A file is abandoned after this many failures that it may have caused, or after a week of any failures.
 const ATTEMPTS_MAX: u32 = 10;
 const GIVEN_UP_AFTER_MS: u64 = 7 * 24 * 3_600_000;
 
@@ -46,7 +46,7 @@ enum Stop {
         reason: String,
         counts: bool,
     },
-    /// The file was removed, another node has it, or the store is away and the lease will end.
+    /// The file was removed, another node holds it, or the store is unavailable and the lease will expire.
     Lost,
 }
 
@@ -58,7 +58,7 @@ impl From<StoreError> for Stop {
 
 impl From<StorageError> for Stop {
     fn from(error: StorageError) -> Self {
-        tracing::warn!(error = %ErrorChain(&error), "a file is delayed");
+        tracing::warn!(error = %ErrorChain(&error), "file processing is delayed");
         Self::Later { state: None, reason: error.to_string(), counts: false }
     }
 }
@@ -66,7 +66,7 @@ impl From<StorageError> for Stop {
 impl From<JobError> for Stop {
     fn from(error: JobError) -> Self {
         let JobError::Rejected(reason) = error else {
-            tracing::warn!(%error, "a file is delayed");
+            tracing::warn!(%error, "file processing is delayed");
             let reason = "the server could not read the file just now, and tries again".to_owned();
             return Self::Later { state: None, reason, counts: true };
         };
@@ -77,7 +77,7 @@ impl From<JobError> for Stop {
 /// The work on one file.
 struct Work<'a> {
     files: &'a Files,
-    /// As it is stored. The steps and the renewal of the lease take turns with it.
+    /// The stored row, shared by the processing steps and the lease renewal.
     file: Mutex<File>,
 }
 
@@ -86,7 +86,7 @@ impl Files {
         self.hub.now().plus_ms(LEASE_MS)
     }
 
-    /// Marks an upload as complete, and works on it at once if the node has room.
+    /// Marks an upload as complete, and processes it immediately if the node has capacity.
     pub(super) async fn begin(self: &Arc<Self>, mut file: File) -> Result<(), Refusal> {
         let permit = self.jobs.clone().try_acquire_owned().ok();
         file.attachment.state = FileState::Checking;
@@ -117,7 +117,7 @@ impl Files {
             () = work.renew_lease() => Err(Stop::Lost),
         };
         if let Err(refusal) = self.conclude(work.file.into_inner(), outcome).await {
-            tracing::debug!(%refusal, "the outcome of a file is left to a later attempt");
+            tracing::debug!(%refusal, "could not record a file's outcome; it will be retried");
         }
     }
 
@@ -172,7 +172,7 @@ impl Work<'_> {
     /// Returns only if the lease is lost.
     async fn renew_lease(&self) {
         loop {
-            tokio::time::sleep(RENEW_EVERY).await;
+            tokio::time::sleep(RENEW_INTERVAL).await;
             let (mut file, until) = (self.file.lock().await, self.files.lease_end());
             let Some(seen) = file.due_at else { continue };
             if !self.files.store().lease_file(file.id(), seen, until).await.unwrap_or(false) {
@@ -205,7 +205,7 @@ impl Work<'_> {
     async fn steps(&self) -> Result<(), Stop> {
         let file = self.current().await;
         if file.state() == FileState::Quarantined {
-            // Cheaper than fetching the upload for nothing.
+            // Check first, to avoid downloading an upload that cannot be scanned.
             self.check_scanner().await?;
         }
         let (upload, sha256) = self.fetch(&file).await?;
@@ -286,8 +286,8 @@ impl Work<'_> {
             (sha256, size) = sha256_of(&cleaned).await.map_err(StorageError::from)?;
             picture = Some((cleaned, variant));
         }
-        // A removal is noted before its content's files are looked for, and a file names its content before it looks
-        // for a removal. So at least one of the two sees the other.
+        // A removal is recorded before it checks for files that use the content, and a file records its content
+        // before it checks for a removal. At least one therefore sees the other.
         self.advance(FileState::Processing, |file| file.sha256 = Some(sha256.clone())).await?;
         if files.store().file_removals(&sha256, 1).await?.contains(&sha256) {
             let reason = "the file waits for an earlier copy to be removed".to_owned();

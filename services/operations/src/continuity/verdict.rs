@@ -1,4 +1,4 @@
-//! Decides at a node's start whether its store has gone back in time. Pure.
+//! Decides at startup whether the store was rolled back. Pure.
 
 use std::cmp::Ordering;
 
@@ -9,16 +9,16 @@ use super::saved::Saved;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// Nothing is lost, or clients have been told.
+    /// Nothing is lost, or the loss is already marked.
     Whole,
     /// At least `lost` events are lost; with 0, some may be.
     RolledBack { lost: u64 },
-    /// This node is new, and leaves the question to those that were there.
+    /// This node is new, and leaves the decision to existing nodes.
     Unknown,
 }
 
 pub(super) struct Evidence<'a> {
-    /// What the node knew.
+    /// The node's saved state.
     pub(super) saved: Option<&'a Saved>,
     /// The store's time of its last restore.
     pub(super) restored_at: Option<Timestamp>,
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_lineage_is_trusted_after_an_orderly_stop_or_with_a_synchronous_standby() {
+    fn new_lineage_needs_clean_shutdown_or_synchronous_standby() {
         assert_eq!(of(&killed(FIRST, |_| {}), &at(PROMOTED, 10), None), DOUBTFUL);
         assert_eq!(of(&killed(FIRST, |saved| saved.is_complete = true), &at(DUMPED, 10), None), Verdict::Whole);
         let synchronous = killed(FIRST, |saved| saved.is_synchronous = true);
@@ -118,14 +118,14 @@ mod tests {
     }
 
     #[test]
-    fn a_copied_data_directory_is_doubtful_only_if_it_holds_the_store() {
+    fn copied_directory_is_suspect_only_with_embedded_store() {
         assert_eq!(of(&killed(EMBEDDED, |_| {}), &at(EMBEDDED, 10), None), Verdict::Whole);
         assert_eq!(of(&killed(EMBEDDED, |saved| saved.is_copy = true), &at(EMBEDDED, 10), None), DOUBTFUL);
         assert_eq!(of(&killed(FIRST, |saved| saved.is_copy = true), &at(FIRST, 10), None), Verdict::Whole);
     }
 
     #[test]
-    fn a_new_node_goes_by_the_lineage_that_the_store_has_recorded() {
+    fn new_node_uses_recorded_lineage() {
         let of = |recorded, now, is_alone| {
             Evidence { saved: None, restored_at: None, recorded, position: &at(now, 10), is_alone }.verdict()
         };

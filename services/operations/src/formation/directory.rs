@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use hubbub_base::clock::SystemClock;
+use hubbub_base::{clock::SystemClock, store::record::Record};
 use hubbub_cluster::{
     control::{TokenId, token::USES_MAX},
     join::JoinToken,
@@ -20,10 +20,10 @@ use crate::{
 };
 
 /// How often the leader renews the directory.
-pub(super) const RENEW_EVERY: Duration = Duration::from_secs(1);
+pub(super) const RENEW_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a cluster may be without a leader before it is replaced: several elections, and a restart of all nodes.
 pub(crate) const ABANDONED_AFTER: Duration = Duration::from_secs(15);
-/// The id and the lifetime of the token that the secret stands for.
+/// The id and lifetime of the join token derived from the secret.
 const TOKEN_ID: TokenId = TokenId(1);
 pub(super) const TOKEN_TTL: Duration = Duration::from_hours(365 * 24);
 /// How many departed members are remembered. One that was forgotten learns of its removal from its peers.
@@ -40,16 +40,15 @@ pub(super) struct Entry {
     pub(super) is_down: bool,
 }
 
-/// See the module.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Directory {
     pub(super) cluster: u128,
     /// See [`JoinToken::pin`].
     pub(super) pin: [u8; 32],
-    /// Tells whether a node has the right secret.
+    /// An HMAC for checking a node's secret.
     verifier: [u8; 32],
     pub(super) region: String,
-    /// When it was last renewed. It only grows.
+    /// When it was last renewed. Strictly increasing.
     pub(crate) renewed_at: Timestamp,
     /// Whether a member has given up waiting for a leader.
     pub(super) is_abandoned: bool,
@@ -66,6 +65,9 @@ fn derive(secret: &str, purpose: &str, cluster: u128) -> [u8; 32] {
 }
 
 impl Directory {
+    pub(crate) const RECORD: Record<Self> =
+        Record::new(records::DIRECTORY, "the cluster's leader writes a new one");
+
     /// The directory of a cluster that has listed no members yet.
     pub(super) fn new(cluster: u128, pin: [u8; 32], secret: &str, region: &str) -> Self {
         let (members, with_secret, departed) = Default::default();
@@ -113,7 +115,7 @@ impl Directory {
         }
     }
 
-    /// Whether `node` of `cluster` still has its place.
+    /// Whether `node` of `cluster` is still a member.
     pub(super) fn keeps(&self, cluster: u128, node: NodeId) -> bool {
         self.cluster == cluster && !self.is_abandoned && !self.departed.contains(&node)
     }
@@ -124,7 +126,7 @@ impl Directory {
     }
 }
 
-/// The directory as it was read, with the bytes that a change must still find.
+/// The directory as read, with its bytes for a compare-and-swap.
 #[derive(Debug)]
 pub(crate) struct Stored {
     bytes: Option<Vec<u8>>,
@@ -134,12 +136,12 @@ pub(crate) struct Stored {
 impl Stored {
     pub(crate) async fn read(store: &dyn Store) -> Result<Self, StoreError> {
         let bytes = store.secret(records::DIRECTORY).await?;
-        Ok(Self { directory: records::decode(bytes.as_deref()), bytes })
+        Ok(Self { directory: Directory::RECORD.decode(bytes.as_deref())?, bytes })
     }
 
     /// Writes `next`, unless another node has changed the directory. Returns whether it did.
     pub(crate) async fn replace(&self, store: &dyn Store, next: &Directory) -> Result<bool, StoreError> {
-        store.swap_secret(records::DIRECTORY, self.bytes.as_deref(), &records::encode(next)).await
+        store.swap_secret(records::DIRECTORY, self.bytes.as_deref(), &Directory::RECORD.encode(next)).await
     }
 }
 
@@ -160,7 +162,7 @@ impl Renewals {
 
     /// Whether a leader has just renewed it.
     pub(super) fn is_current(&self) -> bool {
-        self.has_seen_one && self.last.is_some_and(|(_, seen)| seen.elapsed() < 2 * RENEW_EVERY)
+        self.has_seen_one && self.last.is_some_and(|(_, seen)| seen.elapsed() < 2 * RENEW_INTERVAL)
     }
 
     pub(super) fn is_abandoned(&self) -> bool {
@@ -170,20 +172,22 @@ impl Renewals {
 
 #[cfg(test)]
 mod tests {
+    use hubbub_storage::MemStore;
+
     use super::*;
 
     #[test]
-    fn the_record_tells_the_right_secret_without_holding_it_or_its_token() {
+    fn directory_verifies_secret_without_storing_it() {
         let directory = Directory::new(u128::MAX, [1; 32], "open sesame", "");
-        let bytes = records::encode(&directory);
-        assert_eq!(records::decode(Some(&bytes)), Some(directory.clone()));
+        let bytes = Directory::RECORD.encode(&directory);
+        assert_eq!(Directory::RECORD.decode(Some(&bytes)).expect("valid"), Some(directory.clone()));
         assert!(directory.has_secret("open sesame") && !directory.has_secret("open sesame "));
         assert_ne!(directory.token("open sesame"), JoinToken::from_parts([1; 32], TOKEN_ID, directory.verifier));
         assert!(!String::from_utf8_lossy(&bytes).contains("sesame"));
     }
 
     #[test]
-    fn a_cluster_with_a_voter_that_has_no_secret_is_not_replaced() {
+    fn voter_without_secret_prevents_cluster_replacement() {
         let mut directory = Directory::new(1, [1; 32], "s", "");
         let entry =
             |node, is_voter| Entry { node, name: String::new(), addresses: vec![], is_voter, is_down: true };
@@ -191,5 +195,13 @@ mod tests {
         assert!(!directory.may_be_replaced());
         directory.with_secret.push(NodeId(1));
         assert!(directory.may_be_replaced());
+    }
+
+    /// Regression: it was read as absent, which let departed members keep their places.
+    #[tokio::test]
+    async fn damaged_directory_is_an_error() {
+        let store: &dyn Store = &MemStore::new();
+        store.put_secret("cluster-directory", b"{").await.expect("a write");
+        assert!(matches!(Stored::read(store).await, Err(StoreError::Damaged(_))));
     }
 }

@@ -1,44 +1,50 @@
-//! What a running member with the secret does for its cluster: it renews the directory and removes absent members if it
-//! leads, and notices when its own membership has ended.
+//! The background task of a member with `cluster.secret`. It detects the end of its own membership and, on the
+//! leader, renews the directory and removes absent members.
 
 use std::{collections::BTreeMap, time::Duration};
 
 use hubbub_base::{
     clock::{SystemClock, millis},
-    config::{ClusterSettings, NodeConfig},
+    config::{ClusterSettings, StoreConfig},
     failure::Failure,
 };
 use hubbub_cluster::{
     control::{Command, MemberState},
     join::pin_of,
-    runtime::{ClusterStatus, MemberStatus},
+    runtime::{ClusterStatus, MemberStatus, OperationError},
 };
 use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use hubbub_storage::{LogStore as _, Store};
 use tokio::time::{Instant, sleep};
 
-use super::directory::{Directory, Entry, RENEW_EVERY, Renewals, Stored, TOKEN_TTL};
-use crate::{member::Member, startup::Startup, store_cluster};
+use super::directory::{Directory, Entry, RENEW_INTERVAL, Renewals, Stored, TOKEN_TTL};
+use crate::{last_error::LastError, member::Member, store_cluster};
 
 /// How long a member may be down before it is removed. One that comes back later joins anew, which takes a few seconds.
 const REMOVED_AFTER: Duration = Duration::from_secs(30);
 /// The token is replaced when it has fewer uses left.
 const USES_MIN: u32 = 100;
 
-/// Does the upkeep from the moment that the node takes part in its cluster. Returns why it must restart and join anew.
-pub async fn keep_up(startup: &Startup) -> String {
-    let (member, store) = loop {
-        if let Some(member) = startup.member()
-            && let Ok(store) = store_cluster::open_database(&startup.config.store).await
-        {
-            break (member, store);
+/// Runs the upkeep until the membership ends. Returns why the node must restart and rejoin.
+pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &StoreConfig) -> String {
+    let mut last_error = LastError::default();
+    let store = loop {
+        let opened = store_cluster::open_database(database).await;
+        if let Some(error) = last_error.changed(&opened) {
+            tracing::warn!(%error, "cluster upkeep cannot open the database; retrying");
         }
-        sleep(RENEW_EVERY / 10).await;
+        if let Ok(store) = opened {
+            break store;
+        }
+        sleep(RENEW_INTERVAL / 10).await;
     };
-    let NodeConfig { cluster: config, .. } = &startup.config;
     let mut upkeep = Upkeep { member, config, store: &store, renewals: Renewals::default(), down: BTreeMap::new() };
     loop {
-        match upkeep.step().await {
+        let step = upkeep.step().await;
+        if let Some(error) = last_error.changed(&step) {
+            tracing::warn!(%error, "cluster upkeep failed; retrying");
+        }
+        match step {
             Ok(Some(ended)) => {
                 store.close().await;
                 return ended.to_owned();
@@ -47,7 +53,7 @@ pub async fn keep_up(startup: &Startup) -> String {
             // Without the database no leader could renew the directory either.
             Err(_) => upkeep.renewals = Renewals::default(),
         }
-        sleep(RENEW_EVERY).await;
+        sleep(RENEW_INTERVAL).await;
     }
 }
 
@@ -56,7 +62,7 @@ struct Upkeep<'a> {
     config: &'a ClusterSettings,
     store: &'a dyn Store,
     renewals: Renewals,
-    /// Since when this leader has seen members down.
+    /// When this leader first saw each member down.
     down: BTreeMap<NodeId, Instant>,
 }
 
@@ -117,7 +123,7 @@ impl Upkeep<'_> {
         }
         for command in [Command::DropToken { id: wanted.id }, wanted.command()] {
             if let Err(error) = cluster.propose(command).await {
-                return tracing::warn!(%error, "the token for `cluster.secret` is not renewed yet");
+                return tracing::warn!(%error, "could not renew the join token for `cluster.secret`; retrying");
             }
         }
     }
@@ -148,8 +154,11 @@ impl Upkeep<'_> {
     async fn remove_departed(&self, directory: &Directory, status: &ClusterStatus) {
         for known in status.members.iter().filter(|known| directory.departed.contains(&known.node)) {
             tracing::info!(node.id = %known.node, "removing node {}, which has left or was replaced", known.node);
-            // It goes on in the background, and is asked for again until it is done.
-            drop(self.member.cluster.remove(known.node, Duration::ZERO).await);
+            // The removal continues in the background, and is requested in each round until it completes.
+            match self.member.cluster.remove(known.node, Duration::ZERO).await {
+                Ok(()) | Err(OperationError::StillGoing { .. }) => {}
+                Err(error) => tracing::warn!(node.id = %known.node, %error, "cannot remove a departed node yet"),
+            }
         }
     }
 }

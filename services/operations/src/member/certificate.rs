@@ -1,4 +1,4 @@
-//! Certificates that expired while a node was off: no member lets it in to request another.
+//! Handles a certificate that expired while the node was off, so that no member accepts its renewal request.
 //!
 //! A node that may vote signs its own key again with the sealed authority that it keeps, so that a cluster can start
 //! again after being off for longer than certificates live. Other nodes have to join again, and keep their numbers.
@@ -36,7 +36,7 @@ pub(super) fn current_certificate(
     let credentials = Credentials { certificate: certificate.clone(), key: membership.key()?.for_tls() };
     transport.renew(credentials).map_err(|error| failed(&error))?;
     tracing::info!(
-        "this node's certificate ended on {}; as one that may vote it has signed a new one",
+        "this node's certificate expired on {}; as a possible voter it has signed a new one",
         ended.date()
     );
     Ok(certificate)

@@ -1,4 +1,4 @@
-//! A member at work: it reports its state, serves the actors, and leaves.
+//! The life cycle of a running member: reporting its state, serving the actors, and leaving.
 
 use std::{sync::Arc, time::Duration};
 
@@ -14,23 +14,23 @@ use super::{Member, quorum::problem};
 use crate::membership::address::misplaced;
 
 /// How often the node reports its state.
-const REPORT_EVERY: Duration = Duration::from_millis(500);
-/// How often it reports the cost of its shards, in reports of its state: every 5 s, of averages over 30 s or more.
-const COSTS_EVERY: u32 = 10;
+const REPORT_INTERVAL: Duration = Duration::from_millis(500);
+/// Shard costs are included in every nth report: every 5 s, averaged over 30 s or more.
+const REPORTS_PER_COST_REPORT: u32 = 10;
 /// Time limit for the store's health check.
-const STORE_WITHIN: Duration = Duration::from_secs(2);
-/// How often a node that waits for its cluster checks whom it waits for.
-const WAITING_LOOKED_AT_EVERY: Duration = Duration::from_secs(5);
-/// How often it logs that while nothing changes.
-const WAITING_TOLD_EVERY: Duration = Duration::from_mins(1);
-/// How long a stopping node takes to hand over what it orders: service managers kill after 60 s or more.
-const LEAVE_WITHIN: Duration = Duration::from_secs(30);
+const STORE_TIMEOUT: Duration = Duration::from_secs(2);
+/// How often a waiting node checks which members are missing.
+const WAITING_POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// How often the same missing members are logged again.
+const WAITING_LOG_INTERVAL: Duration = Duration::from_mins(1);
+/// Timeout for handing over shards at shutdown: service managers kill after 60 s or more.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Member {
-    /// Waits until the cluster knows this start of the node.
+    /// Waits until the cluster has registered this incarnation of the node.
     ///
     /// # Errors
-    /// It never will: see [`Member::ended`].
+    /// The membership has ended: see [`Member::ended`].
     pub async fn wait_until_known(&self) -> Result<(), Failure> {
         tokio::select! {
             () = self.report_waiting() => Ok(()),
@@ -38,7 +38,7 @@ impl Member {
         }
     }
 
-    /// Returns when this node cannot go on as a member, with what its process ends with.
+    /// Waits until the membership ends, and returns the failure to exit with.
     pub async fn ended(&self) -> Failure {
         let ending = self.cluster.ended().await;
         match ending {
@@ -47,13 +47,13 @@ impl Member {
         }
     }
 
-    /// Logs whom it waits for: when that changes, and again after a while.
+    /// Logs the missing members on each change, and periodically.
     async fn report_waiting(&self) {
         let mut reported: Option<(String, Instant)> = None;
-        while !self.cluster.ready(WAITING_LOOKED_AT_EVERY).await {
+        while !self.cluster.ready(WAITING_POLL_INTERVAL).await {
             let problem = problem(&self.cluster.status());
             let problem = problem.unwrap_or_else(|| "the leader takes this node in".to_owned());
-            if reported.as_ref().is_none_or(|(last, at)| *last != problem || at.elapsed() >= WAITING_TOLD_EVERY) {
+            if reported.as_ref().is_none_or(|(last, at)| *last != problem || at.elapsed() >= WAITING_LOG_INTERVAL) {
                 tracing::warn!("waiting for the cluster: {problem}");
                 reported = Some((problem, Instant::now()));
             }
@@ -63,13 +63,13 @@ impl Member {
         let all = all.filter_map(|(node, addresses)| Some((node, addresses.first()?.as_str())));
         for (node, address) in misplaced(all) {
             tracing::warn!(
-                "node {node} tells nodes on other machines that it is at {address}, where they find themselves: set its \
+                "node {node} advertises the loopback address {address}, which other machines cannot reach: set its \
                  `cluster.advertise` to how they reach it"
             );
         }
     }
 
-    /// Lets other nodes speak to `inbox`, and the map to the actors, and tells the cluster how the node is, until
+    /// Routes peer messages to `inbox` and shard map changes to the actors, and reports the node's state, until
     /// `stopping`.
     pub fn serve(&self, hub: &Hub, inbox: Arc<dyn PeerInbox>, stopping: CancellationToken) {
         self.inbox.set_actors_inbox(inbox);
@@ -77,12 +77,12 @@ impl Member {
         tokio::spawn(report(self.cluster.clone(), hub.clone(), stopping));
     }
 
-    /// Hands over what the node orders, while it still serves its clients.
+    /// Hands over the node's shards while it still serves its clients.
     pub async fn leave(&self) {
-        if let Err(error) = self.cluster.leave(LEAVE_WITHIN).await {
+        if let Err(error) = self.cluster.leave(LEAVE_TIMEOUT).await {
             tracing::warn!(
                 error = %ErrorChain(&error),
-                "not everything was handed over; others take it once this node is gone"
+                "handover is incomplete; other nodes take over once this node is gone"
             );
         }
     }
@@ -92,10 +92,10 @@ impl Member {
 async fn report(cluster: Arc<Cluster>, hub: Hub, stopping: CancellationToken) {
     let (mut appended, mut delivered) = (0, 0);
     for round in 0_u32.. {
-        if round.is_multiple_of(COSTS_EVERY) {
+        if round.is_multiple_of(REPORTS_PER_COST_REPORT) {
             cluster.report_costs(hub.shard_costs());
         }
-        let checked = tokio::time::timeout(STORE_WITHIN, hub.store().check_writes()).await;
+        let checked = tokio::time::timeout(STORE_TIMEOUT, hub.store().check_writes()).await;
         let status = hub.observe();
         let load = Load {
             sessions: u32::try_from(status.sessions).unwrap_or(u32::MAX),
@@ -105,14 +105,14 @@ async fn report(cluster: Arc<Cluster>, hub: Hub, stopping: CancellationToken) {
         (appended, delivered) = (status.appended, status.delivered);
         cluster.report(Report { storage_ok: checked.is_ok_and(|checked| checked.is_ok()), load });
         tokio::select! {
-            () = tokio::time::sleep(REPORT_EVERY) => {}
+            () = tokio::time::sleep(REPORT_INTERVAL) => {}
             () = stopping.cancelled() => return,
         }
     }
 }
 
 fn per_s(now: u64, before: u64) -> u32 {
-    let every_ms = u64::try_from(REPORT_EVERY.as_millis()).unwrap_or(1);
+    let every_ms = u64::try_from(REPORT_INTERVAL.as_millis()).unwrap_or(1);
     u32::try_from(now.saturating_sub(before) * 1_000 / every_ms).unwrap_or(u32::MAX)
 }
 
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn load_is_told_by_the_second() {
+    fn load_is_reported_per_second() {
         assert_eq!((per_s(600, 500), per_s(500, 600)), (200, 0));
     }
 }

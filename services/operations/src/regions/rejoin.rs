@@ -1,4 +1,4 @@
-//! Makes the database of the region that is not active a standby of the other.
+//! Makes the passive region's database a standby of the active one.
 
 use std::{
     fs,
@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use hubbub_base::{clock::SystemClock, config::NodeConfig, failure::Failure};
+use hubbub_base::{clock::SystemClock, config::ClusterSettings, failure::Failure};
 use hubbub_protocol::ports::Clock as _;
 use serde::Serialize;
 use tokio::{
@@ -22,8 +22,8 @@ use super::{
 };
 
 /// How long the new standby may take to start and to catch up.
-const FOLLOWS_WITHIN: Duration = Duration::from_secs(600);
-const POLL_EVERY: Duration = Duration::from_millis(500);
+const STANDBY_TIMEOUT: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The files of a data directory that describe its server, not its data.
 const SERVER_FILES: [&str; 6] =
     ["postgresql.conf", "pg_hba.conf", "pg_ident.conf", "postmaster.opts", "server.crt", "server.key"];
@@ -33,11 +33,10 @@ const SERVER_FILES: [&str; 6] =
 pub enum Rejoin<'a> {
     /// This data directory of PostgreSQL is moved aside, and replaced by a copy of the active region's.
     Copy(&'a Path),
-    /// A shell command does it, for a database that something else manages.
+    /// Runs a shell command, for an externally managed database.
     Command(&'a str),
 }
 
-/// What was done.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Rejoined {
     /// The events that only this region had; `None` if its database was not running.
@@ -51,7 +50,7 @@ impl Rejoin<'_> {
     ///
     /// # Errors
     /// [`Failure::Refused`] unless the other region is active; otherwise a sentence with the remedy.
-    pub async fn run(self, regions: &Regions, config: &NodeConfig) -> Result<Rejoined, Failure> {
+    pub async fn run(self, regions: &Regions, config: &ClusterSettings) -> Result<Rejoined, Failure> {
         let (other, own) = tokio::join!(reach(&regions.other), reach(&regions.own));
         let ((_, other), own) = (other?, own.ok().map(|(_, own)| own));
         let is_later = own.as_ref().is_none_or(|own| own.generation() <= other.generation());
@@ -69,10 +68,10 @@ impl Rejoin<'_> {
         }
         rejoined.lost_events = own.map(|own| own.events.saturating_sub(active.events));
         match self {
-            Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.cluster.other_region).await?),
+            Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.other_region).await?),
             Self::Command(command) => run_shell("--command", command).await?,
         }
-        let deadline = Instant::now() + FOLLOWS_WITHIN;
+        let deadline = Instant::now() + STANDBY_TIMEOUT;
         while !reach(&regions.own).await.is_ok_and(|(_, own)| own.is_standby && own.active == other.active) {
             if Instant::now() >= deadline {
                 return Err(Failure::Failed(format!(
@@ -80,7 +79,7 @@ impl Rejoin<'_> {
                     regions.own, regions.other
                 )));
             }
-            sleep(POLL_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(rejoined)
     }
@@ -156,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_password_is_kept_off_the_command_line() {
+    fn password_is_kept_off_the_command_line() {
         let split = without_password("postgres://ada:a%2Fb+c@one,two:6000/chat?sslmode=require");
         assert_eq!(
             split,

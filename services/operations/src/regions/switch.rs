@@ -7,7 +7,7 @@
 
 use std::{path::Path, process::Stdio, time::Duration};
 
-use hubbub_base::{config::NodeConfig, failure::Failure, store::restored::restored_at};
+use hubbub_base::{config::StoreConfig, failure::Failure, store::restored::restored_at};
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{LogStore as _, PostgresUrl, Store, postgres::Server};
 use serde::Serialize;
@@ -17,14 +17,14 @@ use super::active::{Active, Observation, Regions};
 use crate::{continuity, formation::directory::Stored, records, store_cluster};
 
 /// How long the standby may take to catch up, during which nobody can write.
-const CATCH_UP_WITHIN: Duration = Duration::from_secs(20);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a promotion by a command may take.
-const PROMOTED_WITHIN: Duration = Duration::from_secs(120);
+const PROMOTION_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes every second.
 const SILENCE: Duration = Duration::from_secs(3);
-const POLL_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The operator's part in a switch.
+/// The operator's options for a switch.
 #[derive(Debug, Clone, Copy)]
 pub struct Switch<'a> {
     /// The operator has made sure that the other region's database accepts no writes.
@@ -69,11 +69,11 @@ pub(super) async fn run_shell(flag: &str, command: &str) -> Result<(), Failure> 
 }
 
 impl Switch<'_> {
-    /// Switches.
+    /// Makes this region the active one.
     ///
     /// # Errors
     /// [`Failure::Refused`] if both regions might accept writes afterwards; otherwise a sentence with the remedy.
-    pub async fn run(self, regions: &Regions, config: &NodeConfig) -> Result<Switched, Failure> {
+    pub async fn run(self, regions: &Regions, config: &StoreConfig) -> Result<Switched, Failure> {
         let (own, other) = tokio::join!(reach(&regions.own), Server::connect(&regions.other));
         let (mut server, own) = own?;
         if own.active.is_none() {
@@ -100,7 +100,7 @@ impl Switch<'_> {
         if own.is_standby && self.promote_command.is_none() {
             check_promotable(&mut server).await?;
         }
-        // Standbys alone do not tell where their primary is.
+        // Reaching only a standby says nothing about the old primary.
         let fenced = match old.as_mut().filter(|(state, _)| !state.is_standby) {
             Some((state, old)) => Some(hand_over(regions, (old, state), &own, &next).await?),
             None => self.check_fenced(regions, &mut server, &own).await.map(|()| None)?,
@@ -110,7 +110,7 @@ impl Switch<'_> {
         }
         let (mut server, promoted) = reach(&regions.own).await?;
         let seen = Observation::saved(self.data_dir).filter(|seen| seen.generation() == own.generation());
-        // Of several standbys, another may have been promoted than the one that had caught up.
+        // With several standbys, the promoted one may not be the one that caught up.
         let is_planned =
             fenced.as_ref().is_some_and(|old| old.active == promoted.active && old.events <= promoted.events);
         let lost_events = fenced.or(seen).map_or(0, |seen| seen.events.saturating_sub(promoted.events));
@@ -123,7 +123,7 @@ impl Switch<'_> {
             continuity::accept_lineage(store).await?;
             vouch(store).await?;
             let active = Active { generation: generation + 1, events: promoted.events, ..next };
-            Ok(store.put_secret(records::REGION, &records::encode(&active)).await?)
+            Ok(Active::RECORD.write(store, &active).await?)
         })
         .await?;
         Ok(if is_planned { Switched::Planned } else { Switched::Disaster { lost_events, complete_until } })
@@ -155,19 +155,19 @@ impl Switch<'_> {
             Some(command) => run_shell("--promote-command", command).await?,
             None => reach(&regions.own).await?.0.promote().await?,
         }
-        let deadline = Instant::now() + PROMOTED_WITHIN;
+        let deadline = Instant::now() + PROMOTION_TIMEOUT;
         while !reach(&regions.own).await.is_ok_and(|(_, own)| !own.is_standby) {
             if Instant::now() >= deadline {
                 let url = &regions.own;
                 return Err(Failure::Failed(format!("{url} is still a standby: see its log, then run this again")));
             }
-            sleep(POLL_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 }
 
-/// Finds what would fail only after the old region has been fenced.
+/// Checks the preconditions for promotion before the old region is fenced.
 async fn check_promotable(standby: &mut Server) -> Result<(), Failure> {
     let obstacle = if !standby.may_promote().await? {
         "this user may not promote the standby: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` the user, \
@@ -199,8 +199,8 @@ async fn hand_over(
             ))
         });
     }
-    old.fence(records::REGION, &records::encode(next)).await?;
-    let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_WITHIN);
+    old.fence(records::REGION, &Active::RECORD.encode(next)).await?;
+    let (end, deadline) = (old.wal_position().await?, Instant::now() + CATCH_UP_TIMEOUT);
     // A standby that fails meanwhile must not leave the old region fenced.
     let has_caught_up = async || {
         let Ok((mut standby, state)) = reach(&regions.own).await else { return false };
@@ -211,36 +211,36 @@ async fn hand_over(
             if let Some(before) = old_state.active.as_ref().filter(|before| before.region != regions.name) {
                 // With a later generation, or the standby's copy of the fence would supersede it.
                 let back = Active { generation: next.generation + 1, ..before.clone() };
-                old.fence(records::REGION, &records::encode(&back)).await?;
+                old.fence(records::REGION, &Active::RECORD.encode(&back)).await?;
                 old.lift_fence().await?;
             }
             return Err(Failure::Failed(format!(
                 "{} has not caught up in {} s, so nothing was switched: repair its replication, and run this again",
                 regions.own,
-                CATCH_UP_WITHIN.as_secs()
+                CATCH_UP_TIMEOUT.as_secs()
             )));
         }
-        sleep(POLL_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(Observation::of(old).await?)
 }
 
 async fn with_store(
-    config: &NodeConfig,
+    config: &StoreConfig,
     work: impl AsyncFnOnce(&dyn Store) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    let store = store_cluster::open_database(&config.store).await?;
+    let store = store_cluster::open_database(config).await?;
     let done = work(&store).await;
     store.close().await;
     done
 }
 
-/// Lets waiting nodes start without asking the other region.
+/// Renews the directory, so that waiting nodes start without reaching the other region.
 async fn vouch(store: &dyn Store) -> Result<(), Failure> {
     let stored = Stored::read(store).await?;
     if let Some(mut directory) = stored.directory.clone() {
         directory.renew();
-        // If another has changed it, that has renewed it too.
+        // Losing the race is fine: the other writer has renewed it.
         stored.replace(store, &directory).await?;
     }
     Ok(())

@@ -1,10 +1,11 @@
-//! A node's part: it waits while its database is away or its region stands by, and stops serving when the other region has
-//! taken over.
+//! Makes a node wait while its database is unavailable or its region is passive, and stop serving when the other
+//! region takes over.
 
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 
 use hubbub_base::{
     clock::{SystemClock, millis},
+    config::{ClusterSettings, StoreConfig},
     failure::Failure,
     store::database_url,
 };
@@ -17,24 +18,24 @@ use tokio::{
 };
 
 use super::active::{Active, Observation, Observer, Regions};
-use crate::{formation::directory::ABANDONED_AFTER, records, startup::Startup};
+use crate::{formation::directory::ABANDONED_AFTER, records, startup::OnWait};
 
-/// The pause between two looks at a database.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// How often each database is polled.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a node serves without its own database before it leaves its clients to the other region. Longer than a
 /// failover within the region takes.
 const CUT_OFF_AFTER: Duration = Duration::from_secs(30);
 
-/// The last look at the other region's database; `None` before the first, `Some(None)` after one that failed.
+/// The last poll of the other region's database; `None` before the first, `Some(None)` after a failure.
 type Latest = watch::Sender<Option<Option<Observation>>>;
 
-/// Keeps `latest` current, for ever. A region that does not answer takes seconds, and must not hold up the looks at our own.
+/// Updates `latest` forever. It runs separately because an unreachable region takes seconds to time out.
 async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
     let Some(regions) = regions else { return std::future::pending().await };
     let mut observer = Observer::of(&regions.other);
     loop {
         latest.send_replace(Some(observer.observe().await));
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -42,23 +43,28 @@ async fn observe_other(regions: Option<&Regions>, latest: &Latest) {
 ///
 /// # Errors
 /// The database refuses the node.
-pub async fn wait_until_usable(startup: &Startup) -> Result<(), Failure> {
-    let (url, regions) = (database_url(&startup.config.store)?, Regions::of(&startup.config)?);
+pub async fn wait_until_usable(
+    data_dir: &Path,
+    config: &ClusterSettings,
+    database: &StoreConfig,
+    on_wait: OnWait<'_>,
+) -> Result<(), Failure> {
+    let (url, regions) = (database_url(database)?, Regions::of(config, database)?);
     let latest = Latest::new(None);
     let wait = async {
         loop {
             let obstacle = match Server::connect(&url).await {
-                Ok(mut server) => obstacle(&mut server, startup, regions.as_ref(), &latest).await,
+                Ok(mut server) => obstacle(&mut server, data_dir, regions.as_ref(), &latest).await,
                 Err(refusal) if !refusal.is_away => return Err(refusal.error.into()),
                 Err(away) => Err(away.error.into()),
             };
             let obstacle = obstacle.unwrap_or_else(|failure| Some(format!("its database: {failure}")));
             let is_usable = obstacle.is_none();
-            startup.wait_for(obstacle);
+            on_wait(obstacle);
             if is_usable {
                 return Ok(());
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     };
     tokio::select! {
@@ -70,7 +76,7 @@ pub async fn wait_until_usable(startup: &Startup) -> Result<(), Failure> {
 /// What keeps the node from using the database at `server`.
 async fn obstacle(
     server: &mut Server,
-    startup: &Startup,
+    data_dir: &Path,
     regions: Option<&Regions>,
     latest: &Latest,
 ) -> Result<Option<String>, Failure> {
@@ -80,7 +86,7 @@ async fn obstacle(
     // The sender outlives this call.
     let other = latest.subscribe().wait_for(Option::is_some).await.ok().and_then(|other| other.clone()).flatten();
     if let Some(other) = other.as_ref().filter(|other| !other.is_read_only) {
-        other.save(&startup.data_dir);
+        other.save(data_dir);
     }
     let successor = other.as_ref().and_then(|other| own.superseded_by(other));
     if let Some(successor) = successor.filter(|_| !own.is_standby) {
@@ -106,21 +112,21 @@ async fn obstacle(
 
 async fn fence(server: &mut Server, successor: &Active) -> Result<(), Failure> {
     tracing::error!("the region `{}` has taken over: this region's database is made read-only", successor.region);
-    Ok(server.fence(records::REGION, &records::encode(successor)).await?)
+    Ok(server.fence(records::REGION, &Active::RECORD.encode(successor)).await?)
 }
 
-/// What a disaster would cost now.
+/// The standby's replication lag: the data that a disaster would lose now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Lag {
-    /// Whether the other region's database answered the last time it was asked, as a standby.
+    /// Whether the last poll found the other region's database to be a standby.
     pub is_standby: bool,
-    /// The events that it lacked when it last answered, with all since; `None` if it has not since this node started.
+    /// Events missing from its last known state; `None` if it has not responded since this node started.
     pub events: Option<u64>,
     /// How far behind it is, in seconds.
     pub seconds: Option<u64>,
 }
 
-/// A serving node's watch over both regions.
+/// Monitors both regions while the node serves.
 #[derive(Debug, Default)]
 pub struct RegionWatch {
     lag: Mutex<Option<Lag>>,
@@ -149,8 +155,8 @@ impl RegionWatch {
             match &own {
                 Some(own) if own.active.is_none() => {
                     let first = Active { region: regions.name.clone(), generation: 1, events: own.events };
-                    // Tried again at the next look.
-                    drop(store.secret_or(records::REGION, &records::encode(&first)).await);
+                    // Retried on the next poll.
+                    drop(store.secret_or(records::REGION, &Active::RECORD.encode(&first)).await);
                 }
                 Some(own) if !own.names(&regions.name) => return "its region is no longer active".to_owned(),
                 Some(own) if other.as_ref().is_some_and(|other| own.superseded_by(other).is_some()) => {
@@ -165,7 +171,7 @@ impl RegionWatch {
             if let Some(own) = own {
                 *self.lag.lock() = Some(lag(&own, standby.as_ref(), is_standby));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 }

@@ -11,14 +11,13 @@ use axum::{
 };
 use futures_util::{StreamExt, stream};
 use hubbub_app::state::App;
-use hubbub_base::disk::Disk;
-use hubbub_operations::backup::{
-    folder,
-    folder::Entry,
+use hubbub_backup::{
+    folder::{self, Entry},
     incomplete,
     status::{BackupStatus, Kind, LastBackup},
     writing::CHUNKS_AHEAD,
 };
+use hubbub_base::disk::Disk;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::NodeId,

@@ -5,7 +5,7 @@ use std::{fmt, time::Duration};
 
 use axum::{body::Bytes, extract::State, response::Response};
 use hubbub_app::{backup_runs, state::App};
-use hubbub_operations::backup::{sealing::Passphrase, writing::FinishedBackup};
+use hubbub_backup::{sealing::Passphrase, writing::FinishedBackup};
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;

@@ -1,9 +1,12 @@
 //! Browser imports: chunked upload, preview, then import. All steps must reach the same node.
 
 use axum::{Json, body::Body, extract::State, http::StatusCode};
-use hubbub_app::state::App;
+use hubbub_app::{
+    archive_files,
+    import_upload::{ImportFile, ImportUpload, ReadImport},
+    state::App,
+};
 use hubbub_archive::import::community;
-use hubbub_operations::imports::{ImportFile, ImportUpload, ReadImport};
 use serde::Deserialize;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
@@ -120,5 +123,10 @@ async fn read_import_upload(
     if let Some(name) = &request.community {
         community::check(app.store(), name).await?;
     }
-    Ok(Json(app.uploaded_export.read(request, app.hub.clone(), app.files.for_archives(), app.importing.clone())?))
+    Ok(Json(app.uploaded_export.read(
+        request,
+        app.hub.clone(),
+        archive_files::of(&app.files),
+        app.importing.clone(),
+    )?))
 }

@@ -1,7 +1,7 @@
 //! The export of everything that a community owns: its archive, files, settings and pages.
 
 use axum::{extract::State, response::Response};
-use hubbub_app::state::App;
+use hubbub_app::{archive_files, state::App};
 use hubbub_archive::{bundle::Bundle, export::Exporter, import::community};
 use hubbub_base::scratch;
 use hubbub_pages::offline;
@@ -100,7 +100,7 @@ async fn write_export(
 ) -> Result<(), Refusal> {
     let rooms: Vec<Room> = exporter.rooms().cloned().collect();
     exporter
-        .run_into(&bundle, &*app.files.for_archives(), scratch::folder(&[&app.doctor_settings.data_dir]))
+        .run_into(&bundle, &*archive_files::of(&app.files), scratch::folder(&[&app.doctor_settings.data_dir]))
         .await?;
     // Both reveal private rooms and moderation.
     if !open_only {

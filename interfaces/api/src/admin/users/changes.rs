@@ -3,14 +3,13 @@
 use axum::{Json, extract::State};
 use hubbub_actors::peers::MetadataChange;
 use hubbub_app::state::App;
-use hubbub_archive::import::community;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},
     push::Push,
     time::Timestamp,
 };
-use hubbub_storage::metadata::User;
+use hubbub_storage::{metadata::User, placeholder_owner};
 use serde::{Deserialize, Serialize};
 use serde_json::Map;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -176,9 +175,9 @@ async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String
 async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
     let user = account(&app, &id).await?;
     let user = app.auth.promote(user.id).await?;
-    if let Some(stand_in) = community::placeholder_owner(app.store()).await? {
+    if let Some(stand_in) = placeholder_owner::find(app.store()).await? {
         hand_over_communities(&app, stand_in, user.id).await?;
-        community::forget_placeholder_owner(app.store()).await?;
+        placeholder_owner::forget(app.store()).await?;
     }
     Ok(announce(&app, &user).await)
 }

@@ -1,6 +1,6 @@
 //! Backups: whether one is missing.
 
-use hubbub_operations::backup::status::BackupStatus;
+use hubbub_backup::status::BackupStatus;
 
 use super::Finding;
 
@@ -35,7 +35,7 @@ pub(super) fn check(backups: &BackupStatus) -> Finding {
 
 #[cfg(test)]
 mod tests {
-    use hubbub_operations::backup::status::LastBackup;
+    use hubbub_backup::status::LastBackup;
     use hubbub_protocol::{ids::NodeId, time::Timestamp};
 
     use super::*;

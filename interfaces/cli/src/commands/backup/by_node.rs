@@ -3,8 +3,8 @@
 use axum::{body::Body, http::Method};
 use futures_util::StreamExt;
 use hubbub_api::admin::archive::create_backup::{BackupReport, CreateBackup, CreatedBackup};
+use hubbub_backup::sealing::Passphrase;
 use hubbub_base::failure::Failure;
-use hubbub_operations::backup::sealing::Passphrase;
 
 use crate::{admin_link::AdminLink, commands::bar::Bar};
 

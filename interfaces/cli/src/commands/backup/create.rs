@@ -14,6 +14,12 @@ use axum::{
 };
 use futures_util::StreamExt;
 use hubbub_api::admin::archive::{backup::NewBackup, create_backup::CreatedBackup};
+use hubbub_backup::{
+    routine,
+    sealing::Passphrase,
+    status::{BackupStatus, Backups, Kind},
+    writing::{self, CHUNKS_AHEAD, FinishedBackup},
+};
 use hubbub_base::{
     clock::SystemClock,
     config::NodeConfig,
@@ -21,13 +27,6 @@ use hubbub_base::{
     disk::Disk,
     failure::Failure,
     output,
-};
-use hubbub_operations::backup::{
-    routine,
-    sealing::Passphrase,
-    status::{BackupStatus, Backups, Kind},
-    writing,
-    writing::{CHUNKS_AHEAD, FinishedBackup},
 };
 use hubbub_protocol::ports::Clock;
 use indicatif::HumanBytes;

@@ -3,8 +3,8 @@
 use std::{env, path::PathBuf};
 
 use clap::Args;
+use hubbub_backup::sealing::Passphrase;
 use hubbub_base::failure::Failure;
-use hubbub_operations::backup::sealing::Passphrase;
 use tokio::task::spawn_blocking;
 
 /// The environment variable that holds the passphrase.

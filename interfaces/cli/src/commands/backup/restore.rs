@@ -6,6 +6,11 @@ use std::{
 };
 
 use clap::Args;
+use hubbub_backup::{
+    files::{self, FileReport, Purpose},
+    opening::{OpenBackup, flawed, open},
+    routine,
+};
 use hubbub_base::{
     clock::SystemClock,
     config::{NodeConfig, urls, urls::EMBEDDED},
@@ -16,14 +21,8 @@ use hubbub_base::{
 use hubbub_cluster::disk;
 use hubbub_media::files::opening;
 use hubbub_operations::{
-    backup::{
-        files,
-        files::{FileReport, Purpose},
-        opening::{OpenBackup, flawed, open},
-        restored, routine,
-    },
-    membership,
-    membership::Membership,
+    membership::{self, Membership},
+    restored,
 };
 use hubbub_protocol::ports::Clock;
 use hubbub_storage::{

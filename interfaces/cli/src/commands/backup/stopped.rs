@@ -3,6 +3,10 @@
 use std::{path::Path, str::FromStr};
 
 use bytes::Bytes;
+use hubbub_backup::{
+    status::{Backups, Kind},
+    writing::FinishedBackup,
+};
 use hubbub_base::{
     clock::SystemClock,
     config::{NodeConfig, urls::EMBEDDED},
@@ -11,15 +15,7 @@ use hubbub_base::{
     store::location,
 };
 use hubbub_media::files::opening;
-use hubbub_operations::{
-    backup,
-    backup::{
-        status::{Backups, Kind},
-        writing::FinishedBackup,
-    },
-    membership,
-    membership::Membership,
-};
+use hubbub_operations::membership::{self, Membership};
 use hubbub_protocol::{ids::NodeId, ports::Clock};
 use hubbub_storage::{
     PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, Store, StoreInfo,
@@ -79,9 +75,16 @@ impl StoppedStore {
             let is_current = is_current(&PostgresStore::inspect(&url).await?, &url.to_string())?;
             (Snapshot::of_database(&url).await?, Place { location: Location::Database(Box::new(url)), is_current })
         };
-        let content =
-            Some(backup::content::source(&opening::storage(data_dir, &config.files)?, config.backup.files, None));
-        Ok(Self { snapshot, about: BackupInfo { content, ..backup::about(config, SystemClock.now()) }, place })
+        let content = Some(hubbub_backup::content::source(
+            &opening::storage(data_dir, &config.files)?,
+            config.backup.files,
+            None,
+        ));
+        Ok(Self {
+            snapshot,
+            about: BackupInfo { content, ..hubbub_backup::about(config, SystemClock.now()) },
+            place,
+        })
     }
 
     pub(super) async fn send(self, to: mpsc::Sender<Bytes>) -> Result<Place, Failure> {

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use clap::Args;
 use hubbub_api::admin::nodes::ClusterView;
+use hubbub_backup::status::BackupStatus;
 use hubbub_base::{failure::Failure, output};
-use hubbub_operations::backup::status::BackupStatus;
 use serde::Deserialize;
 use serde_json::json;
 

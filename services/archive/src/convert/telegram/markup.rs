@@ -1,12 +1,11 @@
 //! Telegram's texts as Markdown. A text is a string, or a list of strings and entities, which do not nest.
 
-use hubbub_protocol::markdown::plain_text;
-use serde_json::Value;
-
-use crate::convert::{
-    json::Fields as _,
+use hubbub_markup::{
+    fields::Fields as _,
     text::{code_block, code_span, escaped, link, marked, push_block, quoted, signs_to_escape},
 };
+use hubbub_protocol::markdown::plain_text;
+use serde_json::Value;
 
 /// Gives the text that mentions the user with this id, if they are known.
 type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
@@ -48,6 +47,6 @@ pub(super) fn text(text: &Value, mention: &mut Mention<'_>) -> String {
         parts.iter().map(|part| if matches!(part.text("type"), "code" | "pre") { "code" } else { words_of(part) });
     let signs = signs_to_escape(&prose.collect::<String>());
     let [with, without] = [true, false].map(|has_emphasis| render(parts, &signs, has_emphasis, mention));
-    // Markdown cannot emphasise every stretch, and would show its marks instead.
+    // Markdown cannot emphasise every span, and would show the delimiters instead.
     if with == without || plain_text(&with, |_| None) == plain_text(&without, |_| None) { with } else { without }
 }

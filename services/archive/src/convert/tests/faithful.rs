@@ -1,9 +1,10 @@
-//! What was private stays private, and a message keeps its text and its parts.
+//! Conversion preserves privacy and message content.
 
+use hubbub_markup::text::literal;
 use hubbub_protocol::markdown::plain_text;
 
 use super::*;
-use crate::convert::{emoji::by_other_name, html, text::literal};
+use crate::convert::{emoji::by_other_name, html};
 
 fn file(name: &'static str, value: &Value) -> (&'static str, Vec<u8>) {
     (name, value.to_string().into_bytes())
@@ -16,7 +17,7 @@ fn channel(name: &'static str, channel: &Value, mut message: Value) -> (&'static
 }
 
 #[test]
-fn a_forum_of_unknown_category_is_private_once_a_category_is() {
+fn uncategorised_forum_is_private_if_any_category_is() {
     let export = vec![
         channel("a.json", &json!({"id": "1", "name": "mods", "category": "Staff"}), json!({})),
         channel("b.json", &json!({"id": "2", "name": "lobby", "category": "Talk"}), json!({})),
@@ -37,7 +38,7 @@ fn a_forum_of_unknown_category_is_private_once_a_category_is() {
 }
 
 #[test]
-fn discord_keeps_forwards_longer_names_and_counts_and_reports_a_cut_topic() {
+fn discord_keeps_message_details_and_reports_truncated_topic() {
     let message = json!({
         "content": "@M, ask @Mods", "mentions": [{"id": "2", "name": "m", "nickname": "M"}],
         "forwardedMessage": {"content": "plan", "embeds": [{"title": "Hall"}], "attachments": [{"url": "media/a", "fileName": "a"}]},
@@ -79,7 +80,7 @@ fn matrix_keeps_addresses_links_spoilers_and_stickers() {
 }
 
 #[test]
-fn slack_names_no_hidden_file_by_its_id_and_keeps_underscores() {
+fn slack_omits_hidden_file_ids_and_keeps_underscores() {
     let day = json!([
         {"type": "message", "ts": "1700000000.1", "files": [{"id": "F1", "mode": "hidden_by_limit"}]},
         {"type": "message", "ts": "1700000000.2", "text": "_see_ __init__.py and a__b"},
@@ -149,7 +150,7 @@ fn zulip_keeps_avatars_emoji_times_pictures_and_votes() {
 }
 
 #[test]
-fn html_loses_no_word_however_its_tags_are_nested() {
+fn misnested_html_loses_no_text() {
     let pieces = [
         "word",
         "<b>",
@@ -168,10 +169,10 @@ fn html_loses_no_word_however_its_tags_are_nested() {
         "<code>",
         "`",
     ];
-    let mut dice = StdRng::seed_from_u64(11);
+    let mut rng = StdRng::seed_from_u64(11);
     for _ in 0..500 {
         let text: String =
-            (0..dice.random_range(0..200)).map(|_| pieces[dice.random_range(0..pieces.len())]).collect();
+            (0..rng.random_range(0..200)).map(|_| pieces[rng.random_range(0..pieces.len())]).collect();
         assert_eq!(
             html::markdown(&text, &mut |_| None).matches("word").count(),
             text.matches("word").count(),
@@ -181,7 +182,7 @@ fn html_loses_no_word_however_its_tags_are_nested() {
 }
 
 #[test]
-fn only_the_signs_that_would_format_are_escaped() {
+fn literal_escapes_only_formatting_characters() {
     for text in ["`a` in snake_case #1", r"C:\dir *a* b > c"] {
         assert_eq!(plain_text(&literal(text), |_| None), text);
     }

@@ -18,7 +18,7 @@ fn markdown(text: &Value) -> String {
 }
 
 #[test]
-fn a_group_brings_topics_replies_reactions_pins_and_files() {
+fn group_converts_topics_replies_reactions_pins_and_files() {
     let group = convert(samples::telegram());
     assert_eq!(
         group.columns(&["text", "thread", "reply_to", "pinned"]),
@@ -39,7 +39,7 @@ fn a_group_brings_topics_replies_reactions_pins_and_files() {
 }
 
 #[test]
-fn of_an_account_only_public_groups_and_channels_are_open() {
+fn account_export_opens_only_public_groups_and_channels() {
     let said = [message(1, json!({"text": "hi"}))];
     let kinds = [
         "public_channel",
@@ -64,7 +64,7 @@ fn of_an_account_only_public_groups_and_channels_are_open() {
 }
 
 #[test]
-fn the_chats_of_two_accounts_with_one_person_stay_apart() {
+fn direct_chats_of_different_accounts_stay_separate() {
     let room = |author: &str| {
         export(&chat(7, "personal_chat", &[message(1, json!({"from_id": author, "text": "hi"}))]))
             .columns(&["source_id", "room"])
@@ -75,7 +75,7 @@ fn the_chats_of_two_accounts_with_one_person_stay_apart() {
 #[test]
 fn entities_become_markdown() {
     let entity = |kind: &str, text: &str| json!({"type": kind, "text": text, "href": "https://a.example", "language": "rust"});
-    for (text, wanted) in [
+    for (text, expected) in [
         (json!([entity("bold", "a "), entity("italic", "b"), " ", entity("spoiler", "c")]), "**a** *b* ||c||"),
         (json!([entity("text_link", "map"), " ", entity("code", "a`b")]), "[map](https://a.example) `` a`b ``"),
         (
@@ -84,7 +84,7 @@ fn entities_become_markdown() {
         ),
         (json!("*a*"), "\\*a\\*"),
     ] {
-        assert_eq!(markdown(&text), wanted);
+        assert_eq!(markdown(&text), expected);
     }
 }
 
@@ -92,9 +92,9 @@ fn entities_become_markdown() {
 fn emphasis_never_changes_the_words() {
     let (kinds, pieces) =
         (["plain", "bold", "italic", "strikethrough", "underline"], ["a", "é", " b ", "!", "(", "語", "*", "__"]);
-    let mut dice = StdRng::seed_from_u64(5);
+    let mut rng = StdRng::seed_from_u64(5);
     for _ in 0..500 {
-        let mut part = |_| json!({"type": kinds[dice.random_range(0..kinds.len())], "text": pieces[dice.random_range(0..pieces.len())]});
+        let mut part = |_| json!({"type": kinds[rng.random_range(0..kinds.len())], "text": pieces[rng.random_range(0..pieces.len())]});
         let parts: Vec<Value> = [json!({"text": "x"})].into_iter().chain((0..4).map(&mut part)).collect();
         let typed: String = parts.iter().filter_map(|part| part["text"].as_str()).collect();
         assert_eq!(plain_text(&markdown(&json!(parts)), |_| None), typed.trim_end(), "{parts:?}");

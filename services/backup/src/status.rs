@@ -8,7 +8,10 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_base::config::{BackupSettings, NodeConfig, values::time_of_day};
+use hubbub_base::{
+    config::{BackupSettings, NodeConfig, values::time_of_day},
+    store::record::Record,
+};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::NodeId,
@@ -20,15 +23,15 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use super::{folder::FOLDER, plan::Plan, settings::about};
+use crate::{folder::FOLDER, plan::Plan, settings::about};
 
 /// Minimum age of the last backup before an owner may request another. Each takes disk space, and a requested
 /// backup prunes no older ones.
-const ASKED_AFTER_MS: u64 = 10 * 60 * 1_000;
+const REQUEST_COOLDOWN_MS: u64 = 10 * 60 * 1_000;
 
 /// Node clocks differ by less than this. A backup dated further in the future was created while a clock was wrong,
 /// and is ignored for scheduling.
-const AHEAD_MS: i64 = 10 * 60 * 1_000;
+const CLOCK_SKEW_MS_MAX: i64 = 10 * 60 * 1_000;
 
 /// How a backup was made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,12 +44,13 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The name under which the store keeps the last one.
-    const fn name(self) -> &'static str {
-        match self {
+    /// The record of the last backup of this kind.
+    const fn record(self) -> Record<LastBackup> {
+        let key = match self {
             Self::Routine => "last-backup",
             Self::Manual => "last-manual-backup",
-        }
+        };
+        Record::new(key, "the backup files are not affected, and the next backup of its kind also replaces it")
     }
 }
 
@@ -124,6 +128,7 @@ pub struct Backups {
     last_manual: Mutex<Option<LastBackup>>,
     failure: Mutex<Option<String>>,
     running: Mutex<Option<RunningBackup>>,
+    logged_damage: Mutex<Vec<String>>,
     requested: Notify,
     /// Cancelled when the node stops creating backups.
     pub stopped: CancellationToken,
@@ -148,6 +153,7 @@ impl Backups {
             last_manual: Mutex::default(),
             failure: Mutex::default(),
             running: Mutex::default(),
+            logged_damage: Mutex::default(),
             requested: Notify::new(),
             stopped: CancellationToken::new(),
         })
@@ -159,13 +165,12 @@ impl Backups {
         BackupInfo { now, ..self.about.clone() }
     }
 
-    /// The backup settings.
     #[must_use]
     pub const fn settings(&self) -> &BackupSettings {
         &self.settings
     }
 
-    /// Where the node puts them: `backup.folder`, or else `backups` in its data directory.
+    /// `backup.folder`, or else `backups` in the data directory.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -178,7 +183,8 @@ impl Backups {
     pub fn request(&self, now: Timestamp) -> Result<(), Refusal> {
         let cut = self.last_cut(Kind::Routine, now).max(self.last_cut(Kind::Manual, now));
         let age_ms = cut.map(|cut| now.ms_since(cut));
-        if let Some(left_ms) = age_ms.and_then(|age_ms| ASKED_AFTER_MS.checked_sub(age_ms)).filter(|left| *left > 0)
+        if let Some(left_ms) =
+            age_ms.and_then(|age_ms| REQUEST_COOLDOWN_MS.checked_sub(age_ms)).filter(|left| *left > 0)
         {
             let message = "there is a backup of the last ten minutes; `hubbub backup create` makes one at any time";
             return Err(Refusal::new(ErrorCode::RateLimited, message).after_ms(left_ms));
@@ -216,7 +222,7 @@ impl Backups {
         *self.failure.lock() = failure;
     }
 
-    /// Lets the next one begin.
+    /// Marks the running backup as finished.
     pub fn end(&self) {
         *self.running.lock() = None;
     }
@@ -231,7 +237,7 @@ impl Backups {
     /// The time of the last backup, unless it is in the future.
     fn last_cut(&self, kind: Kind, now: Timestamp) -> Option<Timestamp> {
         let cut = self.last_of(kind).lock().as_ref().map(|last| last.cut);
-        cut.filter(|cut| *cut <= now.plus_ms(AHEAD_MS))
+        cut.filter(|cut| *cut <= now.plus_ms(CLOCK_SKEW_MS_MAX))
     }
 
     fn plan(&self) -> Plan {
@@ -254,15 +260,25 @@ impl Backups {
         BackupStatus { scheduled, configured, last, due, missed, failure, running }
     }
 
-    /// Reads the last backup from the store.
+    /// Reads the last backups from the store. A damaged record is logged once and leaves the known state
+    /// unchanged: failing here would stop the backups of a store that is already damaged.
     ///
     /// # Errors
     /// [`StoreError::Read`].
     pub async fn load_last(&self, store: &dyn Store) -> Result<(), StoreError> {
+        let mut damage = Vec::new();
         for kind in [Kind::Routine, Kind::Manual] {
-            let kept = store.secret(kind.name()).await?;
-            *self.last_of(kind).lock() = kept.and_then(|bytes| serde_json::from_slice(&bytes).ok());
+            match kind.record().read(store).await {
+                Ok(last) => *self.last_of(kind).lock() = last,
+                Err(StoreError::Damaged(sentence)) => damage.push(sentence),
+                Err(error) => return Err(error),
+            }
         }
+        let mut logged = self.logged_damage.lock();
+        for sentence in damage.iter().filter(|sentence| !logged.contains(sentence)) {
+            tracing::error!("{sentence}");
+        }
+        *logged = damage;
         Ok(())
     }
 
@@ -271,8 +287,7 @@ impl Backups {
     /// # Errors
     /// [`StoreError::Write`].
     pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
-        let bytes = serde_json::to_vec(&last).unwrap_or_default();
-        store.put_secret(kind.name(), &bytes).await?;
+        kind.record().write(store, &last).await?;
         *self.last_of(kind).lock() = Some(last);
         Ok(())
     }
@@ -280,26 +295,28 @@ impl Backups {
 
 #[cfg(test)]
 mod tests {
+    use hubbub_storage::MemStore;
+
     use super::*;
 
     #[test]
-    fn a_backup_made_while_the_clock_was_ahead_holds_up_no_other() {
+    fn future_dated_backup_does_not_delay_next() {
         let mut config = NodeConfig::default();
         config.backup.folder = "/backups".to_owned();
         let now = Timestamp(1_800_000_000_000);
         let backups = Backups::of(&config, Path::new("/data"), now);
         let made = |cut| LastBackup { cut, file: String::new(), bytes: 1, node: NodeId(1) };
         *backups.last.lock() = Some(made(now.plus_ms(60_000)));
-        assert!(backups.status(now).due > Some(now), "it is of this moment");
+        assert!(backups.status(now).due > Some(now), "small clock skew is tolerated");
         assert!(backups.request(now).is_err(), "there is one");
         *backups.last.lock() = Some(made(now.plus_ms(400 * 24 * 3_600 * 1_000)));
         assert_eq!(backups.status(now).due, Some(now));
         assert!(backups.status(now.plus_ms(24 * 3_600 * 1_000)).missed);
-        backups.request(now).expect("nobody knows of one of the last minutes");
+        backups.request(now).expect("a future-dated backup is ignored");
     }
 
     #[test]
-    fn a_try_that_failed_is_told_beside_the_last_success() {
+    fn status_shows_failure_with_last_success() {
         let last = LastBackup { cut: Timestamp(0), file: String::new(), bytes: 1, node: NodeId(1) };
         let well = BackupStatus { last: Some(last), due: Some(Timestamp(0)), ..BackupStatus::default() };
         assert!(well.to_string().ends_with("the next is due at 1970-01-01T00:00:00.000Z"), "{well}");
@@ -309,11 +326,25 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_began_while_its_clock_was_ahead_makes_backups_once_that_is_right() {
+    fn backup_is_due_after_fast_clock_is_corrected() {
         let mut config = NodeConfig::default();
         config.backup.folder = "/backups".to_owned();
         let now = Timestamp(1_800_000_000_000);
         let backups = Backups::of(&config, Path::new("/data"), now.plus_ms(400 * 24 * 3_600 * 1_000));
         assert_eq!(backups.status(now).due, Some(now));
+    }
+
+    /// Regression: it silently read as "there is no backup yet".
+    #[tokio::test]
+    async fn damaged_record_is_reported_and_keeps_last_backup() {
+        let store: &dyn Store = &MemStore::new();
+        let now = Timestamp(1_800_000_000_000);
+        let backups = Backups::of(&NodeConfig::default(), Path::new("/data"), now);
+        let last = LastBackup { cut: now, file: String::new(), bytes: 1, node: NodeId(1) };
+        backups.store_last(store, Kind::Routine, last.clone()).await.expect("a write");
+        store.put_secret("last-backup", b"{").await.expect("a write");
+        backups.load_last(store).await.expect("backups continue");
+        assert_eq!(backups.status(now).last, Some(last));
+        assert!(backups.logged_damage.lock().concat().contains("`last-backup` is damaged"));
     }
 }

@@ -16,7 +16,7 @@ const STDERR_BYTES_MAX: u64 = 1_000;
 struct Group(Option<Pid>);
 
 impl Group {
-    /// The command has ended by itself: what it started in the background may go on.
+    /// Disarms the guard after the command has exited, so that its background processes survive.
     const fn release(&mut self) {
         self.0 = None;
     }
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_command_is_given_the_file_and_its_failure_is_told() {
+    async fn hook_receives_file_and_reports_failure() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let (file, copy) = (folder.path().join("a b"), folder.path().join("copy"));
         std::fs::write(&file, "x").expect("a writable folder");

@@ -1,9 +1,9 @@
-//! Slack's text, blocks and attachments as Markdown. Exports and incoming webhooks share this.
+//! Slack's text, blocks and attachments as Markdown.
 
 use serde_json::Value;
 
-use crate::convert::{
-    json::Fields as _,
+use crate::{
+    fields::Fields as _,
     text::{
         bold, doubled_marks, link, literal, quoted, replace_after, stacked, unescaped, until, with_known_emoji,
         with_plain_underscores,
@@ -14,10 +14,10 @@ use crate::convert::{
 /// `!everyone` and `!here`.
 pub type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
-/// Stands for a link or a mention while the text around it is converted.
-const HOLE: char = '\0';
+/// Placeholder for a link or a mention while the surrounding text is converted.
+const PLACEHOLDER: char = '\0';
 
-/// What stands between angle brackets: a link, a mention or a command.
+/// Converts the content of angle brackets: a link, a mention or a command.
 fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
     let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
     let (target, label) = (unescaped(target), unescaped(label));
@@ -41,11 +41,11 @@ fn prose(text: &str, mention: &mut Mention<'_>) -> String {
     let text = replace_after(text, '<', false, &mut |after| {
         let inner = until(after, ">")?;
         held.push(bracketed(inner, mention)?);
-        Some((inner.len() + 1, HOLE.to_string()))
+        Some((inner.len() + 1, PLACEHOLDER.to_string()))
     });
     let text = with_plain_underscores(&unescaped(&with_known_emoji(&doubled_marks(&text))));
     let mut held = held.into_iter();
-    text.split(HOLE).map(|part| part.to_owned() + &held.next().unwrap_or_default()).collect()
+    text.split(PLACEHOLDER).map(|part| part.to_owned() + &held.next().unwrap_or_default()).collect()
 }
 
 /// Slack marks links inside code too.
@@ -56,7 +56,7 @@ fn code(text: &str) -> String {
     }))
 }
 
-/// Quotes, which need a space here, and what would become a heading.
+/// Adds the space that quotes need, and escapes lines that would become headings.
 fn lines(text: &str) -> String {
     let (mut out, mut is_quoted) = (Vec::new(), false);
     for line in text.split('\n') {
@@ -74,7 +74,7 @@ fn lines(text: &str) -> String {
 
 /// Converts Slack's `mrkdwn`.
 pub fn text(mrkdwn: &str, mention: &mut Mention<'_>) -> String {
-    let mrkdwn = mrkdwn.replace(HOLE, "");
+    let mrkdwn = mrkdwn.replace(PLACEHOLDER, "");
     let mut paragraphs = |part: &str| {
         let spans: Vec<&str> = part.split('`').collect();
         let span = |(at, span): (usize, &&str)| {
@@ -170,7 +170,7 @@ fn attachment(one: &Value, mention: &mut Mention<'_>) -> String {
     stacked([text(one.text("pretext"), mention), quoted(&stacked([body, buttons.join(" · ")]))])
 }
 
-/// The text as typed, if the blocks show that none of its signs formats anything.
+/// The text as typed, if the blocks show that it has no formatting.
 fn unformatted(blocks: &[Value], plain: &str) -> Option<String> {
     let [block] = blocks else { return None };
     let [section] = block.list("elements") else { return None };
@@ -180,7 +180,7 @@ fn unformatted(blocks: &[Value], plain: &str) -> Option<String> {
     (is_plain && only.text("text") == unescaped(plain)).then(|| literal(only.text("text")))
 }
 
-/// All that a message shows: its blocks or its text, and its attachments other than previews of links.
+/// Converts a whole message: its blocks or text, and all attachments except link previews.
 pub fn message(message: &Value, mention: &mut Mention<'_>) -> String {
     let (blocks, plain) = (message.list("blocks"), message.text("text"));
     // For what people type, `text` says the same as the blocks; for a bot's blocks it is only a summary.

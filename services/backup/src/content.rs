@@ -1,4 +1,4 @@
-//! Where a new backup gets uploaded files from, and the count of what it got.
+//! Supplies uploaded files to a new backup, and counts them.
 
 use std::{collections::HashMap, io, sync::Arc};
 
@@ -17,7 +17,7 @@ use hubbub_storage::{
 };
 use tokio::sync::OnceCell;
 
-use super::files::FileReport;
+use crate::files::FileReport;
 
 #[derive(Debug)]
 struct FromStorage {
@@ -25,7 +25,7 @@ struct FromStorage {
     includes_bytes: bool,
     /// The store of a running node, where files may be deleted while the backup is made.
     live_store: Option<Arc<dyn Store>>,
-    /// The sizes of all objects by key. One listing costs a thousandth of the requests that asking for each would.
+    /// The sizes of all objects by key. A listing needs a thousandth of the requests of individual lookups.
     sizes: OnceCell<HashMap<String, u64>>,
 }
 
@@ -80,14 +80,14 @@ impl ContentSource for FromStorage {
 
 /// Counts the files in the frames of a backup, and compares included ones with their hashes.
 #[derive(Default)]
-pub(super) struct FileCounter {
-    pub(super) report: FileReport,
+pub(crate) struct FileCounter {
+    pub(crate) report: FileReport,
     /// The file whose frames are arriving, with a hasher from its first bytes on.
     current: Option<(NamedContent, Option<Hasher>)>,
 }
 
 impl FileCounter {
-    pub(super) fn add(&mut self, frame: &Frame) -> Result<(), Flaw> {
+    pub(crate) fn add(&mut self, frame: &Frame) -> Result<(), Flaw> {
         if let (Kind::Bytes, Some((_, hasher))) = (frame.kind, &mut self.current) {
             hasher.get_or_insert_default().update(&frame.content);
             return Ok(());
