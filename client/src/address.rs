@@ -1,12 +1,12 @@
-//! Where a node is, as people write it: `http://chat.example:8080`, `chat.example:8080/`, `localhost:8080`; or as they copy
-//! it from a browser or from where its interface is described.
+//! Normalises a node's address as users type it (`http://chat.example:8080`, `chat.example:8080/`,
+//! `localhost:8080`) or copy it from a browser or the API documentation.
 
 /// The port of HTTPS, for an address without a scheme.
 const HTTPS_PORT: &str = "443";
-/// What the paths of the interface begin with.
+/// Path prefixes of the API.
 const INTERFACE: [&str; 2] = ["/v1/ws", "/v1"];
 
-/// The address of a node as a URL without a `/` at its end. What has no scheme is HTTP, at port 443 HTTPS.
+/// A node's base URL without a trailing slash. The default scheme is HTTP, or HTTPS on port 443.
 #[must_use]
 pub fn url(text: &str) -> String {
     let text = text.trim().split(['?', '#']).next().unwrap_or_default().trim_end_matches('/');

@@ -7,17 +7,17 @@ use crate::socket::SocketError;
 /// What to do next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AfterClose {
-    /// Connect again and go on with the session.
+    /// Reconnect and resume the session.
     Resume,
-    /// Get another token, connect again and go on with the session.
+    /// Get a new token, then reconnect and resume the session.
     RenewToken,
-    /// Connect again and begin another session.
+    /// Reconnect and start a new session.
     Identify,
-    /// End with this code: the node would say the same again.
+    /// Stop with this close code: a retry would be refused too.
     End(u16),
 }
 
-/// What the end of a connection means. Codes we do not know are taken for accidents.
+/// Chooses the action for a closed connection. Unknown codes count as transient.
 pub(crate) fn after_close(error: &SocketError) -> AfterClose {
     let SocketError::Closed(code) = error else { return AfterClose::Resume };
     let is = |known: CloseCode| *code == known.code();

@@ -1,4 +1,4 @@
-//! How long to wait before connecting again: full jitter, so that a crowd does not come back at once.
+//! Reconnect backoff with full jitter, so that clients do not all return at once.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ pub struct Backoff {
     pub first: Duration,
     /// Longest wait after any number of failures.
     pub longest: Duration,
-    /// A connection that held this long ends a row of failures.
+    /// A connection that lasts this long resets the backoff.
     pub steady: Duration,
 }
 
@@ -25,15 +25,15 @@ impl Default for Backoff {
 }
 
 impl Backoff {
-    /// The wait before the next try: between nothing and `first`, doubled with each of `failures` in a row up to
-    /// `longest`. `draw` is a random number from 0 to 1.
+    /// The delay before the next attempt: between zero and a cap that starts at `first` and doubles with each
+    /// consecutive failure, up to `longest`. `draw` is a random number from 0 to 1.
     #[must_use]
     pub fn wait(&self, failures: u32, draw: f64) -> Duration {
         let longest = self.first.saturating_mul(1 << failures.min(16)).min(self.longest);
         longest.mul_f64(draw.clamp(0.0, 1.0))
     }
 
-    /// Failures in a row after a connection that held for `held`.
+    /// The count of consecutive failures after a connection that lasted for `held`.
     #[must_use]
     pub fn failures(&self, before: u32, held: Duration) -> u32 {
         if held >= self.steady { 0 } else { before.saturating_add(1) }

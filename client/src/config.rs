@@ -15,7 +15,7 @@ pub struct Config {
     pub token: Arc<dyn TokenSource>,
     /// What this device is called, at most 64 characters.
     pub device: String,
-    /// What is wanted. Without messages, reactions or members, the events of those are left out.
+    /// The classes of pushes to receive. Events of other classes are omitted.
     pub intents: Intents,
     /// The subprotocol.
     pub format: Format,
@@ -30,7 +30,7 @@ pub struct Config {
 }
 
 impl fmt::Debug for Config {
-    /// Tells all but the source of tokens, which may be a token itself.
+    /// Omits the token source, which may be a token itself.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { url, token: _, device, intents, format, answer_within, send_within, backoff, backfill: _ } =
             self;

@@ -48,7 +48,7 @@ pub(crate) use self::healing::Fetched;
 /// Maximum requests in flight: the session's limit, minus two for heartbeats and token renewals.
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
 
-/// Pause before what was refused for now is asked for again, where the node names none.
+/// Retry delay after a transient refusal that specifies none.
 const AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// An action for the owner of the socket to carry out.
@@ -56,7 +56,7 @@ const AGAIN_AFTER: Duration = Duration::from_millis(500);
 pub(crate) enum Effect {
     /// Send `op` with this request id.
     Send(u32, Op),
-    /// Tell the application.
+    /// Notify the application.
     Notify(Update),
     /// Answer the caller of the request with this id.
     Answer(u32, Result<Value, RequestError>),

@@ -1,11 +1,11 @@
-//! Why a request came to nothing, and what a caller may conclude from that.
+//! Why a request failed, and what a caller may conclude from that.
 
 use hubbub_protocol::error::{CloseCode, Refusal};
 
-/// Why a request came to nothing.
+/// Why a request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
-    /// The node said no. Nothing was changed.
+    /// The node refused it. Nothing was changed.
     #[error("{0}")]
     Refused(Refusal),
     /// The connection was lost before the answer came: the request may have been carried out.
@@ -17,15 +17,15 @@ pub enum RequestError {
     /// The client has ended: the node refused it for good with this close code, or, with 1006, its task is gone.
     #[error("{}", last_word(*.0))]
     Ended(u16),
-    /// No access token could be had.
+    /// No access token is available.
     #[error("no access token could be had: {0}")]
     NoToken(String),
-    /// An answer of another shape than documented.
+    /// The response does not have the documented shape.
     #[error("the node's answer cannot be read")]
     Unreadable,
 }
 
-/// What a close code after which no client comes back means.
+/// Describes a fatal close code.
 fn last_word(code: u16) -> String {
     let known = [
         (CloseCode::TokenRefused, "the access token is not valid, or its session has been ended"),

@@ -48,11 +48,8 @@ pub struct Client {
 /// A message to send, with a key that stays the same across retries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Draft {
-    /// The room.
     pub room: RoomId,
-    /// Its key.
     pub key: MessageKey,
-    /// Its text.
     pub text: String,
     /// The message it replies to.
     pub reply_to: Option<Seq>,

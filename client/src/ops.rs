@@ -1,7 +1,6 @@
-//! The requests of the contract, each as a method with its answer's type. They are asked once; only
-//! [`Client::send`] and [`Client::subscribe`] are tried again.
+//! Typed methods for the protocol's requests. Only [`Client::send`] and [`Client::subscribe`] are retried.
 //!
-//! Every method fails with [`RequestError`]; what a refusal's code means for each stands in the contract.
+//! Every method fails with [`RequestError`]. The protocol documentation lists the refusal codes of each request.
 
 use hubbub_protocol::{
     emoji::Emoji,
@@ -20,7 +19,7 @@ struct Watching {
 }
 
 impl Client {
-    /// Stops following a room. Nothing of it is told once this was asked, whatever is on its way.
+    /// Stops following a room. Events that are still in flight are dropped.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -108,7 +107,8 @@ impl Client {
         self.request(Op::Typing { room }).await.map(drop)
     }
 
-    /// Says whether nobody looks at the client, which then gets no typing and no presence. It holds across connections.
+    /// Sets whether the client is in the background, where it gets no typing or presence. It persists across
+    /// connections.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -132,8 +132,8 @@ impl Client {
         self.request(Op::Presence { status, text: text.map(str::to_owned), emoji: None }).await.map(drop)
     }
 
-    /// The presence of up to 200 people, and every change of it from then on. It replaces the watch before, and ends
-    /// with the connection: ask again after [`crate::Update::Connected`].
+    /// The presence of up to 200 people, and every change of it from then on. It replaces the previous watch, and
+    /// ends with the connection: ask again after [`crate::Update::Connected`].
     ///
     /// # Errors
     /// [`RequestError`].

@@ -32,13 +32,11 @@ pub enum RestError {
     Transport {
         /// The URL that was tried.
         url: String,
-        /// The cause.
         source: reqwest::Error,
     },
     /// The response does not have the documented shape.
     #[error("the node answered {status} in a form we cannot read: {body}")]
     Unreadable {
-        /// The status.
         status: u16,
         /// The beginning of the body.
         body: String,

@@ -1,19 +1,19 @@
-//! Whether a send that came to nothing is tried again, and when: a table, and nothing else.
+//! The retry policy for sends.
 //!
-//! A send keeps its key, so trying again is safe whatever became of the try before. What decides is whether it can
-//! do any good before the caller's deadline.
+//! A send keeps its idempotency key, so a retry is always safe. It is made only if it can succeed before the
+//! caller's deadline.
 
 use std::time::Duration;
 
 use crate::error::RequestError;
 
-/// Pause before a send is tried again, where the node names none; doubled with each try up to [`PAUSE_MAX`].
+/// Retry delay if the node specifies none; doubled with each attempt up to [`PAUSE_MAX`].
 const PAUSE: Duration = Duration::from_millis(100);
-/// Longest such pause: a send should go out soon after the node is well again.
+/// Maximum retry delay: a send should go out soon after the node recovers.
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 
-/// How long to wait before try `tries + 1`; `None` when `error` is final, or `left` does not reach that far.
-/// A pause of ours is jittered by `draw`, from 0 to 1; one that the node names is kept to.
+/// The delay before attempt `tries + 1`; `None` if `error` is permanent or the delay exceeds `left`. Our own delay
+/// is jittered by `draw`, from 0 to 1; the node's is used as given.
 pub(crate) fn pause(error: &RequestError, tries: u32, left: Duration, draw: f64) -> Option<Duration> {
     let ours = || PAUSE.saturating_mul(1 << tries.min(8)).min(PAUSE_MAX).mul_f64(0.5 + draw.clamp(0.0, 1.0) / 2.0);
     let pause = match error {

@@ -25,7 +25,7 @@ pub(crate) struct Command {
 pub(crate) struct Shared {
     /// The answer to the last `identify`.
     pub(crate) identified: Option<Arc<Value>>,
-    /// What `sync` has told, once it has been answered.
+    /// The lists from `sync`, once its response has arrived.
     pub(crate) lists: Option<Arc<Lists>>,
     /// The close code of the node's permanent refusal.
     pub(crate) ended: Option<u16>,

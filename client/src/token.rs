@@ -1,4 +1,4 @@
-//! Where access tokens come from: one that never changes, or an account that is signed in and stays so.
+//! Sources of access tokens: a fixed token, or a signed-in account that refreshes its own.
 
 use std::{
     fmt::{self, Debug},
@@ -21,18 +21,18 @@ const LEFT_MIN: Duration = Duration::from_secs(60);
 /// Where access tokens come from.
 #[async_trait]
 pub trait TokenSource: Send + Sync + Debug {
-    /// A token that is good now.
+    /// A currently valid token.
     ///
     /// # Errors
     /// [`RequestError::NoToken`] to be asked again later; [`RequestError::Ended`] with a close code ends the client.
     async fn token(&self) -> Result<String, RequestError>;
 
-    /// Learns that the node took `token` for expired, whatever its own clock says.
+    /// Reports that the node rejected `token` as expired, regardless of the local clock.
     async fn expired(&self, token: &str) {
         let _ = token;
     }
 
-    /// Whether another token may follow one that has expired. Where none does, that ends the client with 4005.
+    /// Whether an expired token can be replaced. If not, expiry ends the client with 4005.
     fn renews(&self) -> bool {
         true
     }
@@ -62,7 +62,7 @@ struct State {
 }
 
 impl fmt::Debug for State {
-    /// Tells whose account it is, and no token.
+    /// Shows the account, but not its tokens.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("State").field("user", &self.signed_in.user.id).finish_non_exhaustive()
     }
@@ -76,7 +76,7 @@ impl State {
 }
 
 impl Account {
-    /// Goes on with what `register`, `login` or `refresh` gave at the node of `rest`.
+    /// Continues the session that `register`, `login` or `refresh` returned from the node of `rest`.
     #[must_use]
     pub fn new(rest: Rest, signed_in: SignedIn) -> Self {
         Self { rest, state: Mutex::new(State::new(signed_in)) }

@@ -21,18 +21,10 @@ use rustls::{
 pub enum TrustError {
     /// It cannot be read, or is not PEM.
     #[error("{} cannot be read as certificates in PEM", .path.display())]
-    Read {
-        /// The file.
-        path: PathBuf,
-        /// The cause.
-        source: pem::Error,
-    },
+    Read { path: PathBuf, source: pem::Error },
     /// None of its certificates can be a root.
     #[error("there is no certificate in {} that can be trusted", .path.display())]
-    Empty {
-        /// The file.
-        path: PathBuf,
-    },
+    Empty { path: PathBuf },
 }
 
 static ROOTS: OnceLock<Arc<RootCertStore>> = OnceLock::new();

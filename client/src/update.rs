@@ -1,4 +1,4 @@
-//! What an application is told, in the order it has to be shown.
+//! Updates for the application, in display order.
 
 use bytes::Bytes;
 use hubbub_protocol::{
@@ -9,56 +9,48 @@ use hubbub_protocol::{
 };
 use tokio::sync::mpsc;
 
-/// What comes.
+/// An update for the application.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Update {
-    /// An event of a room that is followed: once, in order, without holes; with the bytes it was sent or stored in.
+    /// An event of a followed room, with its raw bytes. Events arrive once, in order and without gaps.
     Event(Box<Event>, Bytes),
-    /// The same, of a kind that a later version added: it takes its place in the order.
+    /// An event of a kind that a later version added. It is delivered in order like any other.
     LaterEvent {
-        /// The room.
         room: RoomId,
-        /// Its place.
+        /// Its position in the room.
         seq: Seq,
         /// Its push, as JSON.
         json: Bytes,
     },
     /// These events are gone from the room's log (its retention has passed); what follows comes as usual.
     Lost {
-        /// The room.
         room: RoomId,
-        /// The first.
+        /// The first lost event.
         from: Seq,
-        /// The last.
+        /// The last lost event.
         to: Seq,
     },
     /// A restore from a backup has taken away events that were seen. Forget what is beyond `head`; the next event is the
     /// one after it, also where the log has grown again since.
     Rewound {
-        /// The room.
         room: RoomId,
-        /// The newest seq that still stands.
+        /// The newest seq that survived.
         head: Seq,
     },
-    /// The room is followed no longer: the node refused to go on with it.
-    Unfollowed {
-        /// The room.
-        room: RoomId,
-        /// Why.
-        refusal: Refusal,
-    },
-    /// Typing, presence, unread and the others that have no place in a log.
+    /// The room is no longer followed, because the node refused access.
+    Unfollowed { room: RoomId, refusal: Refusal },
+    /// Typing, presence, unread and other pushes that are not logged.
     Push(Push),
     /// Connected, for the first time or again.
     Connected,
-    /// The connection was lost; the client comes back by itself.
+    /// The connection was lost; the client reconnects automatically.
     Disconnected,
     /// The client has ended, with this close code. Nothing more comes.
     Ended(u16),
 }
 
-/// What comes, in order. An application that does not read it holds the connection up once 1,024 updates wait, and the
-/// node then closes it as too slow; nothing is lost by that. One that wants no updates drops this.
+/// The ordered stream of updates. Once 1,024 are unread, the connection stalls and the node closes it as too slow,
+/// but nothing is lost. Drop this to ignore updates.
 #[derive(Debug)]
 pub struct Updates(pub(crate) mpsc::Receiver<Update>);
 

@@ -2,8 +2,8 @@
 //!
 //! # Invariants
 //!
-//! * Nothing that makes more of it is read while anything waits here, so it never holds more than what one frame or
-//!   one page can release: the 256 events behind a hole, a page of 100, and what 32 answers bring.
+//! * No input is read while the queue is non-empty, so it holds at most what one frame or page can release: the 256
+//!   events behind a gap, a page of 100, and the results of 32 responses.
 
 use std::collections::VecDeque;
 
@@ -30,18 +30,17 @@ impl UpdateQueue {
             match self.sender.try_send(update) {
                 Ok(()) => {}
                 Err(mpsc::error::TrySendError::Full(update)) => return self.waiting.push_front(update),
-                // An application that only asks has dropped its updates.
+                // The application has dropped its `Updates`.
                 Err(mpsc::error::TrySendError::Closed(_)) => self.waiting.clear(),
             }
         }
     }
 
-    /// Whether nothing waits.
     pub(crate) fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
 
-    /// Delivers the first that waits, once the application takes it. Dropping the future loses nothing.
+    /// Delivers the oldest update once the channel has room. Cancel-safe.
     pub(crate) async fn deliver_next(&mut self) {
         match self.sender.reserve().await {
             Ok(room) => {
@@ -53,7 +52,7 @@ impl UpdateQueue {
         }
     }
 
-    /// Delivers all that wait.
+    /// Delivers all queued updates.
     pub(crate) async fn deliver_all(&mut self) {
         while !self.is_empty() {
             self.deliver_next().await;

@@ -1,4 +1,4 @@
-//! Uploads a file: in parts if it is large, and going on after a lost connection.
+//! Uploads a file: in parts if it is large, and resuming after a lost connection.
 
 use std::{
     io::{self, SeekFrom},
@@ -25,7 +25,7 @@ const PART_WITHIN: Duration = Duration::from_secs(600);
 /// The node holds `complete` for up to 20 s.
 const COMPLETE_WITHIN: Duration = Duration::from_secs(40);
 
-/// How often `complete` is asked while the file is being checked.
+/// Maximum calls to `complete` while the file is being checked.
 const COMPLETES_MAX: usize = 60;
 
 /// Why an upload failed.
@@ -37,7 +37,7 @@ pub enum UploadError {
     /// The node refused the file or could not be reached.
     #[error(transparent)]
     Node(#[from] RestError),
-    /// The bytes were not taken, although the node sees no fault.
+    /// The storage rejected the bytes, although the node reports no fault.
     #[error(
         "the upload failed ({0}): try again, or ask the operator whether the file storage has room and can be reached"
     )]
@@ -116,7 +116,7 @@ impl Rest {
                     return Err(UploadError::Transfer(why));
                 }
                 tokio::time::sleep(Duration::from_secs(failures)).await;
-                // This gives new signatures, or the reason why the storage takes nothing.
+                // This gives new signatures, or the reason why the storage rejects uploads.
                 match self.get(&format!("/v1/files/{}/upload", slot.id)).await {
                     Ok(fresh) => slot = fresh,
                     Err(error @ RestError::Refused(_)) => return Err(error.into()),

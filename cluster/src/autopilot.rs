@@ -6,8 +6,8 @@
 //!
 //! # Invariants
 //!
-//! * Voters are odd in number, at most seven, and never fewer than a majority of those that are healthy can replace:
-//!   a set is changed in one step of joint consensus, after its new members have caught up.
+//! * Voters are odd in number and at most seven. The set changes in one step of joint consensus, after its new
+//!   members have caught up.
 //! * Voters are healthy when there are enough healthy nodes, spread over zones, and have different election slots as
 //!   long as they can.
 //! * A voter that is healthy keeps its vote unless the spread is better without it; the same goes for standbys.
@@ -26,26 +26,24 @@ use crate::raft::Peer;
 pub const STABLE_FOR: Duration = Duration::from_secs(10);
 /// How far behind the leader a healthy node may be, in entries.
 pub const LAG_MAX: u64 = 250;
-/// Rest after a change of the voters: rapid changes have stopped openraft 0.9 (its issue 1544).
+/// Cooldown after a change of the voters: rapid changes have stopped openraft 0.9 (its issue 1544).
 pub const REST: Duration = Duration::from_secs(10);
-/// Most voters, whatever the operator says.
+/// Maximum number of voters, regardless of the configuration.
 pub const VOTERS_MAX: usize = 7;
 
-/// Most standbys. The leader sends the log to each of them, whatever the size of the cluster.
+/// Maximum standbys. The leader sends the log to each of them, whatever the size of the cluster.
 pub const STANDBYS_MAX: usize = 2;
 
 /// A member that may vote, as the leader sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Candidate {
-    /// Its number.
     pub node: NodeId,
     /// How Raft reaches it.
     pub peer: Peer,
-    /// Its failure zone.
     pub zone: String,
     /// See [`Member::election_slot`](crate::control::Member::election_slot).
     pub election_slot: u8,
-    /// Whether it has been up and well without a break for [`STABLE_FOR`], or what a test takes for it.
+    /// Whether it has been continuously healthy for [`STABLE_FOR`] (less in tests).
     pub stable: bool,
     /// How many entries it is behind; `None` for a node that does not follow yet.
     pub lag: Option<u64>,
@@ -57,26 +55,19 @@ impl Candidate {
     }
 }
 
-/// One change of who takes part in Raft.
+/// A Raft membership change.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Change {
-    /// Lets a node follow.
+    /// Adds a node as a learner.
     AddLearner {
-        /// The node.
         node: NodeId,
         /// How Raft reaches it.
         peer: Peer,
     },
-    /// Ends it. The node must not vote.
-    RemoveLearner {
-        /// The node.
-        node: NodeId,
-    },
-    /// Replaces the voters, in one step of joint consensus; all must follow already.
-    SetVoters {
-        /// All of them.
-        voters: BTreeSet<NodeId>,
-    },
+    /// Removes a learner. The node must not be a voter.
+    RemoveLearner { node: NodeId },
+    /// Replaces the voters, in one step of joint consensus; all must be learners or voters already.
+    SetVoters { voters: BTreeSet<NodeId> },
 }
 
 /// How many of `healthy` members that may vote are given a vote, with the default limit of five.
@@ -100,14 +91,14 @@ pub fn wanted_count(candidates: &[Candidate], max: usize) -> usize {
     }
 }
 
-/// The voters there should be. Empty when nobody is stable: then nothing is changed.
+/// The target set of voters. Empty if no candidate is stable, in which case nothing changes.
 #[must_use]
 pub fn wanted(candidates: &[Candidate], voters: &BTreeSet<NodeId>, max: usize) -> BTreeSet<NodeId> {
     let mut left: Vec<&Candidate> = candidates.iter().filter(|candidate| candidate.stable).collect();
     let away = candidates.iter().filter(|candidate| voters.contains(&candidate.node) && !candidate.stable).count();
     let count = wanted_count(candidates, max);
-    // A group never shrinks because members are away: with 3 voters and one dead, the two others still are a majority.
-    // Voters that are no members any more are not away, they are gone.
+    // A group never shrinks because members are unavailable: with one of 3 voters dead, the other two are still a
+    // majority. Voters that were removed from the cluster do not count as unavailable.
     if count < voters.len() && away > 0 {
         return BTreeSet::new();
     }

@@ -1,4 +1,4 @@
-//! Which voters there should be, for given and for random members.
+//! Tests of voter selection, with fixed and random members.
 
 use proptest::prelude::*;
 
@@ -79,7 +79,7 @@ fn two_others_stand_by_once_the_voters_are_chosen_and_take_a_lost_ones_place() {
     }
     assert_eq!(next_change(&members, &voters, &learners, 3, true), None, "node 6 only hears of the map");
     assert_eq!(next_change(&members, &voters, &nodes(&[4]), 3, false), None, "one change, then a rest");
-    // Node 6 may have as good a place; who stands by goes on.
+    // Node 6 may be an equally good choice, but the current standbys are kept.
     assert_eq!(next_change(&members, &voters, &nodes(&[5, 6]), 3, true), None);
 
     members[4].stable = false;

@@ -6,9 +6,9 @@
 //!
 //! # Invariants
 //!
-//! * Nothing moves until a node has [`OVER_PERCENT`] of its part of the work, and enough of it to matter ([`COST_MIN`]).
-//! * Each exchange brings the busier of its two nodes down by at least [`GAIN_PERCENT`] of the mean, and the other not
-//!   above that. So a constant load comes to rest, and one room that no node could carry more easily stays.
+//! * Nothing moves until a node has [`OVER_PERCENT`] of its fair share of the load, and at least [`COST_MIN`].
+//! * Each exchange brings the busier of its two nodes down by at least [`GAIN_PERCENT`] of the mean, and the other
+//!   not above that. So a constant load converges, and a single hot room is not moved around.
 //! * At most [`EXCHANGES_MAX`] exchanges at a time.
 //! * Each node has as many shards after as before.
 
@@ -21,23 +21,23 @@ use crate::plan::EligibleNode;
 /// What a shard costs its owner: microseconds of work in a second.
 pub type Cost = u32;
 
-/// Of its part of the work, by capacity, what a node may have before shards are exchanged.
+/// Load that triggers rebalancing, in percent of a node's fair share by capacity.
 pub const OVER_PERCENT: u64 = 125;
-/// To what exchanges bring it down, if shards are small enough: the gap between the two keeps them from coming back.
+/// Target load of rebalancing. The gap to [`OVER_PERCENT`] prevents oscillation.
 pub const AIM_PERCENT: u64 = 110;
-/// Least improvement for which two shards move, of the mean.
+/// Minimum improvement that justifies an exchange, in percent of the mean load.
 pub const GAIN_PERCENT: u64 = 2;
-/// Work for which nothing moves: a tenth of a core.
+/// Minimum load for rebalancing: a tenth of a core.
 pub const COST_MIN: u64 = 100_000;
 /// Exchanges at a time: eight shards pause for some tens of milliseconds each.
 pub const EXCHANGES_MAX: usize = 4;
 /// Shards that a node reports: the most expensive ones.
 pub const SHARDS_REPORTED_MAX: usize = 64;
 
-/// Two shards that change places: each with the node it goes to.
+/// Two shards to swap, each with its destination node.
 pub type Exchange = [(ShardId, NodeId); 2];
 
-/// A node, its work and its part of what all can do.
+/// A node's load and capacity.
 #[derive(Debug, Clone, Copy)]
 struct NodeLoad {
     node: NodeId,
@@ -46,7 +46,7 @@ struct NodeLoad {
 }
 
 impl NodeLoad {
-    /// Its work for each share of capacity, in thousandths, so that small numbers can be told apart.
+    /// Load per unit of capacity, in thousandths for precision.
     const fn relative_work(self) -> u64 {
         self.work.saturating_mul(1_000) / self.capacity
     }
@@ -67,7 +67,7 @@ fn loads(nodes: &[EligibleNode], placed: &[NodeId], costs: &BTreeMap<ShardId, Co
     nodes.iter().map(of).collect()
 }
 
-/// The mean strain, and the most and the least strained of `loads`; of equals those with the lowest number.
+/// The mean relative load, and the most and least loaded nodes. Ties go to the lowest node id.
 fn extremes(loads: &[NodeLoad]) -> Option<(u64, NodeLoad, NodeLoad)> {
     let (work, capacity) =
         loads.iter().fold((0, 0), |sum: (u64, u64), one| (sum.0 + one.work, sum.1 + one.capacity));
@@ -81,7 +81,7 @@ const fn is_over(relative_work: u64, mean: u64, percent: u64) -> bool {
     relative_work.saturating_mul(100) > mean.saturating_mul(percent)
 }
 
-/// Whether some node has so much more than its part that shards should be exchanged, if that lasts.
+/// Whether some node is overloaded enough to justify rebalancing, if the imbalance persists.
 #[must_use]
 pub fn is_uneven(nodes: &[EligibleNode], placed: &[NodeId], costs: &BTreeMap<ShardId, Cost>) -> bool {
     extremes(&loads(nodes, placed, costs)).is_some_and(|(mean, busiest, _)| {
@@ -89,8 +89,8 @@ pub fn is_uneven(nodes: &[EligibleNode], placed: &[NodeId], costs: &BTreeMap<Sha
     })
 }
 
-/// The exchanges that even out what nodes have to do. `placed[i]` is the owner of shard `i`; a shard without a cost
-/// costs nothing; those that `may_move` denies stay.
+/// The exchanges that even out the load. `placed[i]` is the owner of shard `i`. A missing cost counts as zero, and
+/// only shards that `may_move` allows are moved.
 #[must_use]
 pub fn exchanges(
     nodes: &[EligibleNode],
@@ -119,7 +119,7 @@ pub fn exchanges(
     chosen
 }
 
-/// The shard of the busiest and the one of the idlest whose exchange brings the two closest together.
+/// The pair of shards whose exchange brings the busiest and the idlest node closest together.
 fn best(
     placed: &[NodeId],
     costs: &BTreeMap<ShardId, Cost>,
@@ -133,7 +133,7 @@ fn best(
         all.map(|(shard, _)| shard).filter(|shard| may(*shard))
     };
     let heavy: Vec<ShardId> = of(busiest.node).filter(|shard| cost(*shard) > 0).collect();
-    // Those that cost nothing are alike.
+    // Idle shards are interchangeable, so one is enough.
     let free = of(idlest.node).find(|shard| cost(*shard) == 0);
     let light: Vec<ShardId> = of(idlest.node).filter(|shard| cost(*shard) > 0).chain(free).collect();
     let after = |heavy: ShardId, light: ShardId| {

@@ -1,4 +1,4 @@
-//! What is promised of exchanges, held against random clusters and loads.
+//! Property tests of load balancing.
 
 use proptest::prelude::*;
 
@@ -7,7 +7,7 @@ use crate::plan;
 
 type Cluster = (Vec<EligibleNode>, Vec<NodeId>, BTreeMap<ShardId, Cost>);
 
-/// Nodes of some capacities, shards as the other planner places them, and what a few of them cost.
+/// Nodes with random capacities, shards placed by the count planner, and costs for a few shards.
 fn any_cluster() -> impl Strategy<Value = Cluster> {
     let nodes = prop::collection::vec(1_u32..4, 2..8).prop_map(|capacities| {
         let nodes = (1..).zip(capacities);
@@ -35,7 +35,7 @@ fn counts(placed: &[NodeId]) -> BTreeMap<NodeId, usize> {
     })
 }
 
-/// Exchanges until nothing moves; the rounds that took, and how it ended.
+/// Rebalances until nothing moves. Returns the number of rounds and the final placement.
 fn settle((nodes, placed, costs): &Cluster) -> (usize, Vec<NodeId>) {
     let mut placed = placed.clone();
     for round in 0..200 {
@@ -82,7 +82,7 @@ proptest! {
         prop_assert!(busiest(&moved) <= busiest(&placed));
     }
 
-    /// Forty shards, each a small part of what a node has to do: fine enough to be shared out.
+    /// Forty shards, each cheap enough to allow an even distribution.
     #[test]
     fn a_load_of_small_parts_ends_even(parts in prop::collection::vec(20_000_u32..40_000, 40), count in 2_u64..4) {
         let nodes: Vec<EligibleNode> = (1..=count).map(|node| EligibleNode { node: NodeId(node), capacity: 1 }).collect();

@@ -1,7 +1,7 @@
-//! Files that must survive a power cut: replaced whole, and with their name on disk when a call returns.
+//! Crash-safe file operations: files are replaced atomically, and their directory is synced before a call returns.
 //!
-//! Whoever reads one finds the old content or the new, whenever the machine stopped. They are their user's alone.
-//! Each change of a file or of its directory is announced to [`step`] first, so that a test can end the process there.
+//! After a power cut a reader finds either the old or the new content. Files are private to their owner. [`step`]
+//! is called before each change to a file or directory, so that tests can simulate a kill at that point.
 
 #[cfg(test)]
 pub(crate) mod kills;
@@ -14,7 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The next change of `path`, or of its directory, begins.
+/// Marks the start of a change to a file or its directory. Does nothing outside tests.
 #[cfg(not(test))]
 #[expect(clippy::unnecessary_wraps, reason = "in tests it fails")]
 pub(crate) const fn step(_path: &Path) -> io::Result<()> {
@@ -24,7 +24,7 @@ pub(crate) const fn step(_path: &Path) -> io::Result<()> {
 #[cfg(test)]
 pub(crate) use kills::step;
 
-/// Where the next `path` is written until it is whole. The whole name is in it: no two files share one.
+/// The temporary file for replacing `path`. It keeps the extension, so that no two files share one.
 #[must_use]
 pub fn unfinished(path: &Path) -> PathBuf {
     let mut name = path.file_name().map(OsStr::to_owned).unwrap_or_default();
@@ -32,13 +32,13 @@ pub fn unfinished(path: &Path) -> PathBuf {
     path.with_file_name(name)
 }
 
-/// Replaces `path` by a file with `bytes`, and gives it, to be written on at its end.
+/// Atomically replaces `path` with `bytes`, and returns the file positioned at its end.
 ///
 /// # Errors
-/// The system's; `path` is what it was, or whole.
+/// Any I/O error; `path` is then either unchanged or complete.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<File> {
     let unfinished = unfinished(path);
-    // What a write that was cut off has left is not trusted for its mode.
+    // A leftover from an interrupted write may have the wrong permissions.
     step(path)?;
     match fs::remove_file(&unfinished) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
@@ -54,10 +54,10 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<File> {
     Ok(file)
 }
 
-/// Puts a file that is on disk in the place of another.
+/// Renames an already synced file, and syncs the directory.
 ///
 /// # Errors
-/// The system's.
+/// Any I/O error.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     step(to)?;
     fs::rename(from, to)?;
@@ -67,7 +67,7 @@ pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
 /// Deletes `path`, which may be gone already.
 ///
 /// # Errors
-/// The system's.
+/// Any I/O error.
 pub fn remove(path: &Path) -> io::Result<()> {
     step(path)?;
     match fs::remove_file(path) {
@@ -77,17 +77,17 @@ pub fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Makes a folder and those above it, as far as they are not there.
+/// Creates a folder and any missing parents.
 ///
 /// # Errors
-/// The system's.
+/// Any I/O error.
 pub fn make_folder(path: &Path) -> io::Result<()> {
     let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
     let missing: Vec<&Path> = path.ancestors().take_while(is_missing).collect();
     DirBuilder::new().recursive(true).mode(0o700).create(path)?;
     for made in missing {
         match sync_folder_of(made) {
-            // One that we may write to and not read.
+            // The parent is writable but not readable.
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {}
             synced => synced?,
         }
@@ -95,15 +95,15 @@ pub fn make_folder(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Brings a name in the folder of `path` to disk: one that is new, was changed, or has gone.
+/// Syncs the parent directory of `path`, which makes a creation, rename or deletion durable.
 ///
 /// # Errors
-/// The system's.
+/// Any I/O error.
 pub fn sync_folder_of(path: &Path) -> io::Result<()> {
     step(path)?;
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     match File::open(folder)?.sync_all() {
-        // Some file systems know no such thing; they keep names as well as they can.
+        // Some file systems cannot sync a directory.
         Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
         synced => synced,
     }
@@ -124,7 +124,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.json");
         fs::write(&path, "old and long").expect("written");
-        // Left by a write that was cut off, and open to all.
+        // A world-writable leftover from an interrupted write.
         fs::write(unfinished(&path), "half").expect("written");
         fs::set_permissions(unfinished(&path), PermissionsExt::from_mode(0o666)).expect("ours");
         let mut file = replace(&path, b"new").expect("replaced");

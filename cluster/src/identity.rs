@@ -1,4 +1,4 @@
-//! Who a node is: a certificate of the cluster's own authority, that names the node and the cluster.
+//! Node identity: a certificate from the cluster's own authority that names the node and the cluster.
 //!
 //! [`Authority`] signs; [`Credentials`] are a node's certificate and key; [`Trust`] verifies those of others. A node's
 //! name is `n<id>.<cluster>.hubbub`, and its certificate carries that name alone.
@@ -8,7 +8,7 @@
 //! * Both ends of a connection show a certificate of a trusted root; TLS 1.3 only, no resumption and no early data:
 //!   a resumed session would skip the check of the certificate, and with it the revocation.
 //! * A dialled node must carry the name that was dialled.
-//! * A revoked node is refused at its next handshake; its open connections are the transport's to close.
+//! * A revoked node is refused at its next handshake; the transport closes its open connections.
 
 mod ca;
 mod key;

@@ -18,19 +18,18 @@ use hubbub_protocol::{ids::NodeId, shard::ShardId};
 
 use crate::control::{Control, MemberState, ShardMove, ShardState};
 
-/// A node that takes shards, and how many shares of the work.
+/// A node that accepts shards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EligibleNode {
-    /// The node.
     pub node: NodeId,
-    /// Its shares, from 1.
+    /// Relative weight, at least 1.
     pub capacity: u32,
 }
 
 /// Moves by urgency.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Plan {
-    /// Shards that nobody orders: assign them at once, without asking the old owner.
+    /// Shards without a live owner: assign them at once, without asking the old owner.
     pub orphans: Vec<ShardMove>,
     /// Shards to be handed over by owners that are leaving.
     pub drains: Vec<ShardMove>,
@@ -38,7 +37,7 @@ pub struct Plan {
     pub balance: Vec<ShardMove>,
 }
 
-/// How many shards each of `nodes` should have of `shards`, rounded so that those who have most now lose least.
+/// Each node's target number of shards, rounded in favour of the nodes that have most now.
 fn shares(nodes: &[EligibleNode], shards: usize, owned: &BTreeMap<NodeId, usize>) -> BTreeMap<NodeId, usize> {
     let capacity: u64 = nodes.iter().map(|eligible| u64::from(eligible.capacity)).sum();
     let total = u64::try_from(shards).unwrap_or(u64::MAX);
@@ -47,7 +46,7 @@ fn shares(nodes: &[EligibleNode], shards: usize, owned: &BTreeMap<NodeId, usize>
     let mut shares: BTreeMap<NodeId, usize> =
         nodes.iter().map(|eligible| (eligible.node, floor(eligible))).collect();
     let mut spare = shards - shares.values().sum::<usize>().min(shards);
-    // One more for those with a fraction, in the order of what they hold beyond their floor, then of the fraction.
+    // Round up fractional shares, ordered by the node's current surplus and then by the fraction.
     let mut rounded: Vec<&EligibleNode> =
         nodes.iter().filter(|eligible| exact(eligible) % capacity.max(1) > 0).collect();
     rounded.sort_by_key(|eligible| {
@@ -72,8 +71,8 @@ const fn preference(shard: ShardId, node: NodeId) -> u64 {
     hash ^ (hash >> 31)
 }
 
-/// Moves that give each of `nodes` its share. `placed[i]` is shard `i` with its owner; all shards count, and a shard
-/// whose owner is none of the takers is moved. Empty when there are no takers.
+/// Moves that give each of `nodes` its share. `placed[i]` is the owner of shard `i`; a shard whose owner is not in
+/// `nodes` always moves. Empty if `nodes` is empty.
 #[must_use]
 pub fn moves(nodes: &[EligibleNode], placed: &[NodeId]) -> Vec<(ShardId, NodeId)> {
     if nodes.is_empty() {
@@ -89,7 +88,7 @@ pub fn moves(nodes: &[EligibleNode], placed: &[NodeId]) -> Vec<(ShardId, NodeId)
     let shares = shares(nodes, placed.len(), &counts);
     let share = |node: &NodeId| shares.get(node).copied().unwrap_or(0);
     for (node, shards) in &mut owned {
-        // A node gives away what the hash likes least on it.
+        // A node gives away its least preferred shards.
         shards.sort_by_key(|shard| std::cmp::Reverse((preference(*shard, *node), *shard)));
         unplaced.extend(shards.split_off(share(node).min(shards.len())));
     }
@@ -113,8 +112,8 @@ pub fn eligible_nodes(control: &Control) -> Vec<EligibleNode> {
     takes.map(|(node, member)| EligibleNode { node: *node, capacity: member.about.capacity }).collect()
 }
 
-/// What to do for the facts `control`. Shards on their way count as being there, and are not moved again unless the
-/// node they go to takes none any more.
+/// Plans the moves for `control`. A moving shard counts at its destination, and is moved again only if that node no
+/// longer accepts shards.
 #[must_use]
 pub fn plan(control: &Control) -> Plan {
     let nodes = eligible_nodes(control);

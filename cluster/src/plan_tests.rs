@@ -1,4 +1,4 @@
-//! The planner's promises, held against random clusters.
+//! Property tests of the shard planner.
 
 use proptest::prelude::*;
 

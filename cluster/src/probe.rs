@@ -18,7 +18,7 @@ const SNAPSHOT: u8 = 3;
 /// Returns the number of values that could be read.
 ///
 /// # Panics
-/// When a value is not written as it was read.
+/// If a value does not round-trip.
 pub fn read(bytes: &[u8], actors: impl Fn(&Envelope) -> bool) -> usize {
     let Some((input, rest)) = bytes.split_first() else { return 0 };
     match *input {

@@ -79,7 +79,6 @@ pub struct Traffic {
     pub rtt: Option<Duration>,
     /// Bytes sent, headers of QUIC included.
     pub sent_bytes: u64,
-    /// Bytes received.
     pub received_bytes: u64,
     /// Packets lost on the way to the peer, and sent again where that matters.
     pub lost_packets: u64,
@@ -101,7 +100,6 @@ impl Traffic {
 /// The link to a peer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerStatus {
-    /// The peer.
     pub node: NodeId,
     /// Whether there is a link.
     pub linked: bool,

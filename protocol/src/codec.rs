@@ -1,7 +1,7 @@
-//! The form of what nodes keep in the Raft log and send each other: one version byte, then bincode.
+//! The encoding of the Raft log and of peer messages: one version byte, then bincode.
 //!
 //! This is the only file that names the library. Its layout (little endian, integers of fixed width) can be read by
-//! other libraries too, so changing the library does not change what stands on disk.
+//! other libraries too, so changing the library does not change the stored format.
 //!
 //! # Invariants
 //!
@@ -20,7 +20,7 @@ pub enum CodecError {
     /// There is no version byte.
     #[error("no bytes to read")]
     Empty,
-    /// Written by a release that knows more, or damaged.
+    /// Written by a newer release, or damaged.
     #[error("format version {found} cannot be read, this release reads {known}")]
     Version {
         /// The version in the bytes.
@@ -77,11 +77,10 @@ pub fn decode_header<const LIMIT: usize, T: DeserializeOwned>(
     Ok((value, bytes.slice(end..)))
 }
 
-/// Reads a value, writes it, and reads that again: what tests and fuzzing demand of every type that nodes send.
-/// `None` when the bytes are no such value.
+/// Decodes a value and checks that it round-trips, for tests and fuzzing. `None` if the bytes do not decode.
 ///
 /// # Panics
-/// When what was read cannot be written, or is written in another way once it was read back.
+/// If the value does not round-trip.
 #[must_use]
 pub fn probe<const LIMIT: usize, T: Serialize + DeserializeOwned>(version: u8, bytes: &[u8]) -> Option<T> {
     let value = decode::<LIMIT, T>(version, bytes).ok()?;

@@ -1,9 +1,9 @@
-//! What may be reacted with: one Unicode emoji, or `:name:` of a custom one.
+//! Reaction emoji: one Unicode emoji, or `:name:` of a custom one.
 //!
 //! # Invariants
 //!
-//! * One emoji has one form: the fully-qualified one, whether it was written with variation selectors, without, or by its
-//!   name. What was stored with other selectors before that was so counts together, too.
+//! * One emoji has one form: the fully-qualified one, whether it was written with variation selectors, without, or
+//!   by its name. Emoji stored by earlier releases are normalised when read.
 
 mod named;
 
@@ -17,7 +17,7 @@ use crate::error::Refusal;
 /// Longest name of a custom emoji, in characters, without its colons.
 pub const NAME_CHARS_MAX: usize = 64;
 
-/// What asks for an emoji to be shown in colour (U+FE0F) or as text (U+FE0E); the emoji is the same.
+/// The variation selectors for colour (U+FE0F) and text (U+FE0E) presentation.
 const SELECTORS: [char; 2] = ['\u{FE0F}', '\u{FE0E}'];
 
 /// An emoji in the form that is stored and compared.
@@ -26,14 +26,14 @@ const SELECTORS: [char; 2] = ['\u{FE0F}', '\u{FE0E}'];
 #[schema(value_type = String)]
 pub struct Emoji(String);
 
-/// The form of a Unicode emoji that stands for all of them.
+/// The fully-qualified form of a Unicode emoji.
 fn qualified(text: &str) -> Option<&'static str> {
     let found = emojis::get(text).or_else(|| emojis::get(&text.replace(SELECTORS, "")));
     found.map(emojis::Emoji::as_str)
 }
 
 impl From<String> for Emoji {
-    /// One that was judged before: read from the log, or sent by a node.
+    /// Wraps an already validated emoji: read from the log, or sent by a node.
     fn from(text: String) -> Self {
         match qualified(&text) {
             Some(emoji) if emoji != text => Self(emoji.to_owned()),
@@ -43,8 +43,8 @@ impl From<String> for Emoji {
 }
 
 impl Emoji {
-    /// Judges `text`: exactly one emoji of Unicode, or a name of letters, digits, `_ - + ' . @ &` and
-    /// inner colons (`thumbsup::skin-tone-2`) between two colons. The name of a Unicode emoji is that emoji.
+    /// Validates `text`: exactly one emoji of Unicode, or a name of letters, digits, `_ - + ' . @ &` and inner
+    /// colons (`thumbsup::skin-tone-2`) between two colons. The name of a Unicode emoji is that emoji.
     ///
     /// # Errors
     /// `bad_request` for `emoji`.
@@ -55,7 +55,6 @@ impl Emoji {
         Ok(Self(emoji.to_owned()))
     }
 
-    /// The emoji itself.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0

@@ -1,6 +1,6 @@
 //! The documented errors: codes of answers, and codes with which a connection is closed.
 //!
-//! Each [`ErrorCode`] has a section in `docs/errors.md`; a test holds the two together.
+//! Each [`ErrorCode`] has a section in `docs/errors.md`; a test keeps the two in sync.
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ macro_rules! codes {
             /// Every code the server gives.
             pub const ALL: &'static [Self] = &[$(Self::$name),*];
 
-            /// The code as it stands on the wire.
+            /// The code's name on the wire.
             #[must_use]
             pub const fn as_str(self) -> &'static str {
                 match self {
@@ -145,7 +145,7 @@ pub struct Refusal {
 }
 
 impl Refusal {
-    /// A refusal with `code`, said to a person as `message`.
+    /// A refusal with `code` and a human-readable `message`.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
         let (message, retryable) = (message.into(), code.retryable());
         Self { code, message, retryable, retry_after_ms: None, field: None, at: None, trace_id: None }
@@ -164,7 +164,7 @@ impl Refusal {
         Self::new(ErrorCode::NotFound, format!("there is no such {what}"))
     }
 
-    /// `forbidden`, naming the right that is missing.
+    /// `forbidden`, naming the missing permission.
     #[must_use]
     pub fn forbidden(right: &str) -> Self {
         Self::new(ErrorCode::Forbidden, format!("this needs the right to {right}"))
@@ -182,7 +182,7 @@ impl Refusal {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[repr(u16)]
 pub enum CloseCode {
-    /// The client said goodbye first.
+    /// The client closed the connection.
     Normal = 1000,
     /// The WebSocket protocol itself was broken.
     Protocol = 1002,
@@ -204,7 +204,7 @@ pub enum CloseCode {
     HeartbeatMissed = 4009,
     /// Signed out elsewhere.
     SignedOut = 4010,
-    /// A newer connection took up the session.
+    /// A newer connection took over the session.
     TakenUp = 4011,
     /// The server is going away: resume after the time told by `reconnect`.
     GoingAway = 4012,

@@ -35,7 +35,6 @@ use crate::{
 /// One durable change of a room.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Event {
-    /// The room.
     pub room: RoomId,
     /// Its position in the room's log.
     pub seq: Seq,

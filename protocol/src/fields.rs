@@ -60,7 +60,7 @@ impl Fields<'_> {
         self.value(name).map(|value| value.as_u64().ok_or_else(wrong)).transpose()
     }
 
-    /// An optional place in a room.
+    /// An optional seq.
     ///
     /// # Errors
     /// As [`Fields::maybe_number`].
@@ -68,7 +68,7 @@ impl Fields<'_> {
         Ok(self.maybe_number(name)?.map(Seq))
     }
 
-    /// A place in a room.
+    /// A required seq.
     ///
     /// # Errors
     /// `bad_request` when absent or no whole number.

@@ -85,7 +85,7 @@ pub fn matches(file: &Attachment, rule: &str) -> bool {
         file.media_type == wanted || BY_EXTENSION.iter().filter(fits).any(|(name, ..)| *name == wanted)
     };
     match rule.strip_suffix('*') {
-        // Fonts are the one family that content never has.
+        // Content detection never yields a `font/` type.
         Some("font/") => file.media_type.starts_with("application/font-"),
         Some(family) => {
             file.media_type.starts_with(family)
@@ -95,7 +95,7 @@ pub fn matches(file: &Attachment, rule: &str) -> bool {
     }
 }
 
-/// The types that rules can name beside those that content has.
+/// The types that rules can name beyond those that content detection yields.
 pub fn named() -> impl Iterator<Item = &'static str> {
     BY_EXTENSION.iter().map(|(name, ..)| *name).chain(ALIASES.iter().map(|(alias, _)| *alias))
 }

@@ -84,7 +84,7 @@ pub struct Frame {
     json: Bytes,
     header_bytes: usize,
     packed: OnceLock<Bytes>,
-    /// The moment from which its delivery is timed, as whoever times it counts; 0 for none.
+    /// The start time for measuring delivery latency, on the caller's clock; 0 for none.
     since: AtomicU64,
     answers: Option<RequestOutcome>,
 }
@@ -123,7 +123,7 @@ impl Frame {
         Self { answers: Some(RequestOutcome { re, refused: None }), ..Self::of(&Reply { re, ok }) }
     }
 
-    /// The same, where all of it was written as JSON before.
+    /// Like [`Frame::ok`], with an already serialised payload.
     #[must_use]
     pub fn ok_written(re: u32, payload: &[u8]) -> Self {
         Self { answers: Some(RequestOutcome { re, refused: None }), ..Self::new(payload) }

@@ -35,8 +35,8 @@ pub const PINS_MAX: usize = 100;
 pub const PAGE_MAX: usize = 100;
 /// A page when the client does not say, in items.
 pub const PAGE_DEFAULT: usize = 50;
-/// Events replayed by `subscribe` or `resume` in one room; who is further behind loads pages.
-/// 1,000 events of about 400 bytes are 400 KB: well under a second on a slow line.
+/// Events replayed by `subscribe` or `resume` in one room; a client that is further behind loads pages. 1,000
+/// events of about 400 bytes are 400 KB: well under a second on a slow line.
 pub const REPLAY_EVENTS_MAX: u64 = 1_000;
 /// Users one `watch` may name.
 pub const WATCH_USERS_MAX: usize = 200;
@@ -60,13 +60,13 @@ pub const SELECTED_MEMBERS_MAX: usize = 100;
 pub const STATUS_CHARS_MAX: usize = 128;
 /// Mentioned users that one message may notify.
 pub const MENTIONS_MAX: usize = 50;
-/// Members of a group conversation, its maker included.
+/// Members of a group conversation, its creator included.
 pub const GROUP_MEMBERS_MAX: usize = 10;
-/// One `typing` of a user in a room counts in this time, in milliseconds.
+/// Minimum interval between a user's `typing` signals in a room, in milliseconds.
 pub const TYPING_EVERY_MS: u64 = 3_000;
 /// Time from the upgrade to `identify` or `resume`, in milliseconds.
 pub const IDENTIFY_WITHIN_MS: u64 = 10_000;
-/// What a client is told to beat, in milliseconds, unless the operator says otherwise.
+/// The default heartbeat interval, in milliseconds.
 pub const HEARTBEAT_MS: u64 = 30_000;
 /// Frames that may wait for one connection.
 pub const OUTBOX_FRAMES_MAX: usize = 256;

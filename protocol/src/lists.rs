@@ -25,7 +25,6 @@ pub struct List {
     pub rooms: BTreeMap<RoomId, ListedRoom>,
 }
 
-/// See the module.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Lists {
     lists: BTreeMap<Option<CommunityId>, List>,

@@ -73,7 +73,6 @@ pub struct MessageState {
 /// One emoji on a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EmojiReactions {
-    /// The emoji.
     pub emoji: Emoji,
     /// Who reacted with it, first to last.
     pub users: Vec<UserId>,

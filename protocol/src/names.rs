@@ -65,8 +65,8 @@ pub fn beginning_of(text: &str, otherwise: &str) -> String {
     lines.into_iter().find(|line| line.chars().any(is_visible)).unwrap_or_else(|| otherwise.to_owned())
 }
 
-/// What a name is compared by: without regard to case, to the ways of writing one character, to spaces around and
-/// doubled, and to what cannot be seen.
+/// The comparison key of a name. It ignores case, Unicode normalisation form, surplus spaces and invisible
+/// characters.
 #[must_use]
 pub fn folded(name: &str) -> String {
     let seen = COMPATIBLE.normalize(name);
@@ -76,7 +76,7 @@ pub fn folded(name: &str) -> String {
     COMPATIBLE.normalize(&one_case).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// What a typed name is compared by when no name is the same: [`folded`], also without accents, and with one apostrophe.
+/// The fallback key when no name matches: [`folded`], with accents removed and apostrophes unified.
 #[must_use]
 pub fn loosely_folded(name: &str) -> String {
     let folded = folded(name).replace(['’', '‘', 'ʼ', '`'], "'");
@@ -88,15 +88,15 @@ pub(crate) fn without_invisible(text: &str) -> String {
     text.chars().filter(|char| !IGNORABLE.contains(*char)).collect()
 }
 
-/// Whether a character ends a line or is there for machines.
+/// Whether a character is a line break or a control character.
 fn breaks(char: char) -> bool {
     char.is_control() || matches!(char, '\u{2028}' | '\u{2029}')
 }
 
 pub(crate) fn is_visible(char: char) -> bool {
     let blank = char.is_whitespace() || breaks(char) || IGNORABLE.contains(char);
-    // Drawn as nothing though Unicode does not call them ignorable: an empty Braille pattern, marks for annotations,
-    // an object without its object, joiners of hieroglyphs, an empty note, a filler, and what is no character.
+    // Invisible, though not default-ignorable in Unicode: the blank Braille pattern, annotation marks, the object
+    // replacement character, hieroglyph joiners, the null notehead, a filler, and noncharacters.
     let drawn_as_nothing = matches!(char, '\u{2800}' | '\u{fff9}'..='\u{fffc}' | '\u{13430}'..='\u{1343f}' | '\u{1d159}' | '\u{16fe4}' | '\u{fdd0}'..='\u{fdef}')
         || u32::from(char) & 0xfffe == 0xfffe;
     !blank && !drawn_as_nothing

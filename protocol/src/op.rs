@@ -81,15 +81,9 @@ pub enum WatchTarget {
     /// These people.
     Users(Vec<UserId>),
     /// These people, plus joins and leaves in a room's member list.
-    UsersAndList {
-        /// The people.
-        users: Vec<UserId>,
-        /// The room.
-        room: RoomId,
-    },
+    UsersAndList { users: Vec<UserId>, room: RoomId },
     /// A range of a room's member list.
     Members {
-        /// The room.
         room: RoomId,
         /// Start position, from 0.
         from: u64,

@@ -81,7 +81,6 @@ impl NewPoll {
 /// A poll with every vote.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PollState {
-    /// The poll.
     pub poll: Poll,
     votes: BTreeMap<UserId, Vec<u32>>,
     counts: Vec<u64>,

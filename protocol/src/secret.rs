@@ -1,8 +1,8 @@
-//! A text that is not to be seen where it does not belong: in logs and in failed tests.
+//! A string that must not appear in logs or test output.
 
 use std::{fmt, ops::Deref};
 
-/// A token or the like. Its debug output says that it is there, not what it is.
+/// A token or similar secret, masked in `Debug` output.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Secret(String);
 

@@ -28,7 +28,7 @@ impl fmt::Display for ShardId {
 pub struct ShardBits(u8);
 
 impl ShardBits {
-    /// `bits` from 0 to [`SHARD_BITS_MAX`]; more is cut to that.
+    /// `bits` from 0 to [`SHARD_BITS_MAX`]; larger values are clamped.
     #[must_use]
     pub const fn new(bits: u8) -> Self {
         Self(if bits > SHARD_BITS_MAX { SHARD_BITS_MAX } else { bits })

@@ -16,7 +16,7 @@ use crate::{
 pub struct Text(String);
 
 impl Text {
-    /// Judges `text` as the text of a message.
+    /// Validates `text` as the text of a message.
     ///
     /// # Errors
     /// `empty`, `too_long`, or `bad_request` for a NUL.
@@ -42,13 +42,11 @@ impl Text {
         if text.trim().is_empty() { Ok(Self(String::new())) } else { Self::parse(text) }
     }
 
-    /// The text itself.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Gives the text away.
     #[must_use]
     pub fn into_string(self) -> String {
         self.0
@@ -166,7 +164,7 @@ mod tests {
         assert!(!mentions.everyone);
     }
 
-    /// Whoever quoted a program called everybody.
+    /// Regression test: `@everyone` in quoted code notified all members.
     #[test]
     fn what_is_code_mentions_nobody() {
         let ada = UserId::from_raw(7);

@@ -37,8 +37,8 @@ impl Timestamp {
         u64::try_from(self.0 - earlier.0).unwrap_or(0)
     }
 
-    /// How old this is at `now`, in milliseconds. What is still to come was dated by a clock that was ahead, and is as old as
-    /// can be: nobody waits until the clock is there again.
+    /// The age at `now`, in milliseconds. A future time comes from a clock that was ahead and gets the maximum age,
+    /// so that nothing waits for the clock to catch up.
     #[must_use]
     pub fn age_at(self, now: Self) -> u64 {
         if self > now.plus_ms(SKEW_MS) { u64::MAX } else { now.ms_since(self) }

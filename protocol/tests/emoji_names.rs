@@ -1,4 +1,4 @@
-//! The web client knows emoji by the names that the server knows: its list is written here.
+//! Generates and checks the web client's emoji list, so that its names match the server's.
 
 use std::{env, fs, path::Path};
 
@@ -12,7 +12,7 @@ fn row(emoji: &Emoji) -> String {
         names = words.collect::<Vec<_>>().join("_").to_lowercase();
     }
     let since = emoji.emoji_version().major();
-    // Two people take a tone each: 25 pictures more are no choice that anybody makes.
+    // Emoji of two people have 25 tone combinations, too many to offer.
     let tones = if emoji.skin_tones().is_some_and(|tones| tones.count() == 6) { "|tones" } else { "" };
     format!("{}|{}|{names}|{since}{tones}", emoji.as_str(), emoji.name())
 }

@@ -1,4 +1,4 @@
-//! The server reads what the web client draws, and the mentions out of it: one corpus for both
+//! The server must parse the same trees and mentions as the web client: one corpus for both
 //! (`web/src/parts/markdown/corpus.test.ts`).
 
 use hubbub_protocol::{
@@ -114,7 +114,7 @@ fn mentions_in(tree: &Value, found: &mut Vec<String>) {
     }
 }
 
-/// Texts that are made of what means something.
+/// Random texts made of markup.
 fn marked() -> impl Strategy<Value = String> {
     let parts = [
         "`",
@@ -186,7 +186,7 @@ proptest! {
     }
 }
 
-/// A text that was made to be slow is read in no time, even without optimisation.
+/// Pathological input is parsed quickly, even without optimisation.
 #[test]
 fn a_long_text_of_nothing_but_marks_is_read() {
     for part in [

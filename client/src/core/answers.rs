@@ -1,4 +1,4 @@
-//! Beginning a session, going on with one, and what becomes of answers.
+//! Starts and resumes sessions, and handles responses.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +15,12 @@ use crate::{error::RequestError, track::Track, update::Update};
 
 /// The longest cursor as JSON: `"0AXS751X00W7C":9007199254740991,`.
 const CURSOR_BYTES: usize = 33;
-/// What a `resume` holds beside its cursors: two tokens, above all.
+/// Space reserved in a `resume` for everything but cursors, mainly two tokens.
 const RESUME_BYTES: usize = 16 * 1024;
 
 impl Core {
-    /// The first request of a connection whose node takes frames of `frame_bytes`. Rooms whose cursor has no place in
-    /// it are followed again all the same: their answer tells how far they have got, and what was missed is fetched.
+    /// The first request of a connection, at most `frame_bytes` long. Rooms whose cursors do not fit are still
+    /// followed: the response gives their head, and missed events are fetched.
     pub(crate) fn first(&self, token: String, device: String, frame_bytes: usize) -> Op {
         match self.session.clone() {
             Some(session) => {
@@ -32,7 +32,7 @@ impl Core {
         }
     }
 
-    /// Takes in the answer to [`Core::first`].
+    /// Handles the response to [`Core::first`].
     ///
     /// # Errors
     /// [`RequestError::Unreadable`], or the refusal.
@@ -55,7 +55,7 @@ impl Core {
         Ok(effects)
     }
 
-    /// What the node left out of its answer is asked for by name: that is answered, if only with a refusal.
+    /// Rooms that the response omits are resubscribed individually, which gives each a definite result.
     fn resumed(&mut self, rooms: &BTreeMap<RoomId, ResumedRoom>, effects: &mut Vec<Effect>) {
         for (room, ResumedRoom { head, gap, .. }) in rooms {
             let cursor = self.live.get(room).map(Track::seen);
@@ -67,7 +67,7 @@ impl Core {
         self.follow_anew(|room| !rooms.contains_key(&room));
     }
 
-    /// `resumed` has come: what was promised and did not come is fetched.
+    /// Handles the `resumed` push: fetches events that were announced but not replayed.
     pub(super) fn kept(&mut self, effects: &mut Vec<Effect>) {
         for (room, head) in std::mem::take(&mut self.promised) {
             if let Some(track) = self.live.get_mut(&room) {
@@ -85,7 +85,7 @@ impl Core {
         self.queue.extend(rooms.map(|(room, after, mode)| Follow { room, after, mode, asked: false }));
     }
 
-    /// Takes in the answer to any later request; numbers that are not ours are ignored.
+    /// Handles the response to any later request. Unknown ids are ignored.
     pub(crate) fn answer(&mut self, frame: &Value) -> Vec<Effect> {
         let id = frame.get("re").and_then(Value::as_u64).and_then(|id| u32::try_from(id).ok());
         match id.and_then(|id| Some((id, self.pending.remove(&id)?))) {
@@ -94,7 +94,7 @@ impl Core {
         }
     }
 
-    /// Answers a request in the node's place: it cannot be sent.
+    /// Fails a request that cannot be sent.
     pub(crate) fn refuse(&mut self, id: u32, refusal: Refusal) -> Vec<Effect> {
         match self.pending.remove(&id) {
             Some(pending) => self.answered(id, pending, Err(RequestError::Refused(refusal))),
@@ -114,8 +114,8 @@ impl Core {
         effects
     }
 
-    /// Learns how far a room has got, and whether what came after `cursor` will not be sent. Only a head before the
-    /// cursor that we named tells of a log that went back; events may overtake any other.
+    /// Records a room's head, and whether the events after `cursor` must be fetched. Only a head before the cursor
+    /// that we sent means a rewind, since live events may overtake the response.
     pub(super) fn told_head(
         &mut self,
         room: RoomId,

@@ -1,4 +1,4 @@
-//! Following rooms: once, until told otherwise, and no more at a time than the node answers.
+//! Subscribes to rooms, within the limit of requests in flight.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
 use crate::{error::RequestError, track::Track, update::Update};
 
 impl Core {
-    /// Sends what the queue holds, as far as there is room.
+    /// Sends queued subscriptions while there is capacity.
     pub(super) fn pump(&mut self, effects: &mut Vec<Effect>) {
         while self.has_capacity()
             && let Some(follow) = self.queue.pop_front()
@@ -26,7 +26,7 @@ impl Core {
         }
     }
 
-    /// Asks again for what was refused for now.
+    /// Retries requests that were refused temporarily.
     pub(crate) fn again(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
         if self.syncing.is_refused {
@@ -73,7 +73,7 @@ impl Core {
                 let sparse = self.sparse();
                 let begin = || Track::after(after.unwrap_or(subscribed.head), sparse);
                 let track = self.live.entry(room).or_insert_with(begin);
-                // The node sends only what is new, or beyond `after`, though we may stand further back.
+                // The node sends only new events or those after `after`, but our cursor may be further back.
                 if after.is_none_or(|after| after > track.seen()) {
                     track.expect_through(subscribed.head);
                     self.heal(room, effects);

@@ -1,4 +1,4 @@
-//! Going on after the node's store was restored from a backup.
+//! Recovery after the node's store was restored from a backup.
 //!
 //! A room's head says too little: the log may have grown past the cursor again. So each followed room is held back until
 //! its cut is found ([`crate::restore`]), and then followed anew from there.
@@ -13,7 +13,7 @@ use super::{Core, Effect, Follow};
 use crate::{track::Track, update::Update};
 
 impl Core {
-    /// Takes in what `hello` says of the store's last restore; returns whether there was one since the last connection.
+    /// Records the time of the last restore from `hello`; returns whether there was one since the last connection.
     pub(crate) fn hello(&mut self, restored_at: Option<Timestamp>) -> bool {
         let is_restored = self.has_connected && self.restored_at != restored_at;
         (self.has_connected, self.restored_at) = (true, restored_at);
@@ -36,7 +36,7 @@ impl Core {
         }
     }
 
-    /// Goes on after `cut`, the last event that is still as it was seen.
+    /// Continues after `cut`, the last seen event that survived the restore.
     pub(super) fn found_cut(&mut self, room: RoomId, cut: Seq, effects: &mut Vec<Effect>) {
         let Some(track) = self.live.get_mut(&room) else { return };
         if cut < track.seen() {

@@ -13,7 +13,7 @@ use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
 use crate::{error::RequestError, update::Update};
 
 impl Core {
-    /// Tells a new connection what the one before was told.
+    /// Restores the sync state on a new connection.
     pub(super) fn sync(&mut self, effects: &mut Vec<Effect>) {
         let hidden = self.syncing.is_hidden;
         self.syncing.is_refused = false;
@@ -44,7 +44,8 @@ impl Core {
         match push {
             Push::Sync(synced) => {
                 Arc::make_mut(&mut self.syncing.lists).apply(synced.clone());
-                // The node has ended these subscriptions. Asking again tells the application so, or mends them.
+                // The node has ended these subscriptions. Resubscribing either restores them or reports the
+                // refusal.
                 let removed = synced.lists.iter().flat_map(|list| &list.removed);
                 let followed = removed.filter(|room| self.live.contains_key(room));
                 self.queue.extend(followed.map(|&room| Follow {

@@ -1,4 +1,4 @@
-//! What the rules say, asked without a socket.
+//! Unit tests of the client's rules, without a socket.
 
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -41,7 +41,7 @@ fn following(rooms: impl IntoIterator<Item = RoomId>) -> Core {
     core
 }
 
-/// Rooms asked for, with the seq after which.
+/// The `subscribe` requests among `effects`, with their cursors.
 fn subscribes(effects: &[Effect]) -> Vec<(u32, RoomId, Option<Seq>)> {
     let each = |effect: &Effect| match effect {
         Effect::Send(id, Op::Subscribe { room, after, .. }) => Some((*id, *room, *after)),
@@ -153,7 +153,7 @@ fn what_a_resume_promised_and_did_not_send_is_fetched() {
     assert_eq!(seqs(&core.fetched(ROOM, Seq(1), Ok(vec![received(ROOM, 2), received(ROOM, 3)]))), [2, 3]);
 }
 
-/// A live event may overtake `resumed`; the head promised before it is then no news, and no log that went back.
+/// A live event may overtake `resumed`. The older head must then not be mistaken for a rewind.
 #[test]
 fn a_room_that_got_beyond_what_a_resume_promised_goes_on_from_there() {
     let mut core = following([ROOM]);

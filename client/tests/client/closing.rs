@@ -1,4 +1,4 @@
-//! Each close code has its remedy, and none of them costs an event.
+//! Recovery from each close code, without losing events.
 
 use std::{sync::Arc, time::Duration};
 
@@ -95,7 +95,7 @@ async fn a_refused_token_ends_the_first_connection() {
     assert_eq!(refused, Err(RequestError::Ended(4004)));
 }
 
-/// It came back for ever, and the person in front of it never learned why.
+/// Regression test: the client reconnected for ever without reporting why.
 #[tokio::test]
 async fn the_only_token_there_is_ends_the_client_when_it_has_expired() {
     let node = Node::start(Faults::default()).await;

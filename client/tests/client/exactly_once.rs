@@ -1,4 +1,5 @@
-//! An application sees each event of a room it follows exactly once and in order, whatever the node and the line do.
+//! An application sees each event of a room it follows exactly once and in order, whatever the node and the
+//! connection do.
 
 use std::time::Duration;
 
@@ -44,7 +45,7 @@ async fn survives(faults: Faults, format: Format) {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
         }
-        // What is dropped at the very end shows only with the next event, so the end is quiet.
+        // A dropped event is noticed only when the next arrives, so the last events are sent without faults.
         node.state().calm();
         rooms().for_each(|room| post(&node, room, "last"));
     };

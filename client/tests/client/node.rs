@@ -1,5 +1,4 @@
-//! A node in a few hundred lines: it keeps logs and sessions, speaks the contract in both formats, and breaks its
-//! promises as often as a test asks it to.
+//! A mock node: it keeps logs and sessions, speaks the protocol in both formats, and injects faults on demand.
 
 mod http;
 mod line;
@@ -25,7 +24,7 @@ use tokio::{net::TcpListener, task::JoinHandle, time::timeout};
 
 pub(crate) use self::state::{Faults, Out, State};
 
-/// How long a test waits for what has to come.
+/// Timeout for anything that a test expects.
 pub(crate) const SOON: Duration = Duration::from_secs(20);
 /// Waits between connections, short for tests.
 const BACKOFF: Backoff = Backoff {
@@ -83,7 +82,7 @@ impl Node {
         &self.url
     }
 
-    /// Waits until `reached` says so of the state.
+    /// Waits until the state satisfies `reached`.
     pub(crate) async fn until(&self, what: &str, reached: impl Fn(&State) -> bool) {
         let waiting = async {
             while !reached(&self.state()) {
@@ -94,7 +93,7 @@ impl Node {
     }
 }
 
-/// The node's logs, read at once; as often as faults say it fails.
+/// Backfills directly from the node's logs, with injected failures.
 #[derive(Debug)]
 struct Shelf(Node);
 
@@ -105,7 +104,7 @@ impl Backfill for Shelf {
     }
 }
 
-/// Reads updates into a ledger until it stands at `heads`; panics when that takes too long.
+/// Reads updates into a ledger until it reaches `heads`; panics when that takes too long.
 pub(crate) async fn read_to(updates: &mut Updates, heads: &BTreeMap<RoomId, Seq>) -> Ledger {
     let mut ledger = Ledger::default();
     let reading = async {
@@ -138,7 +137,7 @@ pub(crate) fn assert_whole(ledger: &Ledger, node: &Node) {
     }
 }
 
-/// The next update that `wanted` reads something from.
+/// The first value that `wanted` extracts from the next updates.
 pub(crate) async fn next<T>(updates: &mut Updates, what: &str, wanted: impl Fn(Update) -> Option<T>) -> T {
     let waiting = async {
         loop {

@@ -1,4 +1,4 @@
-//! A node that says nothing is left, one that is there hears from the client, and tokens stay fresh meanwhile.
+//! Heartbeats, detection of a silent node, and token renewal.
 
 use std::{
     sync::{
@@ -58,7 +58,7 @@ async fn an_idle_client_beats_and_stays_connected() {
     over_one_connection(&node, "heartbeat", 5).await;
 }
 
-/// Another token each time.
+/// Returns a new token each time.
 #[derive(Debug, Default)]
 struct Counting(AtomicU32);
 
@@ -79,7 +79,7 @@ async fn a_fresh_token_is_handed_in_before_the_old_one_ends() {
 
 #[tokio::test]
 async fn without_a_token_the_client_waits_and_asks_again() {
-    /// None at first.
+    /// Fails to provide a token at first.
     #[derive(Debug, Default)]
     struct Slow(AtomicU32);
 

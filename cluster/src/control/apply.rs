@@ -35,7 +35,7 @@ impl Control {
         answer
     }
 
-    /// The answer to a request that was answered before.
+    /// The stored response to a repeated request.
     fn answer_of(&self, id: RequestId) -> Option<Answer> {
         let last = self.last_answers.get(&id.proposer)?;
         match id.n.cmp(&last.n) {

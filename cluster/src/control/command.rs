@@ -31,7 +31,6 @@ pub struct RequestId {
 pub struct Request {
     /// `None` for commands that are idempotent.
     pub id: Option<RequestId>,
-    /// The change.
     pub command: Command,
 }
 

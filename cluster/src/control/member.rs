@@ -1,42 +1,40 @@
-//! A node as the others know it.
+//! Cluster members.
 
 use hubbub_protocol::ids::NodeId;
 use serde::{Deserialize, Serialize};
 
-/// Most nodes one cluster may have: what one leader can hear from every second (architecture, figures for 10,000).
+/// Maximum cluster size: as many nodes as one leader can take heartbeats from every second.
 pub const MEMBERS_MAX: usize = 10_000;
 /// Longest name, zone or region, in bytes.
 pub const NAME_BYTES_MAX: usize = 64;
-/// Most addresses of one node: one for each of four networks, in both IP versions.
+/// Maximum addresses of one node: one for each of four networks, in both IP versions.
 pub const ADDRESSES_MAX: usize = 8;
 /// Longest address, in bytes: a DNS name of 253, a colon and a port.
 pub const ADDRESS_BYTES_MAX: usize = 260;
-/// Kinds of election timeout there are; see [`Member::election_slot`]. As many as there can be voters.
+/// Number of election timeout windows, one per possible voter; see [`Member::election_slot`].
 pub const ELECTION_SLOTS: u8 = 7;
 
-/// Node parts that an id can hold: 10 bits.
+/// Number of values of an id's node part, which has 10 bits.
 pub const ID_SLOTS: u16 = 1_024;
 
-/// What a node may become.
+/// Whether a node is eligible to vote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Role {
     /// Serves clients and owns shards.
     Worker,
-    /// The same, and may vote.
+    /// A worker that is also eligible to vote.
     Voter,
 }
 
-/// The releases of the node-to-node format a node speaks, both ends included.
+/// The inclusive range of peer format versions that a node supports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionRange {
-    /// The oldest.
     pub min: u32,
-    /// The newest.
     pub max: u32,
 }
 
 impl VersionRange {
-    /// Whether `version` is spoken.
+    /// Whether `version` is supported.
     #[must_use]
     pub const fn holds(self, version: u32) -> bool {
         self.min <= version && version <= self.max
@@ -57,7 +55,7 @@ pub enum MemberState {
 }
 
 impl MemberState {
-    /// Whether a member may go from here to `next`.
+    /// Whether the transition to `next` is allowed.
     #[must_use]
     pub const fn may_become(self, next: Self) -> bool {
         use MemberState::{Down, Draining, Joining, Up};
@@ -79,11 +77,11 @@ pub struct NewMember {
     pub zone: String,
     /// The region; empty when there is only one.
     pub region: String,
-    /// How many shares of the work it takes, from 1; twice the number, twice the shards.
+    /// Relative weight, at least 1: twice the capacity gets twice the shards.
     pub capacity: u32,
-    /// What it may become.
+    /// Whether it is eligible to vote.
     pub role: Role,
-    /// The formats it speaks.
+    /// The format versions it supports.
     pub versions: VersionRange,
     /// SHA-256 of its public key's `SubjectPublicKeyInfo`.
     pub key_sha256: [u8; 32],
@@ -92,7 +90,7 @@ pub struct NewMember {
 }
 
 impl NewMember {
-    /// What is wrong with it, as the end of "its … is wrong".
+    /// The name of the first invalid field, for the message "its … is wrong".
     #[must_use]
     pub fn invalid_field(&self) -> Option<&'static str> {
         let label = |text: &str| text.len() <= NAME_BYTES_MAX && !text.chars().any(char::is_control);
@@ -115,7 +113,6 @@ impl NewMember {
 pub struct Member {
     /// How it described itself.
     pub about: NewMember,
-    /// Its state.
     pub state: MemberState,
     /// Counts the starts of its process; reports about an older start are ignored.
     pub incarnation: u64,
@@ -124,7 +121,7 @@ pub struct Member {
     pub election_slot: u8,
     /// The node part of the ids it makes, below [`ID_SLOTS`]. No two of the first 1,024 members share one.
     pub id_slot: u16,
-    /// Somebody asked it to leave: it stays [`MemberState::Draining`] until it is asked back, or starts again.
+    /// A drain was requested: it stays [`MemberState::Draining`] until the drain is cancelled or it restarts.
     pub leaving: bool,
 }
 

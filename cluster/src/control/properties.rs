@@ -14,7 +14,7 @@ use super::{
     wire,
 };
 
-/// Commands over few nodes, shards, epochs and tokens, so that they meet.
+/// Commands over few nodes, shards, epochs and tokens, so that they interact.
 fn any_command() -> impl Strategy<Value = Command> {
     let node = || (0_u64..24).prop_map(|n| NodeId(if n == 0 { 1 } else { n }));
     let shard_move =

@@ -6,13 +6,13 @@ use hubbub_protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Most moves in one command: 512 × 20 bytes are 10 KB, one small write to the log.
+/// Maximum moves in one command: 512 × 20 bytes are 10 KB, one small write to the log.
 pub const MOVES_MAX: usize = 512;
 
 /// Whether a shard is being moved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShardState {
-    /// It is not.
+    /// No move is in progress.
     Stable,
     /// Its owner is handing it over.
     Moving {
@@ -45,7 +45,6 @@ impl ShardPlacement {
 /// A request for a higher epoch by the shard's owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EpochRenewal {
-    /// The shard.
     pub shard: ShardId,
     /// Its epoch as far as the owner knows; a renewal of an older epoch does nothing.
     pub epoch: Epoch,
@@ -67,7 +66,6 @@ pub const FLOOR_MAX: Epoch = Epoch(1 << 62);
 /// A move of a shard to another owner, or a new activation by the same one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShardMove {
-    /// The shard.
     pub shard: ShardId,
     /// Its epoch as far as the proposer knows; a move of an older epoch does nothing.
     pub epoch: Epoch,

@@ -48,7 +48,6 @@ pub struct Settings {
 pub struct LastAnswer {
     /// The number of the request.
     pub n: u64,
-    /// The answer.
     pub answer: Answer,
     /// The log index of the request, used to find the least recently active proposer.
     pub index: u64,
@@ -72,13 +71,11 @@ pub struct Control {
     pub map_version: u64,
     /// The databases.
     pub cells: BTreeMap<u16, Cell>,
-    /// The certificate authority.
     pub ca: CaFacts,
     /// Nodes that were removed: their certificates are refused.
     pub revoked: BTreeSet<NodeId>,
     /// Tokens that are still usable or have not yet expired.
     pub tokens: BTreeMap<TokenId, Token>,
-    /// Settings.
     pub settings: Settings,
     /// By proposer.
     pub last_answers: BTreeMap<u128, LastAnswer>,

@@ -1,12 +1,12 @@
-//! Who may join: a token says how many nodes, as what, until when.
+//! Join tokens, each with a number of uses, a role and an expiry.
 
 use serde::{Deserialize, Serialize};
 
 use super::member::Role;
 
-/// Most tokens kept. Expired ones leave when a new one is made.
+/// Maximum stored tokens. Expired ones are pruned when a new one is created.
 pub const TOKENS_MAX: usize = 1_024;
-/// Most nodes one token may admit.
+/// Maximum nodes one token may admit.
 pub const USES_MAX: u32 = 1_000;
 
 /// The public half of a token.
@@ -18,11 +18,11 @@ pub struct TokenId(pub u128);
 pub struct Token {
     /// SHA-256 of the secret, which is never sent.
     pub secret_sha256: [u8; 32],
-    /// The most its holder may become.
+    /// The highest role that it grants.
     pub role: Role,
     /// How many nodes it may still admit.
     pub uses_left: u32,
-    /// When it ends, in Unix milliseconds.
+    /// When it expires, in Unix milliseconds.
     pub expires_ms: u64,
 }
 
@@ -34,7 +34,7 @@ impl std::fmt::Debug for Token {
 }
 
 impl Token {
-    /// Whether it is still good at `now_ms`.
+    /// Whether it is still usable at `now_ms`.
     #[must_use]
     pub const fn admits(&self, now_ms: u64) -> bool {
         self.uses_left > 0 && now_ms < self.expires_ms

@@ -2,23 +2,23 @@
 //!
 //! # Failure
 //!
-//! An unknown command is an error that stops the node, never one that is skipped: a node that skipped it would hold
-//! other facts than the rest.
+//! An unknown command is an error that stops the node, never one that is skipped: a node that skipped it would
+//! diverge from the rest.
 
 use hubbub_protocol::codec::{self, CodecError};
 
 use super::{Control, Request};
 
-/// The version of the form below.
+/// The version of the encoding.
 pub const FORMAT: u8 = 1;
-/// Most bytes of one request: the largest, a new certificate authority, has 12 KiB.
+/// Maximum size of one request: the largest, a new certificate authority, has 12 KiB.
 pub const REQUEST_BYTES_MAX: usize = 64 * 1024;
-/// Most bytes of one batch of requests: four of the largest, or hundreds of the usual.
+/// Maximum size of a batch: four of the largest requests, or hundreds of typical ones.
 pub const BATCH_BYTES_MAX: usize = 256 * 1024;
-/// Most bytes of all facts: 10,000 members of 4 KB each and 65,536 shards of 30 bytes are 42 MB.
+/// Maximum size of the state: 10,000 members of 4 KB each and 65,536 shards of 30 bytes are 42 MB.
 pub const CONTROL_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// Requests as one entry of the log holds them.
+/// Encodes requests for one log entry.
 ///
 /// # Errors
 /// [`CodecError::Encode`]: they are more than [`BATCH_BYTES_MAX`].
@@ -26,7 +26,7 @@ pub fn requests_to_bytes(requests: &[Request]) -> Result<Vec<u8>, CodecError> {
     codec::encode::<BATCH_BYTES_MAX>(FORMAT, &requests)
 }
 
-/// Back from [`requests_to_bytes`].
+/// The inverse of [`requests_to_bytes`].
 ///
 /// # Errors
 /// Any [`CodecError`]: written by a newer release, or damaged.
@@ -34,15 +34,15 @@ pub fn requests_from_bytes(bytes: &[u8]) -> Result<Vec<Request>, CodecError> {
     codec::decode::<BATCH_BYTES_MAX, _>(FORMAT, bytes)
 }
 
-/// All facts, as a snapshot holds them.
+/// Encodes the state for a snapshot.
 ///
 /// # Errors
-/// [`CodecError::Encode`]: they are more than [`CONTROL_BYTES_MAX`].
+/// [`CodecError::Encode`]: it exceeds [`CONTROL_BYTES_MAX`].
 pub fn control_to_bytes(control: &Control) -> Result<Vec<u8>, CodecError> {
     codec::encode::<CONTROL_BYTES_MAX>(FORMAT, control)
 }
 
-/// Back from [`control_to_bytes`].
+/// The inverse of [`control_to_bytes`].
 ///
 /// # Errors
 /// Any [`CodecError`]: written by a newer release, or damaged.
@@ -56,7 +56,7 @@ pub(crate) fn probe_requests(bytes: &[u8]) -> bool {
     codec::probe::<BATCH_BYTES_MAX, Vec<Request>>(FORMAT, bytes).is_some()
 }
 
-/// Reads bytes as the facts, which a snapshot brings.
+/// Reads bytes as the state in a snapshot.
 #[cfg(any(test, feature = "probe"))]
 pub(crate) fn probe_control(bytes: &[u8]) -> bool {
     codec::probe::<CONTROL_BYTES_MAX, Control>(FORMAT, bytes).is_some()

@@ -1,4 +1,4 @@
-//! Ends what a process does to a directory after so many steps, as a kill would.
+//! Fault injection: simulates a kill by failing all changes to a directory after a number of steps.
 
 use std::{
     collections::BTreeMap,
@@ -15,7 +15,7 @@ pub(crate) fn kill_after(directory: &Path, steps: usize) {
     STEPS_LEFT.lock().insert(directory.to_owned(), steps);
 }
 
-/// Lets everything succeed again; whether a change had been refused or would have been the next.
+/// Removes the fault. Returns whether all allowed steps had been used.
 pub(crate) fn revive(directory: &Path) -> bool {
     STEPS_LEFT.lock().remove(directory) == Some(0)
 }

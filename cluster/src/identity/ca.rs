@@ -1,4 +1,4 @@
-//! The cluster's certificate authority, and what it gives a node.
+//! The cluster's certificate authority, and the credentials it issues.
 
 use std::{fmt, time::Duration};
 
@@ -15,24 +15,23 @@ use super::name::{ClusterId, node_name};
 
 /// How long a root is valid: ten years; a cluster changes roots by trusting two for a while.
 pub const ROOT_VALID: Duration = Duration::from_hours(10 * 365 * 24);
-/// How long a node's certificate is valid: 7 days, renewed long before; a stolen one ends by itself.
+/// How long a node's certificate is valid: 7 days, renewed long before; a stolen one expires soon.
 pub const CERTIFICATE_VALID: Duration = Duration::from_hours(7 * 24);
-/// How far back a certificate begins, for peers whose clocks are behind: clocks further apart are a fault to mend.
+/// How far a certificate is backdated, for peers whose clocks are behind. A larger skew must be fixed.
 const CLOCK_SKEW_MAX: Duration = Duration::from_mins(5);
 
 /// Why a certificate could not be made.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    /// The library refused.
+    /// `rcgen` failed.
     #[error("cannot {step}")]
     Make {
-        /// What was being done.
+        /// The step that failed.
         step: &'static str,
-        /// Why not.
         #[source]
         source: rcgen::Error,
     },
-    /// The request does not hold together, or is not signed by its own key.
+    /// The request is malformed, or is not signed by its own key.
     #[error("the certificate request cannot be read, or is not signed by its own key")]
     Request(#[source] rcgen::Error),
 }
@@ -41,7 +40,7 @@ pub(super) fn failed(step: &'static str) -> impl FnOnce(rcgen::Error) -> Identit
     move |source| IdentityError::Make { step, source }
 }
 
-/// What a node shows to others: its chain and its key.
+/// A node's certificate and private key.
 #[derive(Debug)]
 pub struct Credentials {
     /// The node's certificate, DER.
@@ -79,7 +78,7 @@ impl Authority {
         Ok(Self { cluster, root, issuer: Issuer::new(params, key) })
     }
 
-    /// The authority whose root and PKCS #8 key were kept.
+    /// Restores an authority from its root certificate and PKCS #8 key.
     ///
     /// # Errors
     /// [`IdentityError::Make`] when they cannot be read.
@@ -143,7 +142,7 @@ impl Authority {
         Ok(Credentials { certificate: certificate.der().clone(), key })
     }
 
-    /// A certificate for the key of `request`, whatever names the request asks for: its key never leaves its node.
+    /// Signs the key in `request`, ignoring any names that it asks for. The private key never leaves its node.
     ///
     /// # Errors
     /// [`IdentityError::Request`] for a request that does not prove its key.

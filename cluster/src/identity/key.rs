@@ -1,4 +1,4 @@
-//! A node's own key: made where the node runs, and never sent. What is sent is a request to sign it.
+//! A node's private key. It is generated locally, and only a signing request is ever sent.
 
 use std::fmt;
 
@@ -26,33 +26,33 @@ impl NodeKey {
         KeyPair::generate_for(&PKCS_ED25519).map(Self).map_err(failed("make a node's key"))
     }
 
-    /// The key that was kept as PKCS #8.
+    /// Loads a key from PKCS #8.
     ///
     /// # Errors
-    /// [`IdentityError::Make`] for anything else.
+    /// [`IdentityError::Make`] if the key is invalid.
     pub fn from_pkcs8(key: &[u8]) -> Result<Self, IdentityError> {
         KeyPair::try_from(key).map(Self).map_err(failed("read a node's key"))
     }
 
-    /// To be kept, in a file that its user alone can read.
+    /// Encodes the key for storage in an owner-only file.
     #[must_use]
     pub fn to_pkcs8(&self) -> Vec<u8> {
         self.0.serialize_der()
     }
 
-    /// For TLS.
+    /// The key in the form that rustls takes.
     #[must_use]
     pub fn for_tls(&self) -> PrivateKeyDer<'static> {
         PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(self.to_pkcs8()))
     }
 
-    /// SHA-256 of its public half.
+    /// SHA-256 of the public key.
     #[must_use]
     pub fn sha256(&self) -> [u8; 32] {
         Sha256::digest(self.0.subject_public_key_info()).into()
     }
 
-    /// A request to sign it, itself signed by it. It asks for no name: the authority gives one.
+    /// A certificate signing request. It contains no name: the authority assigns one.
     ///
     /// # Errors
     /// [`IdentityError::Make`].
@@ -62,7 +62,7 @@ impl NodeKey {
     }
 }
 
-/// SHA-256 of the public key that `request` asks to be signed, and proves to hold.
+/// Verifies the signature of `request`, and returns the SHA-256 of its public key.
 ///
 /// # Errors
 /// [`IdentityError::Request`].

@@ -7,7 +7,7 @@ use hubbub_protocol::ids::NodeId;
 /// Longest cluster id: a DNS label has 63 characters, and a name of two labels stays readable below half of that.
 const CLUSTER_ID_CHARS_MAX: usize = 32;
 
-/// Names a cluster, for ever: 1 to 32 lower-case letters and digits.
+/// A cluster's permanent id: 1 to 32 lower-case letters and digits.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterId(String);
 
@@ -38,13 +38,13 @@ pub fn node_name(cluster: &ClusterId, node: NodeId) -> String {
     format!("n{node}.{cluster}.hubbub")
 }
 
-/// The node that `name` names in `cluster`, if it is the one form of that name.
+/// Parses a canonical node name of `cluster`.
 pub(super) fn node_of(cluster: &ClusterId, name: &str) -> Option<NodeId> {
     let id = name.strip_prefix('n')?.split('.').next()?.parse().ok().map(NodeId)?;
     (node_name(cluster, id) == name).then_some(id)
 }
 
-/// The number in `name`, a node's name in whatever cluster.
+/// The node id in a node name of any cluster.
 #[must_use]
 pub fn node_number(name: &str) -> Option<NodeId> {
     let (_, rest) = name.split_once('.')?;

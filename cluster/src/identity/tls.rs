@@ -67,7 +67,7 @@ impl ResolvesClientCert for CurrentCertificate {
     }
 }
 
-/// TLS of the end that is dialled.
+/// The TLS configuration for accepting connections.
 pub(crate) fn server(trust: &Arc<Trust>, certificate: &Arc<CurrentCertificate>) -> Result<ServerConfig, Error> {
     let mut config = ServerConfig::builder_with_provider(trust.provider().clone())
         .with_protocol_versions(&[&TLS13])?
@@ -80,7 +80,7 @@ pub(crate) fn server(trust: &Arc<Trust>, certificate: &Arc<CurrentCertificate>) 
     Ok(config)
 }
 
-/// TLS of the end that dials, for the protocol `alpn`.
+/// The TLS configuration for dialling with the protocol `alpn`.
 pub(crate) fn client(
     trust: &Arc<Trust>,
     certificate: &Arc<CurrentCertificate>,

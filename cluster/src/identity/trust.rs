@@ -26,8 +26,8 @@ struct Verifiers {
     client: Arc<dyn ClientCertVerifier>,
 }
 
-/// Decides whose certificate is trusted, for both ends of a connection. Shared: who is revoked is refused from the
-/// next handshake on.
+/// Decides whose certificate is trusted, for both ends of a connection. It is shared, so a revocation applies from
+/// the next handshake on.
 #[derive(Debug)]
 pub struct Trust {
     cluster: ClusterId,
@@ -37,7 +37,7 @@ pub struct Trust {
 }
 
 impl Trust {
-    /// Believes certificates for `cluster` under any of `roots`.
+    /// Trusts certificates for `cluster` under any of `roots`.
     ///
     /// # Errors
     /// When a root cannot be read, or there is none.
@@ -53,7 +53,7 @@ impl Trust {
         &self.cluster
     }
 
-    /// Refuses `node` from its next handshake on. NodeIds are never given twice, so this is for ever.
+    /// Refuses `node` from its next handshake on. This is permanent, since node ids are never reused.
     pub fn revoke(&self, node: NodeId) {
         self.revoked.write().insert(node);
     }
@@ -82,7 +82,7 @@ impl Trust {
     }
 }
 
-/// A signature that does not hold is that of another authority of the same name: a cluster that was set up twice.
+/// A bad signature means another authority with the same name: a cluster that was set up twice.
 fn other_authority(error: Error) -> Error {
     match error {
         Error::InvalidCertificate(CertificateError::BadSignature) => CertificateError::UnknownIssuer.into(),

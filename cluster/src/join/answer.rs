@@ -11,13 +11,11 @@ use crate::control::{Refusal, Role, Token, TokenId, VersionRange};
 /// What a node is given when it becomes a member.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
-    /// Its number.
     pub node: NodeId,
     /// See [`Member::election_slot`](crate::control::Member::election_slot).
     pub election_slot: u8,
     /// See [`Member::id_slot`](crate::control::Member::id_slot).
     pub id_slot: u16,
-    /// Its role.
     pub role: Role,
     /// Its certificate, DER.
     pub certificate: Vec<u8>,

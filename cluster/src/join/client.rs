@@ -24,19 +24,19 @@ use crate::{
     transport::{PeerFault, limits::CONNECT_TIMEOUT},
 };
 
-/// The name in the first message of TLS; a member shows its own whatever is asked for.
+/// The SNI name. A member ignores it and presents its own certificate.
 const SERVER_NAME: &str = "join.hubbub";
 /// Bytes of a connection id after the mark.
 const ID_REST: usize = 8;
 
-/// Who wants to join.
+/// The joining node.
 #[derive(Debug)]
 pub struct Applicant {
     /// Its key. Never sent.
     pub key: NodeKey,
     /// How it describes itself; the role and the key's hash are filled in.
     pub about: NewMember,
-    /// The cluster whose database it has: no other is asked to let it in.
+    /// The cluster that its database belongs to, and the only one it may join.
     pub cluster: ClusterId,
 }
 
@@ -52,7 +52,7 @@ pub struct Admission {
 /// Why a node did not join.
 #[derive(Debug, thiserror::Error)]
 pub enum JoinError {
-    /// The cluster says no.
+    /// The cluster refused the node.
     #[error(transparent)]
     Refused(#[from] JoinRefusal),
     /// The seed belongs to another cluster, or to none.
@@ -60,17 +60,13 @@ pub enum JoinError {
         "the node at {seed} belongs to another cluster than this token: use a token that its own cluster made, or \
          another --seed"
     )]
-    OtherCluster {
-        /// The seed.
-        seed: String,
-    },
+    OtherCluster { seed: String },
     /// The seed belongs to another cluster than this node's database.
     #[error(
         "the node at {seed} belongs to another cluster than this node's database, which is that of {cluster}: set \
          `store.url` to the database that the node at {seed} has"
     )]
     OtherStore {
-        /// The seed.
         seed: String,
         /// The database's cluster.
         cluster: ClusterId,
@@ -79,47 +75,25 @@ pub enum JoinError {
     #[error(
         "`{seed}` is no address that can be found: write --seed as host:port, with the port of `cluster.listen`"
     )]
-    NoAddress {
-        /// The seed.
-        seed: String,
-    },
-    /// Nobody answers.
+    NoAddress { seed: String },
+    /// The seed does not respond.
     #[error(
         "nothing answers at {seed}: is the node running, is the port that of `cluster.listen`, is UDP let through?"
     )]
-    Silent {
-        /// The seed.
-        seed: String,
-    },
-    /// It speaks something else.
+    Silent { seed: String },
+    /// The seed uses a different protocol.
     #[error("the node at {seed} speaks another version of joining: install the release that the cluster runs")]
-    OtherProtocol {
-        /// The seed.
-        seed: String,
-    },
-    /// Its certificate is out of date as this machine sees it.
+    OtherProtocol { seed: String },
+    /// The seed's certificate is not valid by this machine's clock.
     #[error("the certificate of the node at {seed} is out of date: compare the clocks of both machines")]
-    Clock {
-        /// The seed.
-        seed: String,
-    },
+    Clock { seed: String },
     /// The connection broke.
     #[error("the node at {seed} did not answer ({why}): try again, or another --seed")]
-    Broken {
-        /// The seed.
-        seed: String,
-        /// How.
-        why: String,
-    },
-    /// What was answered does not belong to the cluster of the token, or not to this key.
+    Broken { seed: String, why: String },
+    /// The response does not match the token's cluster or this node's key.
     #[error("the node at {seed} answered with {what} that cannot be used: it is damaged or not to be trusted")]
-    BadAnswer {
-        /// The seed.
-        seed: String,
-        /// What of it.
-        what: &'static str,
-    },
-    /// This machine cannot begin.
+    BadAnswer { seed: String, what: &'static str },
+    /// Local setup failed.
     #[error("cannot begin to join ({0})")]
     Begin(String),
     /// The key cannot be used.
@@ -139,10 +113,10 @@ impl JoinError {
 }
 
 /// Joins the cluster of `token` by way of any of `seeds`. May be called again with the same key and data directory:
-/// a node that was admitted, and did not hear it, is given the same number.
+/// a node whose admission response was lost gets the same number.
 ///
 /// # Errors
-/// [`JoinError`]: that of the last seed that was tried, or the first that settles the matter.
+/// [`JoinError`]: the first permanent error, or that of the last seed tried.
 pub async fn join(token: &JoinToken, seeds: &[String], applicant: &Applicant) -> Result<Admission, JoinError> {
     let application = Application {
         token: token.id(),
@@ -160,7 +134,7 @@ pub async fn join(token: &JoinToken, seeds: &[String], applicant: &Applicant) ->
                 Err(fault) => return Err(fault),
             }
         }
-        // A seed that nobody can find or that is silent stays so; an election ends.
+        // An unresolvable or silent seed will stay that way, but an election is worth waiting for.
         if !matches!(last, JoinError::Refused(_) | JoinError::Broken { .. }) || round + 1 == ROUNDS {
             break;
         }
@@ -238,7 +212,7 @@ async fn request_join(
     }
     let welcome = exchange(token, &connection, application).await;
     connection.close(0_u32.into(), b"heard");
-    // The close is on its way when this returns; a joiner that is gone before costs the join endpoint a timeout.
+    // Send the close frame before returning, or the join endpoint would have to wait for a timeout.
     drop(timeout(CONNECT_TIMEOUT, endpoint.wait_idle()).await);
     match welcome {
         Ok(JoinReply(judged)) => Ok(judged?),
@@ -246,7 +220,7 @@ async fn request_join(
     }
 }
 
-/// Whether the member at the other end is one of `cluster`, by the name that its certificate was judged by.
+/// Whether the name in the peer's verified certificate belongs to `cluster`.
 fn is_of(cluster: &ClusterId, connection: &Connection) -> bool {
     let shown = connection.peer_identity().and_then(|shown| shown.downcast::<Vec<CertificateDer<'static>>>().ok());
     let leaf = shown.as_ref().and_then(|chain| EndEntityCert::try_from(chain.first()?).ok());

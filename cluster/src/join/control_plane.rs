@@ -20,15 +20,15 @@ pub trait ControlPlane: Send + Sync + Debug {
     /// Reads this node's copy of the state, which is empty where it takes no part in Raft.
     fn read(&self, read: &mut dyn FnMut(&Control));
 
-    /// The roots that certificates may end in, DER, as every node knows them.
+    /// The trusted root certificates, in DER. Available on every node.
     fn roots(&self) -> Vec<Vec<u8>>;
 
-    /// The version of this node's map, for what it sends.
+    /// The version of this node's map, for outgoing envelopes.
     fn map_version(&self) -> u64;
 
     /// Proposes `command`, here or at the leader.
     ///
     /// # Errors
-    /// A sentence: nobody has answered in time.
+    /// A message, if the proposal timed out.
     async fn propose(&self, command: Command) -> Result<Answer, String>;
 }

@@ -46,7 +46,7 @@ pub(super) const MARK: &[u8; 8] = b"hubjoin1";
 /// Largest join request: the application, its proof, and the encoding around them.
 pub(super) const JOIN_REQUEST_BYTES_MAX: usize = APPLICATION_BYTES_MAX + 128;
 
-/// Whether it is a joiner.
+/// Whether the connection carries the joiner's mark.
 pub(crate) fn is_joiner(incoming: &Incoming) -> bool {
     is_marked(&incoming.orig_dst_cid())
 }
@@ -106,7 +106,8 @@ impl Drop for HandshakePermit {
 }
 
 impl JoinEndpoint {
-    /// A join endpoint where `service` is asked, and `certificate` is shown. `None` without a cipher that QUIC begins with.
+    /// Creates an endpoint that presents `certificate` and forwards to `service`. `None` if QUIC's initial cipher
+    /// suite is unavailable.
     pub(crate) fn new(service: &Arc<JoinService>, certificate: Arc<CurrentCertificate>) -> Option<Arc<Self>> {
         let service = Arc::downgrade(service);
         let provider = Arc::new(rustls::crypto::ring::default_provider());

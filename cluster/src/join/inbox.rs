@@ -13,7 +13,7 @@ use super::{
     service::JoinService,
 };
 
-/// When a peer should retry that came before the join service was set.
+/// Retry delay for requests that arrive before the join service is set.
 const NOT_OPEN_RETRY_MS: u32 = 200;
 
 /// The first inbox behind a member's transport. Its join service is set later.
@@ -24,15 +24,15 @@ pub struct JoinInbox {
 }
 
 impl JoinInbox {
-    /// In front of `next`.
+    /// Wraps `next`.
     #[must_use]
     pub fn over(next: Arc<dyn PeerInbox>) -> Arc<Self> {
         Arc::new(Self { service: OnceLock::new(), next })
     }
 
-    /// Lets `service` answer from now on, as long as somebody holds it. Once: a second call does nothing.
+    /// Routes join requests to `service` for as long as it lives. A second call does nothing.
     pub fn set_join_service(&self, service: &Arc<JoinService>) {
-        // A second join service would answer the same.
+        // The first join service stays in use.
         drop(self.service.set(Arc::downgrade(service)));
     }
 }

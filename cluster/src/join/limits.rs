@@ -1,4 +1,4 @@
-//! Every bound of joining, with the sum that gave it.
+//! The limits of joining, each with its calculation.
 
 use std::time::Duration;
 
@@ -16,9 +16,9 @@ pub const HANDSHAKES_PER_ADDRESS_MAX: usize = 4;
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the join endpoint waits for the join service of the leader: a proposal takes at most 5 s there.
 pub const SERVICE_TIMEOUT: Duration = Duration::from_secs(6);
-/// How long the joiner waits at one seed; above [`HANDSHAKE_TIMEOUT`], so that it hears why.
+/// How long the joiner waits at one seed; above [`HANDSHAKE_TIMEOUT`], so that it receives the reason.
 pub const SEED_TIMEOUT: Duration = Duration::from_secs(12);
-/// Silence before a wrong token is answered, at the join endpoint: with [`HANDSHAKES_MAX`] 32 guesses a second, of 2^256.
+/// Delay before a wrong token is refused. With [`HANDSHAKES_MAX`] it allows 32 guesses a second, out of 2^256.
 pub const WRONG_TOKEN_PAUSE: Duration = Duration::from_millis(500);
 /// How long the joiner may take to read the answer; then the connection is closed.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(2);

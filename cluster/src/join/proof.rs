@@ -3,12 +3,12 @@
 use ring::hmac;
 use sha2::{Digest as _, Sha256};
 
-/// The label under which both ends draw bytes from the channel's keys (RFC 8446, section 7.5).
+/// The TLS exporter label (RFC 8446, section 7.5).
 const LABEL: &[u8] = b"EXPORTER-hubbub-join/1";
-/// What the proof is over comes after this.
+/// Domain separation prefix of the proof.
 const FOR_PROOF: &[u8] = b"hubbub join proof 1";
 
-/// 32 bytes that both ends of one channel know, and nobody else: no two channels have the same.
+/// The channel binding: 32 secret bytes that are unique to this connection.
 pub(super) fn channel(connection: &quinn::Connection) -> Option<[u8; 32]> {
     let mut bytes = [0; 32];
     connection.export_keying_material(&mut bytes, LABEL, b"").ok()?;
@@ -19,7 +19,7 @@ fn proof_input(channel: &[u8; 32], application: &[u8]) -> Vec<u8> {
     [FOR_PROOF, channel, &digest(application)].concat()
 }
 
-/// What stands for an application.
+/// The hash of an application.
 pub(super) fn digest(application: &[u8]) -> [u8; 32] {
     Sha256::digest(application).into()
 }
@@ -29,7 +29,7 @@ pub(super) fn prove(secret_sha256: &[u8; 32], channel: &[u8; 32], application: &
     hmac::sign(&key, &proof_input(channel, application)).as_ref().to_vec()
 }
 
-/// Takes the same time whatever the proof is.
+/// Verifies a proof in constant time.
 pub(super) fn holds(secret_sha256: &[u8; 32], channel: &[u8; 32], application: &[u8], proof: &[u8]) -> bool {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret_sha256);
     hmac::verify(&key, &proof_input(channel, application), proof).is_ok()

@@ -4,9 +4,9 @@
 //!
 //! # Failure
 //!
-//! A renewal that fails is tried again; a third of a life, more than two days, is left for that. Each failure that is
-//! news is logged, `doctor` shows the age, and a node whose certificate has ended joins again, or signs its
-//! own when it may vote ([`JoinService::sign_locally`]).
+//! A failed renewal is retried during the last third of the lifetime, which is over two days. Each new kind of
+//! failure is logged, and `doctor` shows the age. A node with an expired certificate joins again, or signs its own
+//! if it is eligible to vote ([`JoinService::sign_locally`]).
 
 use std::{fmt, io, sync::Arc, time::Duration};
 
@@ -19,18 +19,18 @@ use crate::{
     transport::QuicTransport,
 };
 
-/// How often a certificate's age is looked at, and how soon a renewal that failed is tried again. A machine that wakes
-/// up with an expired certificate stays out for this long.
+/// How often a certificate's age is checked, and how soon a renewal that failed is tried again. A machine that
+/// wakes up with an expired certificate stays out for this long.
 pub const LOOK_EVERY: Duration = Duration::from_secs(10);
 
 /// Saves a certificate for the next start of the node.
 type SaveCertificate = Box<dyn Fn(&CertificateDer<'static>) -> io::Result<()> + Send + Sync>;
 
-/// What keeps a member's certificate fresh.
+/// The task that renews a member's certificate.
 pub struct Renewal {
-    /// Where it is shown.
+    /// Presents the certificate.
     pub transport: Arc<QuicTransport>,
-    /// Who asks the leader.
+    /// Sends the request to the leader.
     pub join_service: Arc<JoinService>,
     /// The key that is signed again.
     pub key: NodeKey,

@@ -6,17 +6,17 @@ use serde::{Deserialize, Serialize};
 use super::limits::APPLICATION_BYTES_MAX;
 use crate::control::{NewMember, TokenId};
 
-/// The form of applications; the ALPN grows with it.
+/// The format version of applications. Raise the ALPN version with it.
 pub(super) const FORM: u8 = 1;
 
-/// What a joiner says of itself.
+/// A joiner's description of itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Application {
     /// The token's public half.
     pub token: TokenId,
     /// A request to sign the joiner's key, DER.
     pub request: Vec<u8>,
-    /// The member to be. Its role is the token's to give.
+    /// The prospective member. The token determines its role.
     pub about: NewMember,
 }
 
@@ -30,8 +30,7 @@ impl Application {
     }
 }
 
-/// What comes over the joiner's stream: the bytes of an [`Application`], so that the proof is over bytes, and the
-/// proof.
+/// An encoded [`Application`], and the proof over exactly those bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct JoinRequest {
     pub(super) application: Vec<u8>,
@@ -56,7 +55,7 @@ pub(super) struct RenewalRequest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct TokensRequest;
 
-/// The kinds that the join service takes: from the first, below the last.
+/// The envelope kinds that the join service handles.
 pub(super) const JOIN_KINDS: std::ops::Range<u16> = 60..70;
 
 macro_rules! kinds {

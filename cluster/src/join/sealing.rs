@@ -45,7 +45,6 @@ pub enum UnsealError {
 }
 
 impl SealingKey {
-    /// A new key.
     #[must_use]
     pub fn random() -> Self {
         Self(random())

@@ -30,13 +30,11 @@ const STREAM: Stream = Stream { class: Class::Control, number: 0 };
 /// What a join service needs.
 #[derive(Debug)]
 pub struct JoinServiceParts {
-    /// The control plane.
     pub control_plane: Arc<dyn ControlPlane>,
     /// How to reach the leader.
     pub bus: Arc<dyn PeerBus>,
     /// The key that unseals the authority's key; only on nodes eligible to vote.
     pub sealing: Option<SealingKey>,
-    /// The clock.
     pub clock: Arc<dyn Clock>,
 }
 
@@ -62,7 +60,6 @@ struct JoinContext {
 }
 
 impl JoinService {
-    /// Creates a join service from `parts`.
     #[must_use]
     pub fn new(parts: JoinServiceParts) -> Arc<Self> {
         Arc::new(Self(parts))

@@ -1,7 +1,7 @@
 //! The text that lets a node join: `hub1.<pin>.<id>.<secret>`.
 //!
-//! The pin is the SHA-256 of the root's public key: the joiner believes that root and no other. The secret is 256
-//! random bits that the cluster keeps as a hash.
+//! The pin is the SHA-256 of the root's public key: the joiner trusts only that root. The secret is 256 random bits
+//! that the cluster keeps as a hash.
 
 use std::{fmt, str::FromStr};
 
@@ -14,10 +14,10 @@ use super::{
 };
 use crate::control::TokenId;
 
-/// What every token of this form begins with.
+/// The prefix of this token format.
 const FORM: &str = "hub1";
 
-/// A join token, whole: a secret. `Debug` masks it, `Display` does not.
+/// A complete join token, which is a secret. `Debug` masks it, `Display` does not.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinToken {
     pin: [u8; 32],
@@ -28,7 +28,7 @@ pub struct JoinToken {
 /// Text that is not a [`JoinToken`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenParseError {
-    /// Of a later form.
+    /// The token has a newer format.
     #[error("this token is of a form that this program does not know: install the release that the cluster runs")]
     Form,
     /// Cut short, mistyped, or something else.
@@ -63,7 +63,7 @@ impl JoinToken {
         self.id
     }
 
-    /// What the cluster keeps of the secret, and the key of proofs: secret itself.
+    /// The hash that the cluster stores. It is the key of proofs, and therefore secret too.
     #[must_use]
     pub fn secret_sha256(&self) -> [u8; 32] {
         Sha256::digest(self.secret).into()
@@ -74,7 +74,7 @@ impl JoinToken {
 #[must_use]
 pub fn pin_of(root: &CertificateDer<'_>) -> Option<[u8; 32]> {
     let anchor = webpki::anchor_from_trusted_cert(root).ok()?;
-    // The anchor has the inside of the SubjectPublicKeyInfo; the pin is over the whole of it.
+    // The anchor lacks the DER header of the SubjectPublicKeyInfo, which the pin includes.
     let inside = anchor.subject_public_key_info.as_ref();
     let length = u8::try_from(inside.len()).ok().filter(|length| *length < 0x80)?;
     let mut hash = Sha256::new();

@@ -1,4 +1,4 @@
-//! Whom a joiner believes: a member of the cluster whose root its token pins, and nobody else.
+//! The joiner's certificate verifier: trusts only members under the root that the token pins.
 
 use std::{sync::Arc, time::Duration};
 
@@ -25,7 +25,7 @@ impl PinnedRootVerifier {
         Self { pin, provider }
     }
 
-    /// Whether `certificate` is believed at `now`, given the rest of its chain.
+    /// Whether `certificate` is trusted at `now`, given the rest of its chain.
     pub(super) fn verify(
         &self,
         certificate: &CertificateDer<'_>,

@@ -24,10 +24,8 @@ pub(super) fn describe(fault: &Fatal<u64>) -> String {
 /// Why Raft does not start here.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// The log.
     #[error(transparent)]
     Log(#[from] LogStoreError),
-    /// The snapshot.
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
     /// The snapshot was deleted or replaced with an older one.

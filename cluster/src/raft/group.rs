@@ -78,7 +78,7 @@ impl Group {
         group
     }
 
-    /// Three voters that joined as nodes do: by a token, at the log index of their join.
+    /// Three voters that joined as real nodes do: by a token, at the log index of their join.
     pub(super) async fn of_three() -> Self {
         let mut group = Self::of_one().await;
         assert_eq!(group.write(samples::create_token(1, 9)).await, Answer::Done);
@@ -100,7 +100,7 @@ impl Group {
         node
     }
 
-    /// The node that leads and can prove it.
+    /// The leader, confirmed by a quorum.
     pub(super) async fn leader(&self) -> NodeId {
         until("there is a leader", async || {
             for (id, node) in &self.nodes {
@@ -118,7 +118,7 @@ impl Group {
         Request { id: Some(RequestId { proposer: 42, n: self.sent }), command }
     }
 
-    /// Proposes until it is answered, as a client does: the same request, at whoever leads.
+    /// Retries the same request at the current leader until it gets a response.
     pub(super) async fn send(&self, request: &Request) -> Answer {
         until("the request is answered", async || {
             let leader = self.leader().await;
@@ -132,7 +132,7 @@ impl Group {
         self.send(&request).await
     }
 
-    /// Waits until every node has the facts of the leader.
+    /// Waits until every node has the leader's state.
     pub(super) async fn agree(&self) -> Control {
         let leader = self.leader().await;
         let facts = self.nodes[&leader].facts().read(Clone::clone);

@@ -1,4 +1,4 @@
-//! Stories of three nodes: see [`group`](super::group).
+//! Scenario tests of a Raft group; see [`group`](super::group).
 
 use std::{
     sync::Arc,

@@ -21,7 +21,7 @@ struct Links {
     round_trip: Option<Duration>,
 }
 
-/// All nodes of a test, and who of them is cut off.
+/// The nodes of a test, and the partition between them.
 #[derive(Clone, Default)]
 pub(super) struct Network(Arc<Mutex<Links>>);
 
@@ -34,7 +34,7 @@ impl Network {
         self.0.lock().listeners.remove(&node);
     }
 
-    /// Cuts `nodes` off from all others, and mends every earlier cut.
+    /// Cuts `nodes` off from all others, and heals any earlier partition.
     pub(super) fn cut(&self, nodes: &[NodeId]) {
         self.0.lock().cut = nodes.iter().copied().collect();
     }

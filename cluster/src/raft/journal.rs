@@ -27,33 +27,20 @@ pub(super) const RECORD_BYTES_MAX: usize = 512 * 1024;
 /// Why a journal cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum JournalError {
-    /// The operating system said so.
     #[error("{} cannot be read or written", path.display())]
-    Io {
-        /// The file.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// Another kind of file, or a head that was damaged.
+    Io { path: PathBuf, source: io::Error },
+    /// Not a journal, or its header is damaged.
     #[error("{} is not a Raft journal of this release", path.display())]
-    NotAJournal {
-        /// The file.
-        path: PathBuf,
-    },
+    NotAJournal { path: PathBuf },
     /// It was deleted or emptied.
     #[error("{} is missing: remove this node and let it join again with an empty data directory", path.display())]
-    Missing {
-        /// The file.
-        path: PathBuf,
-    },
-    /// The remedy is in the text: a voter must never run on with part of its log.
+    Missing { path: PathBuf },
+    /// The message states the remedy: a voter must never continue with a partial log.
     #[error(
         "{} is damaged at byte {at}: remove this node and let it join again with an empty data directory",
         path.display()
     )]
     Damaged {
-        /// The file.
         path: PathBuf,
         /// Where the first bad record starts.
         at: usize,
@@ -86,7 +73,7 @@ pub(super) struct Journal {
 }
 
 impl Journal {
-    /// Opens or makes the file at `path`; gives the records in it, oldest first.
+    /// Opens or creates the file at `path`, and returns its records, oldest first.
     pub(super) fn open(path: &Path) -> Result<(Self, Vec<Vec<u8>>), JournalError> {
         let failed = |source| JournalError::Io { path: path.to_owned(), source };
         let mut file = match OpenOptions::new().read(true).write(true).open(path) {
@@ -158,14 +145,14 @@ impl Journal {
 
     /// Replaces the file by one with only `records`, so that a reader finds either the old or the new one.
     pub(super) fn rewrite(&mut self, records: &[Vec<u8>]) -> io::Result<()> {
-        // Which of the two a failure leaves in place is not known.
+        // After a failure, either the old or the new file may be in place.
         self.failed = true;
         *self = Self::with(&self.path, records)?;
         Ok(())
     }
 }
 
-/// The salt of a file with a whole and good head.
+/// The salt, if the header is complete and valid.
 fn salt_of(bytes: &[u8]) -> Option<[u8; 4]> {
     let salt = bytes.strip_prefix(MAGIC)?.first_chunk::<4>()?;
     (bytes.get(12..FILE_HEAD_BYTES)? == crc32fast::hash(salt).to_le_bytes()).then_some(*salt)
@@ -189,7 +176,7 @@ fn frame(bytes: &mut Vec<u8>, salt: [u8; 4], file_len: usize, record: &[u8]) -> 
     Ok(())
 }
 
-/// The record that starts at `at`, if there is a whole and good one.
+/// The record that starts at `at`, if there is a complete and valid one.
 fn record_at(bytes: &[u8], salt: [u8; 4], at: usize) -> Option<&[u8]> {
     let (head, rest) = bytes.get(at..)?.split_at_checked(RECORD_HEAD_BYTES)?;
     let word = |from: usize| Some(u32::from_le_bytes(head.get(from..from + 4)?.try_into().ok()?));

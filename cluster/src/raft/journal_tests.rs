@@ -1,4 +1,4 @@
-//! Files cut and flipped at every byte.
+//! Tests with journals truncated or corrupted at every byte.
 
 use super::*;
 

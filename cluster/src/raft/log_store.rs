@@ -57,10 +57,8 @@ enum Record {
 /// Why the log cannot be opened: the file failed, or a record has a valid checksum but is from another release.
 #[derive(Debug, thiserror::Error)]
 pub enum LogStoreError {
-    /// The file.
     #[error(transparent)]
     Journal(#[from] JournalError),
-    /// A record in it.
     #[error("a record of the Raft journal was written by another release")]
     Record(#[source] codec::CodecError),
 }
@@ -146,7 +144,6 @@ impl LogStore {
         }
     }
 
-    /// Whether there is no entry.
     #[must_use]
     pub(super) fn is_empty(&self) -> bool {
         self.inner.lock().0.entries.is_empty()

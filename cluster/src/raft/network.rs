@@ -1,7 +1,7 @@
 //! openraft's network over a [`RaftWire`].
 //!
-//! openraft retries at once after any error but [`Unreachable`]. So every error that comes at once is reported as that, and
-//! only a timeout, which has taken its time, as another.
+//! openraft retries immediately after any error but [`Unreachable`]. To avoid a busy loop, every error except a
+//! timeout is reported as unreachable.
 
 use std::{future::Future, sync::Arc, time::Duration};
 
@@ -49,7 +49,7 @@ type CallError = RPCError<u64, Peer, RaftError<u64>>;
 enum BadReply {
     #[error("Raft has ended on the node, until it starts again")]
     Ended,
-    /// A mistake in the peer, or in this node.
+    /// A bug in the peer, or in this node.
     #[error("the answer does not fit the question")]
     Unexpected,
 }

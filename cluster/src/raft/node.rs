@@ -41,11 +41,10 @@ const CONFIRM_WITHIN: Duration = Duration::from_secs(2);
 pub struct Start {
     /// The number it was given when it joined.
     pub node: NodeId,
-    /// The election slot it was given with it.
+    /// The election slot assigned when it joined.
     pub election_slot: u8,
     /// Where its log and snapshot are; only this process uses it.
     pub directory: PathBuf,
-    /// The group's times.
     pub timing: Timing,
     /// How to reach the other nodes.
     pub wire: Arc<dyn RaftWire>,
@@ -60,7 +59,6 @@ impl std::fmt::Debug for Start {
 /// The leader as some node knows it. Of two values the one with the higher term counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct LeaderInfo {
-    /// The term.
     pub term: u64,
     /// Who leads in it, once that is known.
     pub leader: Option<NodeId>,
@@ -69,7 +67,6 @@ pub struct LeaderInfo {
 /// The state of Raft on this node, for `status`, metrics and the autopilot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RaftStatus {
-    /// The term.
     pub term: u64,
     /// Who leads, as far as this node knows.
     pub leader: Option<NodeId>,
@@ -133,7 +130,7 @@ impl RaftNode {
         self.raft.initialize(voters).await.map_err(|error| ChangeError::Refused(error.to_string()))
     }
 
-    /// The facts as this node knows them.
+    /// This node's copy of the replicated state.
     #[must_use]
     pub const fn facts(&self) -> &Facts {
         &self.facts
@@ -148,10 +145,10 @@ impl RaftNode {
         self.proposer.propose(request).await
     }
 
-    /// Returns once [`RaftNode::facts`] hold all that was acknowledged anywhere before the call.
+    /// Returns once [`RaftNode::facts`] include everything acknowledged anywhere before the call.
     ///
     /// # Errors
-    /// [`ReadError`]: what is read now may be old.
+    /// [`ReadError`]: local reads may be stale.
     pub async fn confirm(&self) -> Result<(), ReadError> {
         match tokio::time::timeout(CONFIRM_WITHIN, self.raft.ensure_linearizable()).await {
             Ok(Ok(_)) => Ok(()),
@@ -172,7 +169,7 @@ impl RaftNode {
     /// [`ChangeError`].
     pub async fn change(&self, change: Change) -> Result<(), ChangeError> {
         let _one = self.changing.try_lock().map_err(|_| ChangeError::InProgress)?;
-        // A change that the last leader began must be committed first, and is once a quorum has confirmed us.
+        // The previous leader's change must be committed first, which a quorum check ensures.
         drop(self.confirm().await);
         let members = match change {
             Change::AddLearner { node, peer } => ChangeMembers::AddNodes([(node.0, peer)].into()),

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::disk;
 
-/// Where earlier releases wrote what was to become the journal or the snapshot.
+/// The temporary file that earlier releases used for both the journal and the snapshot.
 const SHARED: &str = "raft.new";
 
 /// Opens what is in `directory`. Blocks on the disk.
@@ -49,7 +49,7 @@ pub(super) fn open(directory: &Path) -> Result<(LogStore, StateMachine), StartEr
     Ok((log.wait_for_snapshots(last_included), machine))
 }
 
-/// Takes the snapshot in `raft.new` if it is whole and newer than the one in place; then that file is gone.
+/// Adopts the snapshot in `raft.new` if it is complete and newer than the current one; otherwise deletes the file.
 fn take_leftover(directory: &Path) -> Result<(), SnapshotError> {
     let (leftover, place) = (directory.join(SHARED), snapshot::path_in(directory));
     if !leftover.exists() {

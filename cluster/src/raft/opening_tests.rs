@@ -1,4 +1,4 @@
-//! Kills at every step of what is written, and what earlier releases left behind.
+//! Tests of recovery from a kill at every write step, and from the leftovers of earlier releases.
 
 use hubbub_protocol::ids::NodeId;
 use openraft::{
@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// Where the snapshot stands that the leader sends.
+/// The index of the snapshot that the leader sends.
 const NEWEST: u64 = 50;
 
 fn log_id(index: u64) -> LogId {
@@ -63,7 +63,7 @@ async fn install_newest(directory: &Path) {
     let (meta, control) = snapshot_at(NEWEST);
     let mut builder = machine.clone();
     let making = async move { drop(builder.build_snapshot().await) };
-    // Whoever writes snapshots is gone after a failure.
+    // Drop the snapshot writer, as a real failure does.
     let installing = async move { drop(machine.install_snapshot(&meta, Box::new(control)).await) };
     let purging = async move { drop(log.purge(log_id(NEWEST)).await) };
     tokio::join!(making, installing, purging);
@@ -110,7 +110,7 @@ async fn a_snapshot_taken_while_the_log_is_purged_and_another_is_made_is_whole_a
 /// A log purged up to 50 over the snapshot at 2, as earlier releases could leave it.
 async fn gap(directory: &Path) {
     far_behind(directory).await;
-    // Without its snapshot the log purges what it is told to.
+    // Without a snapshot to wait for, the log purges immediately.
     let mut log = LogStore::open(directory).expect("good");
     log.purge(log_id(NEWEST)).await.expect("purged");
 }
@@ -124,7 +124,7 @@ async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
     let newest = std::fs::read(snapshot::path_in(&whole)).expect("there");
     let torn = &newest[..newest.len() / 2];
     let there = |index| Some(log_id(index));
-    // What is in `raft.new`, what is in the snapshot's place instead of the one at 2, and where the node begins.
+    // The content of `raft.new`, what replaces the snapshot at 2, and the expected applied index.
     for (case, (leftover, place, applied)) in [
         (Some(&newest[..]), None, there(NEWEST)),
         (Some(&newest[..]), Some(torn), there(NEWEST)),

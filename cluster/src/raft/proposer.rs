@@ -17,7 +17,7 @@ use crate::control::{
 
 /// Length of the queue. Beyond it a caller gets [`ProposeError::Busy`]; 1,024 requests of usual size are 1 MiB.
 const WAITING_MAX: usize = 1_024;
-/// Most requests of one entry.
+/// Maximum requests of one entry.
 const BATCH_MAX: usize = 256;
 /// How long an entry may take to reach a majority: twice the time of an election.
 const COMMIT_WITHIN: Duration = Duration::from_secs(5);
@@ -29,7 +29,7 @@ pub enum ProposeError {
     /// the request may be in the log.
     #[error("this node does not lead the cluster")]
     NotLeader {
-        /// Who does, as far as this node knows, and how to reach it.
+        /// The leader, as far as this node knows, and how to reach it.
         leader: Option<(NodeId, Peer)>,
     },
     /// No majority has answered in time. It may still be carried out; a repeat under the same id is safe.

@@ -31,23 +31,14 @@ pub(super) type SnapshotMeta = openraft::SnapshotMeta<u64, Peer>;
 /// Why there is no snapshot to start from.
 #[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
-    /// The operating system said so.
     #[error("{} cannot be read or written", path.display())]
-    Io {
-        /// The file.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// Its sum is wrong, or it is another kind of file.
+    Io { path: PathBuf, source: io::Error },
+    /// Its checksum is wrong, or it is another kind of file.
     #[error(
         "{} is damaged: remove this node and let it join again with an empty data directory",
         path.display()
     )]
-    Damaged {
-        /// The file.
-        path: PathBuf,
-    },
+    Damaged { path: PathBuf },
     /// Written by another release, or too large.
     #[error("the Raft snapshot has a form that this release does not know")]
     Form(#[source] CodecError),

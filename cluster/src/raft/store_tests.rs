@@ -75,7 +75,7 @@ async fn a_start_after_a_kill_at_any_byte_finds_every_acknowledged_write() {
         let (found_vote, found) = (log.read_vote().await.expect("read"), entries(&mut log).await);
         let votes = [Some(*vote), next.map(|next| next.1)];
         assert!(votes.contains(&found_vote), "cut at {cut}");
-        // Of an append that was interrupted, a first part may be there: nobody was told.
+        // A prefix of an interrupted append may survive; it was never acknowledged.
         let lost = indexes.iter().any(|index| !found.contains(index));
         let next_drops = next.is_some_and(|next| found == next.2);
         assert!(!lost || next_drops, "cut at {cut}: {indexes:?} was acknowledged, {found:?} is there");

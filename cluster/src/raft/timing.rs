@@ -13,10 +13,10 @@ use crate::control::member::ELECTION_SLOTS;
 /// Longest time for one part of a snapshot to arrive and reach the disk, in milliseconds.
 const SNAPSHOT_PART_MS: u64 = 10_000;
 
-/// The times of one Raft group; all its members use the same.
+/// The timing of one Raft group; all its members use the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Timing {
-    /// How often the leader speaks, in milliseconds. openraft's clock ticks every 1.5 of these.
+    /// The heartbeat interval, in milliseconds. openraft's clock ticks every 1.5 of these.
     pub heartbeat_ms: u64,
     /// Where the first window starts, in milliseconds.
     pub election_ms_min: u64,
@@ -29,8 +29,9 @@ pub struct Timing {
 }
 
 impl Default for Timing {
-    /// The first three nodes take over from a dead leader within 2 × 1.5 s: a window starts at 0.9 s, six heartbeats,
-    /// so one that is late by a slow disk elects nobody. The last of seven slots would take 2 × 2.5 s.
+    /// The first three nodes take over from a dead leader within 2 × 1.5 s: a window starts at 0.9 s, six
+    /// heartbeats, so a heartbeat delayed by a slow disk triggers no election. The last of seven slots would take 2
+    /// × 2.5 s.
     fn default() -> Self {
         Self {
             heartbeat_ms: 150,

@@ -4,7 +4,7 @@
 //!
 //! # Invariants
 //!
-//! * Nothing of this reaches a node whose certificate does not name the number that was dialled: two nodes under one
+//! * No message reaches a node whose certificate does not name the number that was dialled: two nodes under one
 //!   number could make two majorities. The transport checks it, for both directions.
 //! * A snapshot travels in parts of at most [`PART_BYTES_MAX`], so heartbeats do not wait behind it for long.
 
@@ -45,14 +45,14 @@ pub enum WireError {
     NoAnswer,
 }
 
-/// What a message may queue behind.
+/// The priority of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Urgency {
-    /// Heartbeats and votes: nothing.
+    /// Heartbeats and votes, which never queue behind other messages.
     Heartbeat,
-    /// Entries of the log: each other.
+    /// Log entries, which queue only behind each other.
     Entries,
-    /// Parts of a snapshot: anything.
+    /// Snapshot parts, which have the lowest priority.
     SnapshotPart,
 }
 
@@ -147,7 +147,7 @@ impl Reply {
     }
 }
 
-/// Reads bytes as what Raft says, with the requests in its entries, and as what it answers; whether they are either.
+/// Whether `bytes` decode as a Raft message, including the requests in its entries, or as a reply.
 #[cfg(any(test, feature = "probe"))]
 pub(crate) fn probe(bytes: &[u8]) -> bool {
     let message = codec::probe::<MESSAGE_BYTES_MAX, Message>(FORMAT, bytes);

@@ -1,4 +1,4 @@
-//! Keeping this node's map, and the links that follow from it.
+//! Keeps this node's map and links up to date.
 //!
 //! The map comes from the node's own state machine where it takes part in Raft, from the leader, which pushes changes at
 //! once, and from any peer whose ping names a newer version: a node that cannot reach the leader stays up to date.
@@ -29,7 +29,7 @@ const PART_WITHIN: Duration = Duration::from_secs(2);
 const PARTS_MAX: usize = 128;
 /// How often names of peers without a link are looked up again.
 const RESOLVE_EVERY: Duration = Duration::from_secs(5);
-/// How long one name may take.
+/// Timeout of one DNS lookup.
 const RESOLVE_WITHIN: Duration = Duration::from_secs(3);
 
 impl Core {

@@ -39,7 +39,7 @@ impl Core {
                     self.raise_incarnation(incarnation).await
                 }
                 Ok(Answer::Refused(refusal @ Refusal::NoSuchNode(_))) => {
-                    // The facts of a leader that has just begun may be behind our own join: keep trying.
+                    // A new leader may not have applied our join yet: keep trying.
                     if !self.superseded.swap(true, Ordering::Relaxed) {
                         tracing::error!(node.id = %self.me, %refusal, "the cluster does not know this node");
                     }

@@ -18,7 +18,7 @@ use super::{
     wire::{Heartbeat, MapRequest, Ping, Propose, RAFT_CALL, RUNTIME_KINDS_END, ShardCosts},
 };
 
-/// When a peer should retry that came before this node was ready.
+/// Retry delay for requests that arrive before this node is ready.
 const NOT_READY_RETRY_MS: u32 = 200;
 
 /// The inbox of a node: made first, since the transport needs it, and completed as the node starts.

@@ -1,4 +1,4 @@
-//! Counts the starts of this node's process, on disk: what is said of an earlier start is not believed.
+//! Counts this node's process starts on disk, so that reports about an earlier incarnation can be ignored.
 
 use std::{io, path::Path};
 
@@ -21,7 +21,7 @@ pub(super) fn next(directory: &Path, least: u64) -> io::Result<u64> {
         Ok(text) => {
             text.trim().parse().map_err(|_| io::Error::other(format!("{} holds no number", path.display())))?
         }
-        // A node that joins is at its first; this is the first of its starts.
+        // Joining counts as the first incarnation.
         Err(error) if error.kind() == io::ErrorKind::NotFound => 1,
         Err(error) => return Err(error),
     };

@@ -1,9 +1,9 @@
 //! This node's lease: as long as it holds, the cluster counts this node as a member that is up. Measured on a clock that
 //! does not stop while the machine sleeps.
 //!
-//! A lease starts when the heartbeat is *sent* that a majority confirmed, so a slow answer never lengthens it. When it
-//! is over the node coasts: it goes on appending, for the fence in the store decides, and what it says of presence and
-//! permissions may be old.
+//! A lease starts when the confirmed heartbeat was *sent*, so a slow response never lengthens it. After it expires
+//! the node coasts: it keeps appending, which the store's fence makes safe, but its view of presence and
+//! permissions may be stale.
 
 use std::{
     sync::atomic::{AtomicU64, Ordering},
@@ -22,12 +22,13 @@ impl BootClock {
         Self { started: Instant::now(), uptime_at_start_ms: uptime_ms().unwrap_or(0) }
     }
 
-    /// In milliseconds, in steps of ten. Linux tells it in `/proc/uptime`; elsewhere a clock that may stop must do.
+    /// In milliseconds, with a resolution of 10. Read from `/proc/uptime` on Linux; elsewhere it falls back to a
+    /// clock that may stop during suspend.
     pub(super) fn now_ms(&self) -> u64 {
         uptime_ms().unwrap_or_else(|| self.estimate_ms())
     }
 
-    /// On the same scale, since Linux needs it too while the process has no descriptor left.
+    /// The fallback. It has the same origin, because Linux needs it too when file descriptors run out.
     fn estimate_ms(&self) -> u64 {
         self.uptime_at_start_ms
             .saturating_add(u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX))

@@ -28,7 +28,6 @@ struct NodeHealth {
     unhealthy_since: Option<Instant>,
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Liveness {
     /// When this node began to lead, or resumed after it was suspended.
@@ -161,7 +160,7 @@ impl Liveness {
         self.first_seen = view.map.members.iter().map(|(node, member)| known(node, member)).collect();
     }
 
-    /// What `node` should become, if not what it is.
+    /// The next state of `node`, if it should change.
     fn state_of(&self, node: NodeId, member: &Member, view: &View<'_>) -> Option<(MemberState, &'static str)> {
         let since = |at: Option<Instant>| at.map(|at| view.now.saturating_duration_since(at));
         let health = self.nodes.get(&node);

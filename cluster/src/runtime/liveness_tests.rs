@@ -1,4 +1,4 @@
-//! Who is judged what, on values.
+//! Unit tests of failure detection.
 
 use super::*;
 use crate::control::{
@@ -148,7 +148,7 @@ fn a_node_that_joins_serves_once_it_has_been_well_for_a_while() {
     }
     scene.heartbeats(node(3), &[]);
     assert_eq!(scene.state_changes(), [(node(3), MemberState::Up)]);
-    // Not while most peers do not hear it, or it does not hear them.
+    // A node is not healthy while its links to most peers fail in either direction.
     scene.heartbeats(node(3), &[node(2), LEADER]);
     assert_eq!(scene.state_changes(), []);
 }

@@ -23,11 +23,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::control::{Control, Member, MemberState, ShardPlacement, ShardState};
 
-/// Most shards in one delta.
+/// Maximum shards in one delta.
 pub(super) const DELTA_SHARDS_MAX: usize = 8_192;
-/// Most members in one delta.
+/// Maximum members in one delta.
 pub(super) const DELTA_MEMBERS_MAX: usize = 128;
-/// Most removed nodes in one delta.
+/// Maximum removed nodes in one delta.
 pub(super) const DELTA_REVOKED_MAX: usize = 16_384;
 
 /// The map of the cluster. Empty, at version 0, until this node has received one.
@@ -35,17 +35,16 @@ pub(super) const DELTA_REVOKED_MAX: usize = 16_384;
 pub struct Map {
     /// See [`Control::map_version`].
     pub version: u64,
-    /// What concerns the whole cluster.
+    /// Cluster-wide values.
     pub info: ClusterInfo,
     /// Where each shard is, by number.
     pub shards: Vec<ShardPlacement>,
-    /// The members.
     pub members: BTreeMap<NodeId, Member>,
     /// Nodes that were removed.
     pub revoked: BTreeSet<NodeId>,
 }
 
-/// What concerns the whole cluster.
+/// Cluster-wide values.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ClusterInfo {
     /// The cluster's number; 0 before it is known.
@@ -54,7 +53,7 @@ pub struct ClusterInfo {
     pub shard_bits: u8,
     /// The format version that every node may use.
     pub active_version: u32,
-    /// Roots that certificates may end in, in DER.
+    /// The trusted root certificates, in DER.
     pub roots: Vec<Vec<u8>>,
 }
 
@@ -82,13 +81,13 @@ impl Map {
         ShardBits::new(self.info.shard_bits)
     }
 
-    /// The place of `shard`.
+    /// The placement of `shard`.
     #[must_use]
     pub fn shard(&self, shard: ShardId) -> Option<&ShardPlacement> {
         self.shards.get(usize::try_from(shard.0).ok()?)
     }
 
-    /// The shards with their places.
+    /// The shards with their placements.
     pub fn each_shard(&self) -> impl Iterator<Item = (ShardId, &ShardPlacement)> {
         (0..).map(ShardId).zip(&self.shards)
     }
@@ -99,14 +98,14 @@ impl Map {
         self.shards.iter().filter(|place| place.owner == node).count()
     }
 
-    /// The members but `me` that are not down.
+    /// The members other than `me` that are not down.
     #[must_use]
     pub fn others(&self, me: NodeId) -> Arc<[NodeId]> {
         let there = self.members.iter().filter(|(node, member)| **node != me && member.state != MemberState::Down);
         there.map(|(node, _)| *node).collect()
     }
 
-    /// The shards whose owner, epoch or state is another than in `older`.
+    /// The shards whose owner, epoch or state differs from `older`.
     #[must_use]
     pub fn changed_since(&self, older: &Self) -> Vec<ShardId> {
         let differs = |(shard, place): &(ShardId, &ShardPlacement)| {

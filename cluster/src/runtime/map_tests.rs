@@ -1,4 +1,4 @@
-//! Pieces of a map bring any older map up to date.
+//! Tests that deltas bring any older map up to date.
 
 use hubbub_protocol::{
     ids::Epoch,

@@ -53,7 +53,7 @@ impl Moves {
         }
         let (mut all, all_max) = (under_way.values().sum::<usize>(), UNDER_WAY_MIN.max(control.shards.len() / 50));
         let mut chosen = Vec::new();
-        // Balancing leaves alone what moved a moment ago, and what somebody else has begun to move.
+        // Balancing skips shards that moved recently or are already moving.
         let stays = |wanted: &&ShardMove| self.moved.contains_key(&wanted.shard) || self.is_moving(wanted);
         let balance: Vec<&ShardMove> = plan.balance.iter().filter(|wanted| !stays(wanted)).collect();
         for wanted in plan.drains.iter().chain(balance) {

@@ -1,4 +1,4 @@
-//! Budgets of moves, on values.
+//! Unit tests of the limits on moves.
 
 use super::*;
 use crate::control::{

@@ -26,7 +26,6 @@ const _: () = assert!(MESSAGE_BYTES_MAX <= PEER_MESSAGE_BYTES_MAX, "what Raft sa
 /// Longest wait for a reply; Raft's own deadlines are shorter, but for a part of a snapshot.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
-/// See the module.
 pub(super) struct Wire(pub(super) Arc<dyn Transport>);
 
 const fn stream(urgency: Urgency) -> Stream {

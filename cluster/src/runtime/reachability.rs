@@ -13,10 +13,9 @@ use hubbub_protocol::ids::NodeId;
 use parking_lot::RwLock;
 use tokio::time::Instant;
 
-/// Most peers named in one report.
+/// Maximum peers named in one report.
 pub(super) const REPORTED_MAX: usize = 128;
 
-/// See the module.
 #[derive(Debug)]
 pub(super) struct Reachability {
     started: Instant,

@@ -32,7 +32,6 @@ struct Current {
     others: Arc<[NodeId]>,
 }
 
-/// See the module.
 pub(super) struct SharedMap {
     me: NodeId,
     current: RwLock<Current>,

@@ -1,4 +1,4 @@
-//! What starting a member and founding a cluster take, and why they fail.
+//! Parameters and errors of starting a member and founding a cluster.
 
 use std::{path::PathBuf, sync::Arc};
 
@@ -25,9 +25,7 @@ pub struct Start {
     pub versions: VersionRange,
     /// Known members and their addresses, used until it has a map. Empty for the founder.
     pub seeds: Vec<(NodeId, Vec<String>)>,
-    /// Raft's timing.
     pub raft: raft::Timing,
-    /// The runtime's timing.
     pub timing: RuntimeTiming,
     /// How to reach the other nodes.
     pub transport: Arc<dyn Transport>,
@@ -59,17 +57,10 @@ pub struct Bootstrap {
 /// Why a member does not start.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// Raft.
     #[error(transparent)]
     Raft(#[from] raft::StartError),
-    /// The directory.
     #[error("the number of this start cannot be kept in {}", directory.display())]
-    Incarnation {
-        /// The directory.
-        directory: PathBuf,
-        /// The cause.
-        source: std::io::Error,
-    },
+    Incarnation { directory: PathBuf, source: std::io::Error },
 }
 
 /// Why the cluster could not be created.

@@ -1,4 +1,4 @@
-//! What `hubbub status` and the metrics tell of the cluster, as this node knows it.
+//! This node's view of the cluster, for `hubbub status` and the metrics.
 
 use std::{collections::BTreeSet, sync::atomic::Ordering, time::Duration};
 
@@ -16,13 +16,13 @@ use crate::{
 pub struct ClusterStatus {
     /// This node.
     pub node: NodeId,
-    /// The start of its process, as registered.
+    /// Its registered incarnation.
     pub incarnation: u64,
     /// Another process runs under its number, or it was removed.
     pub superseded: bool,
     /// Who leads, as far as this node knows.
     pub leader: Option<NodeId>,
-    /// The term of that.
+    /// The leader's term.
     pub term: u64,
     /// Who votes; empty while unknown. A removed node stays among them until it is replaced.
     pub voters: BTreeSet<NodeId>,
@@ -31,17 +31,17 @@ pub struct ClusterStatus {
     pub voters_changing: bool,
     /// Who follows without a vote.
     pub learners: BTreeSet<NodeId>,
-    /// The last entry here, and the last that made facts here; 0 where this node takes no part in Raft.
+    /// The last local log entry; 0 if this node takes no part in Raft.
     pub last_index: u64,
-    /// See `last_index`.
+    /// The last entry applied locally; 0 if this node takes no part in Raft.
     pub applied_index: u64,
     /// How long ago the last heartbeat was sent that the leader confirmed.
     pub last_contact: Option<Duration>,
-    /// Whether the lease is over: the cluster may have given this node up.
+    /// Whether the lease has expired: the cluster may consider this node down.
     pub coasting: bool,
-    /// Changes that this node has proposed since its start, and those of them that were not confirmed in time.
+    /// Commands that this node has proposed since it started.
     pub proposals: u64,
-    /// See `proposals`.
+    /// Proposals that were not confirmed in time.
     pub proposals_failed: u64,
     /// The version of the map here.
     pub map_version: u64,
@@ -49,9 +49,8 @@ pub struct ClusterStatus {
     pub shards: usize,
     /// How many of them are being handed over.
     pub moving: usize,
-    /// Each member.
     pub members: Vec<MemberStatus>,
-    /// How the links stand.
+    /// The status of each link.
     pub peers: Vec<PeerStatus>,
 }
 
@@ -65,7 +64,6 @@ impl ClusterStatus {
 /// One member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MemberStatus {
-    /// Its number.
     pub node: NodeId,
     /// What all nodes know of it.
     pub member: Member,
@@ -73,7 +71,7 @@ pub struct MemberStatus {
     pub shards: usize,
     /// How long this node has not heard it; `None` for itself, and for nodes that are down.
     pub silence: Option<Duration>,
-    /// What it said last; only the leader knows.
+    /// Its last heartbeat; available only on the leader.
     pub heartbeat: Option<HeartbeatStatus>,
 }
 
@@ -84,7 +82,7 @@ pub struct HeartbeatStatus {
     pub age: Duration,
     /// Whether its stores took writes.
     pub storage_ok: bool,
-    /// Whom it did not hear.
+    /// The peers it could not reach.
     pub unreachable: Vec<NodeId>,
     /// How busy it was.
     pub load: Load,

@@ -38,7 +38,7 @@ impl Core {
     }
 }
 
-/// Which of the voters that are `heard`, each with its election slot, stands, and after how much silence.
+/// Which voter in `heard` (election slot and node) should stand for election, and after how much silence.
 ///
 /// A voter refuses until its lease is over, so the one with the longest lease stands, once enough others may vote.
 fn successor(mut heard: Vec<(u8, NodeId)>, voters: usize, raft: Timing) -> Option<(NodeId, Duration)> {

@@ -1,24 +1,24 @@
-//! Every timeout and limit of the runtime, with the sum behind it.
+//! The timeouts and limits of the runtime, with their calculation.
 //!
-//! The figure they serve: a node that owns a room is killed, and sends are accepted again within 2 s. Its last sign of
-//! life is at most one [`ping_every`](RuntimeTiming::ping_every) old when it dies, so the leader has missed it for
-//! [`silent_early`](RuntimeTiming::silent_early) after 1.2 to 1.5 s; the peers miss it after 0.7 to 1.0 s and say so at
-//! once. The leader looks every 100 ms, two commits bring the state and the new owners, and the map is pushed: 1.7 s.
-//! When the dead node led, its successor stands after the same silence, and hears all peers within one round trip of
-//! telling them that it leads.
+//! The target: after a room's owner is killed, sends are accepted again within 2 s. Its last sign of life is at
+//! most one [`ping_every`](RuntimeTiming::ping_every) old when it dies, so the leader has missed it for
+//! [`silent_early`](RuntimeTiming::silent_early) after 1.2 to 1.5 s; the peers miss it after 0.7 to 1.0 s and say
+//! so at once. The leader looks every 100 ms, two commits bring the state and the new owners, and the map is
+//! pushed: 1.7 s. When the dead node led, its successor stands after the same silence, and hears all peers within
+//! one round trip of telling them that it leads.
 
 use std::time::Duration;
 
-/// All of them; tests use [`RuntimeTiming::for_tests`].
+/// The runtime's timeouts and limits; tests use [`RuntimeTiming::for_tests`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RuntimeTiming {
-    /// From one heartbeat to the leader to the next.
+    /// Interval between heartbeats to the leader.
     pub heartbeat_every: Duration,
     /// How long the leader collects heartbeats before a majority confirms that it leads and it answers them.
     pub acks_every: Duration,
     /// How long the lease lasts, from the sending of a confirmed heartbeat; then the node coasts.
     pub lease: Duration,
-    /// From one ping to each peer to the next.
+    /// Interval between pings to each peer.
     pub ping_every: Duration,
     /// Silence after which a node reports a peer: three pings may be lost.
     pub peer_silent: Duration,
@@ -32,7 +32,7 @@ pub struct RuntimeTiming {
     pub unhealthy: Duration,
     /// How long a node must have been healthy before it votes; see [`autopilot`](crate::autopilot).
     pub stable: Duration,
-    /// From one change of the voters to the next.
+    /// Cooldown between changes of the voters.
     pub rest: Duration,
     /// How often the leader looks at the members and the map.
     pub tick: Duration,
@@ -42,8 +42,8 @@ pub struct RuntimeTiming {
     /// seconds does not cause moves all the time, short enough that a restarted one gets its share. Shards that move for
     /// their load are exchanged one for one, so that balancing by number does not move them back.
     pub shard_rest: Duration,
-    /// How long a node must have had more than its part of the work before shards are exchanged, and again after each
-    /// exchange: nodes tell of the last 30 to 60 s, so by then of the new places alone.
+    /// How long a node must be overloaded before shards are exchanged, and again after each exchange. Reports cover
+    /// the last 30 to 60 s, so by then they reflect only the new placement.
     pub uneven_for: Duration,
     /// How long a shard stays after it was exchanged.
     pub exchange_rest: Duration,
@@ -55,7 +55,7 @@ pub struct RuntimeTiming {
     pub moves_per_second: u32,
     /// Moves that one owner may have under way.
     pub moves_per_owner: usize,
-    /// Most voters.
+    /// Maximum voters.
     pub voters_max: usize,
 }
 
@@ -89,7 +89,7 @@ impl Default for RuntimeTiming {
 }
 
 impl RuntimeTiming {
-    /// The same, with the waits for people and slow disks taken out: a cluster of three forms in a second or two.
+    /// Shorter timings, with which a cluster of three forms in a second or two.
     #[must_use]
     pub fn for_tests() -> Self {
         let ms = Duration::from_millis;

@@ -97,7 +97,7 @@ pub(super) struct Group {
 pub(super) enum HeartbeatReply {
     /// After its arrival a majority confirmed that this node leads.
     Confirmed { map_version: u64, group: Group },
-    /// Ask there.
+    /// Redirects to the leader.
     NotLeader(LeaderInfo),
     /// The cluster knows another incarnation: register this one, or stop, as another process uses your number.
     OtherIncarnation { incarnation: u64 },

@@ -94,7 +94,7 @@ impl Frame {
     }
 }
 
-/// Bytes that are no frame.
+/// Why bytes are not a valid frame.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FrameError {
     #[error("a frame of {bytes} bytes, where at most {FRAME_BYTES_MAX} go")]

@@ -1,11 +1,11 @@
-//! Every limit of the transport, with the sum behind it.
+//! The limits of the transport, each with its calculation.
 
 use std::time::Duration;
 
 use hubbub_protocol::peer::{Class, PEER_MESSAGE_BYTES_MAX};
 
-/// Most that a frame has beside its message: version 1, variant 4, id 8, kind 2, map version 8, deadline 4, rejection
-/// 8, rounded up.
+/// Maximum overhead of a frame: version 1, variant 4, id 8, kind 2, map version 8, deadline 4, rejection 8, rounded
+/// up.
 pub const FRAME_HEADER_BYTES_MAX: usize = 64;
 /// Largest frame: the largest message and its header.
 pub const FRAME_BYTES_MAX: usize = PEER_MESSAGE_BYTES_MAX + FRAME_HEADER_BYTES_MAX;
@@ -66,9 +66,9 @@ pub(super) const PACKETS_UNACKNOWLEDGED: u32 = 10;
 pub const STREAM_WINDOW_BYTES: u32 = 4 << 20;
 /// Unacknowledged bytes of a link: four full streams.
 pub const LINK_WINDOW_BYTES: u32 = 16 << 20;
-/// What the kernel may hold for the socket. At its default of 208 KiB loopback lost 1 % of a full link's packets.
+/// The socket's kernel buffer. At its default of 208 KiB loopback lost 1 % of a full link's packets.
 pub const SOCKET_BUFFER_BYTES: usize = 8 << 20;
-/// Round trip assumed before one was measured: nodes stand in one region.
+/// Round trip assumed before one was measured: nodes are in one region.
 pub const INITIAL_RTT: Duration = Duration::from_millis(2);
 /// Largest hello: two numbers, a name and a version come to under 100 bytes.
 pub const HELLO_BYTES_MAX: usize = 512;

@@ -46,7 +46,7 @@ pub(super) struct Link {
     pub(super) purpose: Purpose,
     pub(super) origin: Origin,
     pub(super) pending: PendingRequests,
-    /// Cancelled to close the link; whoever serves it then stops.
+    /// Cancelled to close the link; its task then stops.
     pub(super) closed: CancellationToken,
     queues: BTreeMap<StreamId, Queue>,
     budgets: BTreeMap<Class, Budget>,
@@ -93,7 +93,6 @@ impl Link {
         self.budgets[&class].used()
     }
 
-    /// Its counters.
     pub(super) fn traffic(&self) -> Traffic {
         self.wire.traffic()
     }

@@ -172,7 +172,7 @@ impl Links {
 }
 
 impl Registration {
-    /// Tells the inbox that the link is up, runs `work` until it is done or the link is closed, then tells that it is
+    /// Notifies the inbox that the link is up, runs `work` until it ends or the link closes, then reports the link
     /// down.
     pub(super) async fn serve(mut self, work: impl Future<Output = ()> + Send) {
         if self.link.purpose == Purpose::Main {

@@ -16,7 +16,7 @@ pub(crate) fn hello(bytes: &[u8]) -> bool {
 /// Gives `take` every message in `bytes`, until a frame cannot be read; the number of frames.
 ///
 /// # Panics
-/// When a frame that was read is not written as it came.
+/// If a frame does not round-trip.
 pub(crate) fn stream(bytes: &[u8], mut take: impl FnMut(&Envelope)) -> usize {
     let mut read = BytesMut::from(bytes);
     let mut frames = 0;
@@ -42,12 +42,10 @@ fn opened(Frame { header, body }: Frame) -> Option<Envelope> {
     }
 }
 
-/// The golden frames.
 pub(crate) fn golden_frames() -> Vec<Vec<u8>> {
     frame::GOLDEN.iter().map(|bytes| bytes.to_vec()).collect()
 }
 
-/// Greetings.
 pub(crate) fn hellos() -> Vec<Vec<u8>> {
     hello::samples()
 }

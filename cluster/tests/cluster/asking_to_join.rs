@@ -1,4 +1,4 @@
-//! What strangers may send to the join port: garbage, replayed proofs, half a handshake, too much.
+//! Bad input on the join port: garbage, replayed proofs, incomplete handshakes and oversized requests.
 
 use std::{
     net::SocketAddr,
@@ -25,7 +25,7 @@ use sha2::{Digest as _, Sha256};
 const HOUR: Duration = Duration::from_hours(1);
 const BYTES: usize = 1 << 20;
 
-/// Believes anybody: a stranger does not care.
+/// Accepts any server certificate.
 #[derive(Debug)]
 struct Anybody;
 
@@ -87,7 +87,7 @@ async fn dial(seed: SocketAddr, alpn: &[u8], marked: bool) -> Result<(Endpoint, 
     connection.map(|connection| (endpoint, connection)).map_err(|error| error.to_string())
 }
 
-/// Sends `bytes` on a fresh stream; the answer, to its end.
+/// Sends `bytes` on a new stream, and returns the whole response.
 async fn say(connection: &Connection, bytes: &[u8]) -> Result<Vec<u8>, String> {
     let (mut says, mut hears) = connection.open_bi().await.map_err(|error| error.to_string())?;
     // A peer that stops reading says why in its answer.
@@ -132,7 +132,7 @@ fn join_request(token: &JoinToken, name: &str, channel: &[u8; 32]) -> Vec<u8> {
     codec::encode::<BYTES>(1, &(application, proof.as_ref().to_vec())).unwrap()
 }
 
-/// What the first bytes of an answer say: version, then whether it is a welcome (0) or a refusal (1) and which.
+/// Reads the tags after the version byte: welcome (0) or refusal (1), and the kind of refusal.
 fn verdict(answer: &[u8]) -> (u32, u32) {
     let number = |at: usize| u32::from_le_bytes(answer[at..at + 4].try_into().unwrap());
     (number(1), number(5))
@@ -192,7 +192,7 @@ async fn the_mark_of_a_joiner_opens_no_way_to_the_nodes_protocols() {
         let refused = dial(seed, alpn, marked).await.expect_err("another protocol");
         assert!(refused.contains("120"), "no common protocol: {refused}");
     }
-    // Without a certificate the nodes' protocol ends as soon as it is looked for.
+    // The peer protocol closes the connection once it finds that there is no client certificate.
     if let Ok((_endpoint, connection)) = dial(seed, b"hubbub-node/1", false).await {
         say(&connection, b"hello").await.expect_err("a node must show a certificate");
     }

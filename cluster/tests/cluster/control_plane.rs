@@ -15,7 +15,7 @@ use time::OffsetDateTime;
 
 use crate::support::{PATIENCE, RecordingInbox};
 
-/// The time as it is.
+/// The system clock.
 #[derive(Debug)]
 struct Now;
 
@@ -47,7 +47,7 @@ impl Agreed {
     }
 }
 
-/// One node's view of it.
+/// One node's view of the shared state.
 #[derive(Debug)]
 struct Seat(Arc<Agreed>);
 
@@ -81,7 +81,6 @@ impl ControlPlane for Seat {
     }
 }
 
-/// A member.
 pub(crate) struct Member {
     pub(crate) node: NodeId,
     pub(crate) key: NodeKey,
@@ -94,7 +93,6 @@ pub(crate) struct Member {
 /// The number of every cluster made here.
 pub(crate) const CLUSTER: u128 = 77;
 
-/// The cluster.
 pub(crate) struct World {
     pub(crate) cluster: u128,
     pub(crate) agreed: Arc<Agreed>,

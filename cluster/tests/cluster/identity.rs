@@ -1,4 +1,4 @@
-//! Who may link to whom: real QUIC on loopback, with peers that are not what they should be.
+//! Peer authentication, over real QUIC on loopback with invalid certificates.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -17,7 +17,7 @@ const A: NodeId = NodeId(1);
 const B: NodeId = NodeId(2);
 const CONTROL: Stream = Stream { class: Class::Control, number: 0 };
 
-/// A node, what it heard, and where it is.
+/// A node's transport, inbox and address.
 struct Node(QuicTransport, Arc<RecordingInbox>, SocketAddr);
 
 fn node(credentials: Credentials, trust: Arc<Trust>) -> Node {
@@ -31,7 +31,7 @@ fn of(world: &Quic, id: NodeId) -> Node {
     node(world.credentials(id), world.trust())
 }
 
-/// What `node` says of `peer`, once it says something.
+/// Waits for the fault that `node` reports about `peer`.
 async fn fault(node: &Node, peer: NodeId) -> String {
     let deadline = tokio::time::Instant::now() + PATIENCE;
     loop {
@@ -55,7 +55,7 @@ async fn a_node_of_another_cluster_is_refused_whoever_dials() {
     let (ours, theirs) = (Quic::of("c1"), Quic::of("c1"));
     let (a, stranger) = (of(&ours, A), of(&theirs, B));
     assert_refused(&a, &stranger, B, "it shows a certificate of another cluster").await;
-    // It believes us, and shows a certificate of its own authority.
+    // It trusts our root, but presents a certificate from its own authority.
     let spy = node(theirs.credentials(B), ours.trust());
     assert_refused(&spy, &a, A, "this node shows a certificate of another cluster").await;
 }

@@ -1,4 +1,4 @@
-//! Joining: real QUIC on loopback, with joiners and tokens that are not what they should be.
+//! Joining: real QUIC on loopback, with valid and invalid joiners and tokens.
 
 use crate::support;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
@@ -64,7 +64,7 @@ async fn a_worker_is_never_sent_the_key_that_unseals_the_authority() {
     let joined = try_join(&token, world.leader.address, &bob).await.unwrap();
     assert_eq!(joined.welcome.role, Role::Worker);
     assert!(joined.sealing.is_none() && joined.welcome.wrapped_sealing_key.is_none());
-    // Nor when it comes back with a token for voters.
+    // A retry with a voter token does not get the key either.
     let voters = world.leader.join_service.create_token(Role::Voter, 2, HOUR).await.unwrap();
     let again = try_join(&voters, world.leader.address, &bob).await.unwrap();
     assert!(again.welcome.wrapped_sealing_key.is_none() && again.welcome.role == Role::Worker);

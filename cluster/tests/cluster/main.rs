@@ -1,4 +1,4 @@
-//! Nodes of a cluster in one process: who may link, what links promise, who may join, and what the members agree on.
+//! In-process cluster tests: authentication, transport guarantees, joining and consensus.
 
 #![allow(clippy::unwrap_used, reason = "a test stops at the first thing that is not as it must be")]
 

@@ -1,5 +1,4 @@
-//! A peer with a sound certificate that does not keep to the rules: each time the link is closed with a sentence, and
-//! the node goes on.
+//! An authenticated peer that violates the protocol: the link is closed with a reason, and the node keeps serving.
 
 use std::sync::Arc;
 
@@ -50,7 +49,7 @@ impl Scene {
         Self { world, node, heard, rogue, _endpoint: endpoint }
     }
 
-    /// Says `bytes` as its greeting; what the node says to it.
+    /// Sends `bytes` as the hello, and returns the response.
     async fn greet(&self, bytes: &[u8]) -> Vec<u8> {
         let (mut says, mut hears) = self.rogue.open_bi().await.unwrap();
         says.write_all(bytes).await.unwrap();
@@ -85,7 +84,7 @@ impl Scene {
     }
 }
 
-/// A greeting: cluster, node, incarnation, versions.
+/// Encodes a hello: cluster, node, incarnation, versions.
 fn hello(cluster: &str, node: NodeId, versions: (u8, u8)) -> Vec<u8> {
     codec::encode::<512>(1, &(cluster, node, 99_u64, versions)).unwrap()
 }

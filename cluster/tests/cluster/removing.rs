@@ -1,4 +1,4 @@
-//! Removals that nobody waits for.
+//! Removals that outlive their caller.
 
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -9,7 +9,7 @@ use hubbub_cluster::{
 
 use crate::members::{PATIENCE, World, until};
 
-/// `node remove` said that the removal goes on, and the node stayed a member that drains for ever.
+/// Regression test: `node remove` reported that the removal continues, but the node kept draining for ever.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removal_goes_on_without_its_caller_unless_the_drain_is_taken_back() {
     let world = World::of(3).await;

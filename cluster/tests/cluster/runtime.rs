@@ -1,4 +1,4 @@
-//! Stories of a cluster of several nodes in one process.
+//! Scenario tests of an in-process cluster.
 
 use std::{
     collections::BTreeSet,
@@ -91,7 +91,7 @@ async fn a_node_with_too_much_of_the_work_exchanges_a_dear_shard_and_keeps_its_n
     .await;
     assert_eq!(after.len(), before.len());
     assert_eq!(before.keys().filter(|shard| !after.contains_key(shard)).count(), 1, "one left, and one came");
-    // What is left is as even as it can be: nothing moves any more.
+    // The load is now as even as possible, so nothing else moves.
     tokio::time::sleep(4 * RuntimeTiming::for_tests().uneven_for).await;
     assert_eq!(world.shards_of(busy, busy).into_keys().collect::<Vec<_>>(), after.into_keys().collect::<Vec<_>>());
     world.end().await;
@@ -112,7 +112,7 @@ async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
     let took = began.elapsed();
     assert!((Duration::from_millis(400)..world.timing.move_within).contains(&took), "it took {took:?}");
     assert_eq!(*actors.released.lock(), [shard], "asked once");
-    // Actors are told a moment after the map says so.
+    // Actors are notified shortly after the map changes.
     let heard = || actors.told.lock().iter().any(|(told, place)| *told == shard && place.owner == to);
     until("the old owner has heard", async || heard().then_some(())).await;
     let told: Vec<_> =
@@ -301,7 +301,7 @@ async fn a_leader_that_leaves_hands_over_its_shards_and_the_leadership_and_comes
     world.end().await;
 }
 
-/// Whoever stops all nodes of a cluster waited half a minute for the last one.
+/// Regression test: when stopping a whole cluster, the last node took half a minute.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_that_leaves_waits_for_nobody_to_take_its_shards() {
     let world = World::of(3).await;

@@ -1,4 +1,4 @@
-//! Two nodes and what they heard, over either transport.
+//! Two nodes with recording inboxes, over either transport.
 
 mod recording_inbox;
 mod worlds;
@@ -23,7 +23,7 @@ pub(crate) fn number(n: u32) -> Envelope {
     Envelope { kind: 1, map_version: 0, body: n.to_le_bytes().to_vec().into() }
 }
 
-/// Where nodes live.
+/// A network in which to start nodes.
 pub(crate) trait World {
     type Transport: Transport;
     fn new() -> Self;
@@ -57,7 +57,7 @@ impl<W: World> Pair<W> {
         assert!(self.b.wait_linked(NodeId(1), PATIENCE).await, "b is linked: {:?}", self.b.peers());
     }
 
-    /// Node 2 ends without a word and starts again, at another address.
+    /// Kills node 2 and restarts it at another address.
     pub(crate) async fn restart_b(&mut self) {
         self.heard_b = Arc::new(RecordingInbox::default());
         self.b = self.world.start(NodeId(2), self.heard_b.clone());

@@ -120,7 +120,7 @@ async fn a_full_class_is_busy_and_the_others_go_on<W: World>() {
 async fn a_datagram_arrives_and_a_long_one_is_refused<W: World>() {
     let pair = Pair::<W>::linked().await;
     let send = || {
-        // It may be lost; presence says it again, and so does this test.
+        // A datagram may be lost, so resend it, as presence does.
         pair.a.send_datagram(B, number(9)).unwrap();
     };
     pair.heard_b.until_after("a datagram is there", send, |heard| heard.datagrams() > 0).await;

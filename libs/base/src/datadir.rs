@@ -64,7 +64,6 @@ impl DataDir {
         let _ = fs::remove_file(admin_socket(&self.path));
     }
 
-    /// The directory.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path

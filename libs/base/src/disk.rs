@@ -29,7 +29,7 @@ pub fn free_bytes(path: &Path) -> Option<u64> {
 pub struct Disk {
     /// The data directory.
     pub path: PathBuf,
-    /// Free bytes below which it is told.
+    /// Free bytes below which a warning is given.
     pub space_min_bytes: u64,
 }
 

@@ -40,7 +40,6 @@ pub struct Header {
 
 /// A token that has been read, and not verified.
 pub struct Jwt<'a, C> {
-    /// Its header.
     pub header: Header,
     /// What it claims.
     pub claims: C,

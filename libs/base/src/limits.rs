@@ -46,13 +46,13 @@ const USER: Limit = Limit { burst: 600, every_ms: 10 };
 /// cached pages do not count.
 const PAGES: Limit = Limit { burst: 300, every_ms: 50 };
 
-/// Requests from one address that no account stands behind: 1,000 at once, then 100 a second. A first page makes 40.
+/// Unauthenticated requests from one address: 1,000 at once, then 100 a second. A first page makes 40.
 const STRANGERS: Limit = Limit { burst: 1_000, every_ms: 10 };
 /// New connections from one address: 500 at once, then 50 a second.
 pub const CONNECTIONS: Limit = Limit { burst: 500, every_ms: 20 };
 
 /// Whether an address is the one that programs on the node's machine connect from. It is not limited in its
-/// connections, since it may be a proxy that nobody has named.
+/// connections, since it may be a proxy that is not configured as one.
 #[must_use]
 pub fn is_own_machine(address: IpAddr) -> bool {
     [IpAddr::from(Ipv4Addr::LOCALHOST), Ipv6Addr::LOCALHOST.into()].contains(&address.to_canonical())
@@ -133,7 +133,7 @@ impl Limits {
         Some(self.pages.take(address.filter(|_| self.on)?.into(), now, 1))
     }
 
-    /// Counts a request that no account stood behind. Returns whether its address has made too many.
+    /// Counts an unauthenticated request. Returns whether its address has made too many.
     #[must_use]
     pub fn is_flooding(&self, address: IpAddr, now: Timestamp) -> bool {
         self.on && self.strangers.take(address.into(), now, 1).allowed().is_err()

@@ -80,7 +80,7 @@ pub fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {
         socket.bind(address)?;
         socket.listen(BACKLOG)
     };
-    // A machine without IPv6 has all of its addresses in IPv4.
+    // Without IPv6, fall back to listening on all IPv4 addresses.
     let is_dual =
         |error: &io::Error| address.ip() == Ipv6Addr::UNSPECIFIED && error.kind() != io::ErrorKind::AddrInUse;
     let listener = bound(address).or_else(|error| {

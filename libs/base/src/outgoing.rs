@@ -137,7 +137,6 @@ impl LazyClient {
     }
 }
 
-/// See the module.
 #[derive(Debug)]
 pub struct OutgoingClient {
     guard: Guard,

@@ -3,7 +3,6 @@
 use ring::signature::{self, RsaParameters, RsaPublicKeyComponents, UnparsedPublicKey, VerificationAlgorithm};
 use serde::{Deserialize, Serialize};
 
-/// A public key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PublicKey {
@@ -16,7 +15,6 @@ pub enum PublicKey {
     },
     /// An uncompressed point of P-256.
     P256(Vec<u8>),
-    /// Ed25519.
     Ed25519(Vec<u8>),
 }
 

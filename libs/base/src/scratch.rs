@@ -29,7 +29,7 @@ pub fn folder(preferred: &[&Path]) -> PathBuf {
 fn choose(folders: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
     let is_writable =
         |folder: &PathBuf| folder.is_dir() && access(folder, Access::WRITE_OK | Access::EXEC_OK).is_ok();
-    // Of equal ones this gives the first.
+    // Ties go to the first folder.
     folders
         .filter(is_writable)
         .min_by_key(|folder| statfs(folder).is_ok_and(|about| IN_MEMORY.contains(&about.f_type)))

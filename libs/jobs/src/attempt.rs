@@ -102,7 +102,8 @@ impl Jobs {
         outcome.map_or(Ok(()), |outcome| outcome.map(drop))
     }
 
-    /// Returns only when the job is no longer this node's. While the store does not answer, nobody else can take it.
+    /// Renews the lease, and returns only when it is lost. While the store is unreachable, no other node can take
+    /// it.
     async fn renew_lease(&self, job: &Job) {
         loop {
             tokio::time::sleep(RENEW_EVERY).await;

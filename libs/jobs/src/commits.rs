@@ -11,7 +11,6 @@ use parking_lot::Mutex;
 /// Bytes kept for all shards: a few thousand messages. A follower that is further behind reads large pages anyway.
 const BYTES_MAX: usize = 1 << 20;
 
-/// See the module.
 #[derive(Debug, Default)]
 pub(crate) struct Commits(Mutex<Kept>);
 

@@ -33,7 +33,7 @@ pub(crate) struct Shared {
     pub(crate) followers: RwLock<Vec<(Arc<Commits>, Arc<Meter>)>>,
     /// The jobs that this node is running. It does not lease them again, even if their lease has run out.
     pub(crate) running: Mutex<BTreeSet<EntryId>>,
-    /// As they were last read.
+    /// The backlogs last read from the store.
     pub(crate) backlogs: Mutex<Vec<Backlog>>,
 }
 
@@ -73,7 +73,7 @@ impl Jobs {
         self.0.meters.lock().entry(kind).or_insert_with(|| Arc::new(Meter::new(kind))).clone()
     }
 
-    /// Has this node look for work of a kind now.
+    /// Makes this node look for work of a kind now.
     pub fn wake(&self, kind: &str) {
         if let Some(meter) = self.0.meters.lock().get(kind) {
             meter.wake();

@@ -17,7 +17,7 @@ const FAILING_RECEIVERS_MAX: usize = 64;
 /// Failures of one kind are logged at most so often.
 const LOGGED_EVERY: Duration = Duration::from_mins(1);
 
-/// See the module. A loop reports the outcome of its items here; the runner reports everything else.
+/// A loop reports the outcome of its items here; the runner reports everything else.
 #[derive(Debug)]
 pub struct Meter {
     name: &'static str,

@@ -33,10 +33,10 @@ const GIVEN_UP_KEPT: Duration = Duration::from_hours(14 * 24);
 
 type Round = Box<dyn Fn() -> BoxFuture<'static, Result<Duration, JobError>> + Send + Sync>;
 
-/// Deletes up to so many rows from before a time, and returns how many.
+/// Deletes up to a given number of rows older than a given time, and returns how many.
 type Prune = for<'a> fn(&'a dyn Store, Timestamp, usize) -> BoxFuture<'a, Result<u64, StoreError>>;
 
-/// See the module. Each handler gets a clone of the service that it was registered with.
+/// Each handler gets a clone of the service that it was registered with.
 pub struct Runner {
     jobs: Jobs,
     workers: Vec<Arc<Worker>>,

@@ -15,7 +15,6 @@ use crate::{
 /// How long a stopping node lets its attempts finish.
 const STOP_WITHIN: Duration = Duration::from_secs(1);
 
-/// See the module.
 pub(crate) struct Worker {
     pub(crate) jobs: Jobs,
     pub(crate) queue: Queue,

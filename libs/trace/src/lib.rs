@@ -6,7 +6,7 @@
 //! # Invariants
 //!
 //! * Until [`install`] is called, every span is empty: nothing is allocated, and no clock is read.
-//! * Attributes are numbers, ids and texts of the program. Nothing that a user wrote can be passed as one.
+//! * Attributes are numbers, ids and static strings. Nothing that a user wrote can be passed as one.
 
 use std::{
     borrow::Cow,
@@ -153,7 +153,7 @@ impl Span {
         self.set(key, || number.cast_signed().into());
     }
 
-    /// Adds a text of the program.
+    /// Adds a static string.
     pub fn set_label(&self, key: &'static str, label: &'static str) {
         self.set(key, || label.into());
     }

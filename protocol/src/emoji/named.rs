@@ -7,12 +7,12 @@ use std::{collections::HashMap, sync::LazyLock};
 
 use emojis::{Emoji, Group, SkinTone};
 
-/// What stands between the name of an emoji and its tone.
+/// The separator between an emoji's name and its skin tone.
 const TONE: &str = "::skin-tone-";
 /// Slack's tones, from `skin-tone-2` on.
 const TONES: [SkinTone; 5] =
     [SkinTone::Light, SkinTone::MediumLight, SkinTone::Medium, SkinTone::MediumDark, SkinTone::Dark];
-/// Mattermost's, behind the name; the longer ones first, which end as others do.
+/// Mattermost's tone suffixes. Longer ones come first, since they end in shorter ones.
 const TONE_WORDS: [(&str, SkinTone); 5] = [
     ("_medium_light_skin_tone", SkinTone::MediumLight),
     ("_medium_dark_skin_tone", SkinTone::MediumDark),
@@ -56,7 +56,7 @@ fn of_slack(name: &str) -> Option<&'static Emoji> {
     if let Some(country) = name.strip_prefix("flag-") {
         let letter = |char: char| char::from_u32(u32::from(char.to_ascii_uppercase()) + 0x1F1E6 - u32::from('A'));
         let letters: String = country.chars().filter(char::is_ascii_alphabetic).filter_map(letter).collect();
-        // England, Scotland and Wales have no letters.
+        // England, Scotland and Wales have no two-letter codes.
         let by_word = || emojis::get_by_shortcode(country).filter(|emoji| emoji.group() == Group::Flags);
         return emojis::get(&letters).or_else(by_word);
     }

@@ -62,7 +62,6 @@ macro_rules! bodies {
         }
 
         impl EventBody {
-            /// Its kind.
             #[must_use]
             pub const fn kind(&self) -> EventKind {
                 match self {

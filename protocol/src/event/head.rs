@@ -1,4 +1,4 @@
-//! The beginning of a push, for those who pass it on and need not read all of it.
+//! Parses only the start of a push, for code that forwards it.
 
 use super::{Event, EventKind};
 use crate::ids::{Seq, UserId};
@@ -6,12 +6,11 @@ use crate::ids::{Seq, UserId};
 /// What comes before `data`: at most about 170 bytes, of which all but the seq have a fixed length.
 const HEAD_BYTES: usize = 192;
 
-/// Where an event stands, what kind it is of, and who did it.
+/// An event's position, kind and author.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Head {
-    /// Its place in the room.
+    /// Its position in the room.
     pub seq: Seq,
-    /// Its kind.
     pub kind: EventKind,
     /// Who did it.
     pub by: UserId,
@@ -35,7 +34,7 @@ impl Head {
     }
 }
 
-/// What stands between `name` and `end`, and what follows.
+/// The bytes between `name` and `end`, and what follows.
 fn value<'a>(head: &'a [u8], name: &[u8], end: u8) -> Option<(&'a str, &'a [u8])> {
     let at = head.windows(name.len()).position(|window| window == name)? + name.len();
     let length = head[at..].iter().position(|byte| *byte == end)?;

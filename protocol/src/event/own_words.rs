@@ -39,7 +39,7 @@ impl EventBody {
             | Self::MessageEdited { target: _, text: _, mentions: _ }
             | Self::FileUpdated { target: _, file: _, state: _, size: _ }
             | Self::FileRemoved { target: _, file: _, reason: _ }
-            // The community's.
+            // These belong to the community.
             | Self::RoomCreated { room: _, name: _, kind: _ }
             | Self::RoomDeleted { room: _, name: _ }
             | Self::CommunityUpdated { changed: _ }

@@ -64,7 +64,7 @@ impl Event {
     }
 }
 
-/// Empties the text of a deleted message. One of blanks says nothing and stays: an export has the bytes of its archive.
+/// Empties the text of a deleted message. Whitespace-only text is kept, so that an export matches its archive.
 pub(crate) fn clear_words(text: &mut String) {
     if !text.trim().is_empty() {
         text.clear();
@@ -76,7 +76,7 @@ pub(crate) fn clear_words(text: &mut String) {
 pub fn redact(push: &[u8], deletions: &[Event]) -> Option<Bytes> {
     let head = Head::read(push).filter(|head| head.kind.has_text())?;
     let may_be = |deletion: &&Event| match deletion.body {
-        // Only a message's first event has its place.
+        // Only `message.created` has the message's own seq.
         EventBody::MessageDeleted { target, .. } => head.kind != EventKind::MessageCreated || target == head.seq,
         _ => true,
     };
@@ -139,7 +139,7 @@ mod tests {
         EventBody::MessageEdited { target: Seq(target), text: text.into(), mentions: Mentions::of(text) }
     }
 
-    /// The log after what was deleted in it is gone, which of its events were emptied, and how it folds.
+    /// Redacts a log. Returns the seqs of the emptied events, and the resulting messages.
     fn left(events: &[Event]) -> (Vec<u64>, Vec<MessageState>) {
         let mut pushes: Vec<Bytes> = events.iter().map(Event::encode).collect();
         redact_deleted(pushes.iter_mut());

@@ -1,14 +1,14 @@
-//! Which marks belong together: the rules of `CommonMark` for `*` and `_`, and the same for `~~`.
-//! `||` pairs up whatever stands beside it, since a spoiler that fails to close gives its secret away.
+//! Pairs delimiters by the `CommonMark` rules for `*` and `_`, which also apply to `~~`. `||` pairs regardless of
+//! its neighbours, since an unclosed spoiler would reveal its content.
 //!
-//! Marks form a chain from the last to the first. Looking back for a partner stops where an earlier search of the same kind
-//! ended in vain, so that all of it takes a time that grows with the text and no faster.
+//! Delimiters form a backward-linked chain. The search for an opener stops where an earlier search of the same kind
+//! failed, which keeps the time linear.
 
 use std::collections::HashMap;
 
 use super::letters::{is_sign, is_space, is_unspaced};
 
-/// How words stand out.
+/// A kind of inline formatting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
     /// `**bold**`
@@ -30,9 +30,9 @@ pub(super) struct Run {
     pub(super) can_close: bool,
     /// Marks that have no partner yet.
     pub(super) left: usize,
-    /// What ends here.
+    /// How many spans close here.
     pub(super) closes: usize,
-    /// What begins here, outermost last.
+    /// The spans that open here, outermost last.
     pub(super) opens: Vec<Mark>,
     before: Option<usize>,
     after: Option<usize>,
@@ -68,7 +68,7 @@ impl Neighbour {
 }
 
 impl Run {
-    /// `length` marks between two characters, which decide what they may do; `None` for marks that may do nothing.
+    /// A run of `length` marks. Its neighbours decide whether it can open or close a span; `None` if neither.
     pub(super) fn between(char: char, length: usize, previous: Option<char>, next: Option<char>) -> Option<Self> {
         let (before, after) = (Neighbour::of(previous), Neighbour::of(next));
         let opens = after != Neighbour::Blank && (after != Neighbour::Sign || before != Neighbour::Letter);
@@ -99,7 +99,7 @@ pub(super) struct Chain {
 }
 
 impl Chain {
-    /// Adds a run, and tells its place.
+    /// Adds a run, and returns its index.
     pub(super) fn add(&mut self, run: Run) -> usize {
         let place = self.runs.len();
         self.runs.push(Run { before: self.last, ..run });
@@ -125,9 +125,9 @@ impl Chain {
         std::iter::successors(self.last, |run| self.runs[*run].before).last()
     }
 
-    /// Joins the marks behind `floor`, and takes them out of the chain.
+    /// Pairs the marks after `floor`, and takes them out of the chain.
     pub(super) fn join(&mut self, floor: Option<usize>) {
-        // Places from which on there is a partner, by kind. They count from 1, so that 0 is before the first.
+        // The lower bound of the opener search, by kind. Indexes start at 1, so that 0 is before the first run.
         let mut floors: HashMap<(char, bool, usize), usize> = HashMap::new();
         let mut next = floor.map_or_else(|| self.first(), |floor| self.runs[floor].after);
         while let Some(closer) = next {
@@ -171,7 +171,7 @@ impl Chain {
         })
     }
 
-    /// Joins one or two marks of each. What stands between the two has found nobody.
+    /// Pairs one or two marks of each run. Runs between the two stay unmatched.
     fn pair(&mut self, opener: usize, closer: usize) {
         let marks = if self.runs[opener].left > 1 && self.runs[closer].left > 1 { 2 } else { 1 };
         let mark = match (self.runs[closer].char, marks) {

@@ -1,4 +1,5 @@
-//! Which backslashes vanish: those that keep a sign from formatting. Paths and regular expressions keep theirs.
+//! Decides which backslashes are removed: only those that prevent formatting. Paths and regular expressions keep
+//! theirs.
 //!
 //! A sign behind an odd number of backslashes never formats. Whether it could have is known only once the whole run of
 //! words has been read. `web/src/parts/markdown/escapes.ts` applies the same rules.

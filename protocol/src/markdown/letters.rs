@@ -1,4 +1,4 @@
-//! Kinds of characters, as the regular expressions of the web client know them.
+//! Character classes, matching the web client's regular expressions.
 
 use icu_properties::{
     CodePointMapData, CodePointMapDataBorrowed,
@@ -45,7 +45,7 @@ pub(super) fn is_sign(char: char) -> bool {
     GeneralCategoryGroup::Punctuation.contains(category) || GeneralCategoryGroup::Symbol.contains(category)
 }
 
-/// Of a script without blanks between words: a sign beside its letters says nothing of where a word ends.
+/// Whether the script has no spaces between words, so that adjacent punctuation does not indicate a word boundary.
 pub(super) fn is_unspaced(char: char) -> bool {
     let scripts = [Script::Han, Script::Hiragana, Script::Katakana, Script::Hangul, Script::Bopomofo];
     matches!(char, '\u{3000}'..='\u{303f}' | '\u{ff00}'..='\u{ffef}') || scripts.contains(&SCRIPT.get(char))

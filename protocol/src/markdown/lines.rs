@@ -1,4 +1,4 @@
-//! What a single line says of the block it stands in.
+//! Recognises block syntax in single lines.
 
 /// The columns of a tab.
 const TAB: usize = 4;
@@ -12,7 +12,7 @@ pub(super) fn is_blank(line: &str) -> bool {
     line.trim_matches(SPACES).is_empty()
 }
 
-/// How many empty lines stand first.
+/// The number of leading blank lines.
 pub(super) fn blanks(lines: &[&str]) -> usize {
     lines.iter().take_while(|line| is_blank(line)).count()
 }
@@ -21,7 +21,7 @@ pub(super) fn indent_of(line: &str) -> usize {
     width_of(&line[..line.len() - line.trim_start_matches(SPACES).len()])
 }
 
-/// The line without the first `width` columns, as far as they are empty.
+/// Removes up to `width` columns of indentation.
 pub(super) fn indented_less(line: &str, width: usize) -> &str {
     let (mut rest, mut left) = (line, width);
     while left > 0
@@ -33,7 +33,7 @@ pub(super) fn indented_less(line: &str, width: usize) -> &str {
     rest
 }
 
-/// A rule across the page: three or more of one mark, and nothing else.
+/// A horizontal rule: three or more of one mark, and nothing else.
 pub(super) fn is_rule(line: &str) -> bool {
     let marks: Vec<char> = line.chars().filter(|char| !SPACES.contains(char)).collect();
     marks.len() > 2 && ['-', '*', '_'].contains(&marks[0]) && marks.iter().all(|mark| *mark == marks[0])
@@ -45,7 +45,7 @@ pub(super) fn is_heading(line: &str) -> bool {
     (1..=6).contains(&(line.len() - words.len())) && words.starts_with(SPACES) && !is_blank(words)
 }
 
-/// Whether a quote begins with the line: `>50%` and `>>> print(1)` are words.
+/// Whether the line starts a quote. `>50%` and `>>> print(1)` are plain text.
 pub(super) fn begins_quote(line: &str) -> bool {
     unquoted(line).is_some_and(|words| !is_blank(words))
 }
@@ -56,7 +56,7 @@ pub(super) fn unquoted(line: &str) -> Option<&str> {
     rest.strip_prefix(' ').or(rest.is_empty().then_some(rest))
 }
 
-/// Whether a line begins with something other than words, or could.
+/// Whether a line could start a block other than a paragraph.
 pub(super) fn begins_block(line: &str) -> bool {
     let is_marked = begins_quote(line) || is_heading(line) || is_rule(line) || is_delimiter(line);
     is_marked || Bullet::of(line).is_some() || task_of(line).is_some() || Fence::begun_by(line).is_some()
@@ -68,7 +68,7 @@ fn task_of(words: &str) -> Option<(bool, &str)> {
     task.filter(|(_, words)| words.starts_with(SPACES) && !is_blank(words))
 }
 
-/// Whether a line stands between the head and the rows of a table.
+/// Whether a line is a table's delimiter row.
 pub(super) fn is_delimiter(line: &str) -> bool {
     if !line.contains('|') || !line.contains('-') {
         return false;
@@ -92,7 +92,7 @@ pub(super) fn is_delimiter(line: &str) -> bool {
 pub(super) struct Bullet<'a> {
     pub(super) is_number: bool,
     pub(super) indent: usize,
-    /// Up to its words.
+    /// The width up to the item's text.
     pub(super) width: usize,
     /// Whether the task is done, if it is one.
     pub(super) is_checked: Option<bool>,
@@ -142,7 +142,7 @@ impl Fence {
         let mark = line.chars().next().filter(|mark| ['`', '~'].contains(mark))?;
         let info = line.trim_start_matches(mark);
         let length = line.len() - info.len();
-        // With a backtick behind it, it is a span in a line.
+        // A later backtick makes it an inline code span.
         (length >= 3 && !(mark == '`' && info.contains('`'))).then_some(Self { mark, length })
     }
 

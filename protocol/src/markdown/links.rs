@@ -4,14 +4,14 @@ use icu_properties::props::GeneralCategory;
 
 use super::letters::{category_of, is_latin, is_letter_or_digit, is_space};
 
-/// Where an address ends, beside white space and control characters. Marks that turn the direction of writing would hide
-/// where it leads.
+/// Characters that end an address, besides whitespace and control characters. Bidirectional marks are included
+/// because they could disguise the target.
 const STOPS: &str = "<>`|\\\"、。，．！？；：「」『』（）【】《》\u{200e}\u{200f}";
 /// Brackets open at once within an address.
 const OPEN_MAX: usize = 4;
 /// How far back the beginning of an address is looked for.
 const ADDRESS_MAX: usize = 256;
-/// Longest beginning of an e-mail address.
+/// Longest local part of an e-mail address.
 const MAILBOX_MAX: usize = 64;
 
 /// An address, and where it ends in the text.
@@ -115,7 +115,7 @@ fn is_trailing(char: char) -> bool {
     matches!(category_of(char), GeneralCategory::OtherPunctuation | GeneralCategory::DashPunctuation)
 }
 
-/// An address that stands in the text by itself; a full stop or a mark behind it is none of it.
+/// A bare URL, excluding trailing punctuation and marks.
 pub(super) fn bare_link(text: &str, at: usize) -> Option<Found> {
     let scheme = scheme_at(text, at);
     let is_www = scheme.is_none()

@@ -1,4 +1,4 @@
-//! Code within a run of words: from a run of backticks to the next of the same length.
+//! Inline code spans: from a run of backticks to the next of the same length.
 
 use std::collections::HashMap;
 
@@ -6,11 +6,11 @@ use std::collections::HashMap;
 struct Run {
     at: usize,
     length: usize,
-    /// Whether a backslash takes the first of them away from what it may begin; a span ends with all of them.
+    /// Whether the first backtick is escaped. That affects opening a span, but not closing one.
     escaped: bool,
 }
 
-/// Where code stands in the words, with its backticks.
+/// The range of a code span, including its backticks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Span {
     pub(super) from: usize,
@@ -58,7 +58,7 @@ pub(super) fn spans_of(words: &str) -> Vec<Span> {
 mod tests {
     use crate::text::Mentions;
 
-    /// In each text, `x` is code and `o` is none.
+    /// In each text, `x` is code and `o` is not.
     #[test]
     fn code_is_what_commonmark_says() {
         let texts = [

@@ -10,9 +10,7 @@ pub enum Inline {
     Words(String),
     /// Formatted text.
     Marked(Mark, Vec<Inline>),
-    /// Code.
     Code(String),
-    /// A link.
     Link {
         /// The target URL.
         href: String,
@@ -54,9 +52,7 @@ pub struct Item {
 /// A block-level element.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
-    /// A paragraph.
     Paragraph(Vec<Inline>),
-    /// A heading.
     Heading {
         /// From 1 to 6.
         level: usize,
@@ -72,14 +68,11 @@ pub enum Block {
     },
     /// A block quote.
     Quote(Vec<Block>),
-    /// A list.
     List {
         /// Its first number; none for a list with bullets.
         start: Option<u32>,
-        /// Its items.
         items: Vec<Item>,
     },
-    /// A table.
     Table {
         /// The alignment of each column.
         align: Vec<Option<Align>>,

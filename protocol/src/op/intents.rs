@@ -20,7 +20,7 @@ impl Intents {
     pub const UNREAD: Self = Self(32);
     /// The session gets its lists from `sync`, and is spared what would repeat them. It is not part of [`Self::ALL`].
     pub const SYNC: Self = Self(64);
-    /// None: only answers, and what the account itself is told.
+    /// None: only responses and pushes about the account itself.
     pub const NONE: Self = Self(0);
     /// All, the default.
     pub const ALL: Self = Self(63);
@@ -37,14 +37,13 @@ impl Intents {
         Self(self.0 | more.0)
     }
 
-    /// Those named; names of later versions count for nothing.
+    /// Parses a list of names, ignoring unknown ones.
     #[must_use]
     pub fn named(names: &[String]) -> Self {
         let bit = |name: &String| Self::NAMES.iter().position(|known| known == name).map_or(0, |at| 1 << at);
         Self(names.iter().map(bit).fold(0, |bits, bit| bits | bit))
     }
 
-    /// Their names.
     #[must_use]
     pub fn names(self) -> Vec<&'static str> {
         (0..Self::NAMES.len()).filter(|at| self.0 & (1 << at) != 0).map(|at| Self::NAMES[at]).collect()

@@ -1,4 +1,4 @@
-//! The kinds of requests, by name: a fixed list, for what is counted by kind.
+//! The kinds of requests, by name: a fixed list, for per-kind metrics.
 
 use super::Op;
 

@@ -1,4 +1,4 @@
-//! Requests read and refused.
+//! Tests of request parsing.
 
 use super::*;
 use crate::error::ErrorCode;

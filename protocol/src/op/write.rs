@@ -1,4 +1,4 @@
-//! Writes a request as a client sends it. Fields that say nothing are left out.
+//! Writes a request as a client sends it. Empty fields are left out.
 
 use serde_json::{Map, Value, json};
 

@@ -1,11 +1,10 @@
-//! What debug output shows of bodies that carry passwords and tokens: that they are there, not what
-//! they are. A body ends up in a log or a failed test sooner or later.
+//! `Debug` implementations that mask passwords and tokens, since any body may end up in a log or a test failure.
 
 use std::fmt;
 
 use super::{Login, MadeToken, Refresh, Register, ReplacePassword, Setup, SignedIn, UpdateMe};
 
-/// Stands for what is not shown.
+/// The placeholder for a masked value.
 struct Masked;
 
 impl fmt::Debug for Masked {

@@ -1,4 +1,4 @@
-//! What a client asks to make or change a room, a conversation or a thread.
+//! Requests to create or change a room, a conversation or a thread.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Searching: what is asked, and what is answered, over REST and over the WebSocket.
+//! Search requests and responses, for REST and the WebSocket.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Tokens for programs: named, with an end, and revoked from a list.
+//! Tokens for programs: named, expiring and revocable.
 
 use serde::{Deserialize, Serialize};
 

@@ -31,7 +31,7 @@ use super::{
     state::{Out, State},
 };
 
-/// Frames that may wait for one line; beyond them the node forgets some, which a client has to heal.
+/// Maximum frames queued for one connection. Further ones are dropped, and the client must fetch them.
 const OUT_MAX: usize = 4_096;
 
 type Shared = Arc<Mutex<State>>;
@@ -114,7 +114,7 @@ impl Line {
         drop(self.socket.send(message).await);
     }
 
-    /// False when the line is over.
+    /// Returns false once the connection has ended.
     async fn put(&mut self, out: Out) -> bool {
         match out {
             Out::Frame(_) | Out::Event(_) if self.state().faults.mute => {}

@@ -1,4 +1,4 @@
-//! What the node keeps: logs, keys, sessions and lines; and which promises it breaks.
+//! The mock node's state: logs, keys, sessions, connections and faults.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,11 +15,11 @@ use rand::{RngExt, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-/// How often, from 0 to 1, a promise is broken, and other habits.
+/// Fault probabilities, from 0 to 1, and other settings.
 #[derive(Debug, Clone)]
 pub(crate) struct Faults {
     pub(crate) seed: u64,
-    /// An event is not sent, and nothing said.
+    /// An event is dropped silently.
     pub(crate) drop: f64,
     /// An event is sent twice.
     pub(crate) double: f64,
@@ -34,7 +34,7 @@ pub(crate) struct Faults {
     /// Events one resume replays in a room.
     pub(crate) replay_max: u64,
     pub(crate) heartbeat_ms: u64,
-    /// Nothing is answered, and nothing said.
+    /// The node sends nothing.
     pub(crate) mute: bool,
 }
 
@@ -55,7 +55,7 @@ impl Default for Faults {
     }
 }
 
-/// What goes over a line.
+/// An outgoing action on a connection.
 #[derive(Debug, Clone)]
 pub(crate) enum Out {
     Frame(Value),
@@ -86,7 +86,7 @@ pub(crate) struct State {
     /// Tokens that are refused, with the code.
     pub(crate) bad_tokens: HashMap<String, u16>,
     pub(crate) connections: u64,
-    /// Events that a line has taken.
+    /// Events accepted by connections.
     pub(crate) sent: u64,
     random: StdRng,
 }
@@ -120,7 +120,7 @@ impl State {
         self.logs.get(&room).map_or(0, |log| log.len() as u64)
     }
 
-    /// Keeps every promise from now on.
+    /// Disables all faults.
     pub(crate) fn calm(&mut self) {
         self.faults = Faults { replay_max: self.faults.replay_max, ..Faults::default() };
     }
@@ -180,7 +180,7 @@ impl State {
             outs.extend(before.map(Out::Event));
         }
         let line = self.lines.get(&id).map(|line| line.out.clone());
-        // A line whose queue is full loses what it cannot hold, as a fault like the others.
+        // A full queue drops frames, which is just another fault.
         outs.into_iter().for_each(|out| std::mem::drop(line.as_ref().map(|line| line.try_send(out))));
     }
 
@@ -188,7 +188,7 @@ impl State {
         self.lines.insert(id, Line { session, out, late: None });
     }
 
-    /// Sends `out` over every line.
+    /// Sends `out` over every connection.
     pub(crate) fn everywhere(&self, out: &Out) {
         self.lines.values().for_each(|line| std::mem::drop(line.out.try_send(out.clone())));
     }

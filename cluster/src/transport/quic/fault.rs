@@ -31,7 +31,6 @@ pub enum TransportError {
     /// The port is in use, or we may not bind it.
     #[error("cannot listen on {listen} (UDP): is another node running there?")]
     Listen {
-        /// The listen address.
         listen: SocketAddr,
         /// The operating system's error.
         #[source]

@@ -1,6 +1,6 @@
 //! Serves a link over its QUIC connection: a writer for each stream we send on, a reader for each that the peer opens.
 //!
-//! All run in one task, so that closing the link ends them together, before `Down` is told.
+//! All run in one task, so that closing the link ends them together, before `Down` is reported.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -25,7 +25,7 @@ use super::super::{
 };
 use super::fault::{CLOSE_OVER, CLOSE_VIOLATION};
 
-/// Most bytes that one read takes from a stream.
+/// Maximum bytes that one read takes from a stream.
 const READ_BYTES: usize = 64 * 1024;
 
 impl Wire for Connection {
@@ -57,7 +57,7 @@ pub(super) async fn serve(links: &Links, connection: &Connection, link: &Arc<Lin
         let reads = read_all(connection, link.purpose, &dispatcher);
         let ended = tokio::select! {
             ended = try_join3(writes, reads, read_datagrams(connection, &dispatcher)) => ended.map(drop),
-            // Writers with empty queues do not notice it.
+            // Writers with empty queues do not notice a closed connection.
             _ = connection.closed() => Ok(()),
         };
         if let Err(violation) = ended {

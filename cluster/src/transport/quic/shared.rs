@@ -18,7 +18,6 @@ use crate::{
     transport::links::Links,
 };
 
-/// A known peer.
 #[derive(Debug)]
 pub(super) struct KnownPeer {
     pub(super) addresses: watch::Sender<Vec<SocketAddr>>,

@@ -12,11 +12,11 @@ use hubbub_protocol::{
 };
 use tokio::sync::watch;
 
-/// A request of this kind is answered late,
+/// Requests of this kind get a late response.
 pub(crate) const SLOW: u16 = 20;
-/// of this never,
+/// Requests of this kind get no response.
 pub(crate) const NEVER: u16 = 21;
-/// of this with a rejection; of any other with itself.
+/// Requests of this kind are rejected. All other kinds are echoed.
 pub(crate) const REFUSE: u16 = 22;
 
 /// Something received.
@@ -97,7 +97,7 @@ impl RecordingInbox {
         self.until_after(what, || (), is).await;
     }
 
-    /// Does `again` until `is`.
+    /// Repeats `again` until `is` returns true.
     pub(crate) async fn until_after(&self, what: &str, again: impl Fn(), is: impl Fn(&Self) -> bool) {
         let deadline = tokio::time::Instant::now() + super::PATIENCE;
         while !is(self) {

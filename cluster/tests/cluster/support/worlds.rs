@@ -20,7 +20,7 @@ use time::OffsetDateTime;
 
 use super::World;
 
-/// Below 32768, where the system hands out ports by itself; each process of tests begins elsewhere.
+/// Below the ephemeral range, which starts at 32768. Each test process starts at a different port.
 const PORTS: std::ops::Range<u16> = 20_000..32_000;
 
 static NEXT: AtomicU64 = AtomicU64::new(0);
@@ -45,7 +45,7 @@ impl World for Memory {
     }
 }
 
-/// Nodes of one cluster on loopback. Each trusts by itself.
+/// Nodes of one cluster on loopback. Each has its own `Trust`.
 pub(crate) struct Quic {
     pub(crate) authority: Authority,
 }
@@ -63,7 +63,7 @@ impl Quic {
         self.authority.issue(node, OffsetDateTime::now_utc()).unwrap()
     }
 
-    /// A node that shows `credentials` and believes `trust`.
+    /// Starts a node that presents `credentials` and verifies peers with `trust`.
     pub(crate) fn start_as(
         credentials: Credentials,
         trust: Arc<Trust>,

@@ -25,7 +25,6 @@ const SECRET_BYTES_MAX: u64 = 64 << 10;
 pub enum Origin {
     /// Nobody set it.
     Default,
-    /// The file.
     File(PathBuf),
     /// An environment variable.
     Variable(String),
@@ -68,7 +67,6 @@ impl fmt::Display for Origin {
 pub struct RawValue {
     /// The key as written, prefixed with its table.
     pub key: String,
-    /// The value.
     pub value: Value,
     /// Where it was set.
     pub origin: Origin,

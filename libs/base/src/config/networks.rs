@@ -23,7 +23,7 @@ impl Networks {
     }
 }
 
-/// One address or network. A network of all addresses names nobody.
+/// Parses an address or network. A network that contains all addresses is refused.
 fn network(text: &str) -> Option<IpNet> {
     let text = text.trim();
     if let Ok(address) = text.parse::<IpAddr>() {
@@ -42,7 +42,7 @@ fn network(text: &str) -> Option<IpNet> {
 }
 
 impl Setting for Networks {
-    /// A list, or a text with blanks or commas between them, as a variable has it.
+    /// Accepts a list, or a string separated by spaces or commas as in an environment variable.
     fn read(value: &Value) -> Option<Self> {
         let texts: Vec<&str> = match value {
             Value::Array(_, items) => items.iter().map(Value::as_str).collect::<Option<_>>()?,
@@ -62,7 +62,7 @@ impl Setting for Networks {
 }
 
 impl Networks {
-    /// Each as it is written: a single address without its length.
+    /// Formats each entry, omitting the prefix length of a single address.
     fn display(&self) -> Vec<String> {
         let is_one = |network: &IpNet| network.prefix_len() == network.max_prefix_len();
         let shown =

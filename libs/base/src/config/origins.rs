@@ -5,24 +5,24 @@ use serde_json::json;
 
 use super::setting::{Setting, quoted};
 
-/// The origin of the page that somebody named. Without a scheme it could be one of two.
+/// The origin of a URL. The scheme is required, since it is part of the origin.
 fn origin(text: &str) -> Option<String> {
     let text = text.trim();
     let (scheme, rest) = text.split_once("://")?;
     if !matches!(scheme.to_ascii_lowercase().as_str(), "http" | "https") {
-        // Pages inside a program of their own: `tauri://localhost`.
+        // Apps with a custom scheme, such as `tauri://localhost`.
         let host = rest.trim_end_matches('/');
         return (!host.is_empty()).then(|| format!("{scheme}://{host}").to_ascii_lowercase());
     }
     let url = reqwest::Url::parse(text).ok()?;
-    // A pattern is never what a browser sends.
+    // A wildcard would never match a browser's `Origin` header.
     let named = url.host_str().is_some_and(|host| !host.contains('*'));
     named.then(|| url.origin().ascii_serialization())
 }
 
 /// Origins are the only list that a key takes.
 impl Setting for Vec<String> {
-    /// A list, or a text with blanks or commas between them, as a variable has it.
+    /// Accepts a list, or a string separated by spaces or commas as in an environment variable.
     fn read(value: &Value) -> Option<Self> {
         let texts: Vec<&str> = match value {
             Value::Array(_, items) => items.iter().map(Value::as_str).collect::<Option<_>>()?,

@@ -1,6 +1,6 @@
 //! The reference: every key with its meaning, range, default and variable, as a file to begin with.
 //!
-//! Each key stands there commented out with its default, so the file as it is changes nothing.
+//! Each key is commented out with its default, so the file as it is changes nothing.
 
 use std::fmt::Write;
 
@@ -78,7 +78,7 @@ pub fn json() -> serde_json::Value {
     json!({ "keys": keys.collect::<Vec<_>>() })
 }
 
-/// Adds a line of a doc comment, which begins with its blank.
+/// Adds a line of a doc comment, which begins with a space.
 fn push(text: &mut String, line: &str) {
     let _ = writeln!(text, "#{line}");
 }

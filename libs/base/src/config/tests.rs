@@ -1,4 +1,4 @@
-//! Files, variables and flags, and how each way to get them wrong is told.
+//! Tests of files, variables and flags, and of their error messages.
 
 use std::time::Duration;
 

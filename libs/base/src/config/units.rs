@@ -2,12 +2,12 @@
 //!
 //! # Invariants
 //!
-//! * What is written here is read back as the same value.
-//! * A number without its unit is no time and no size, except 0, which is the same in all of them.
+//! * Formatted values parse back to the same value.
+//! * A unit is required, except for 0.
 
 use std::time::Duration;
 
-/// Milliseconds of each unit, by the name it is written with, and its other names.
+/// Each time unit: its milliseconds, its canonical name and its aliases.
 const TIMES: [(u64, &str, &[&str]); 5] = [
     (86_400_000, " days", &["d", "day", "days"]),
     (3_600_000, "h", &["h", "hour", "hours"]),
@@ -16,7 +16,7 @@ const TIMES: [(u64, &str, &[&str]); 5] = [
     (1, "ms", &["ms", "millisecond", "milliseconds"]),
 ];
 
-/// Bytes of each unit, in the same shape. Powers of ten are read, and written as what they are.
+/// Each size unit, binary or decimal: its bytes, its canonical name and its aliases.
 const SIZES: [(u64, &str, &[&str]); 7] = [
     (1 << 30, " GiB", &["gib"]),
     (1 << 20, " MiB", &["mib"]),
@@ -145,7 +145,7 @@ mod tests {
         #[test]
         fn any_text_is_read_or_refused(text in "\\PC*", near in "[0-9]{0,3} ?[a-zA-Z]{0,4} ?[0-9a-z]{0,4}") {
             for text in [text, near] {
-                // Whatever it is, it does not panic, and what is read stands for a number.
+                // Parsing never panics, and any accepted text denotes a number.
                 if let Some(bytes) = size(&text) {
                     prop_assert!(text.contains(|c: char| c.is_ascii_digit()), "{text:?} is {bytes}");
                 }

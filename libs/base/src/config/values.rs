@@ -19,7 +19,7 @@ pub enum Registration {
     Closed,
 }
 
-/// How lines look.
+/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum LogFormat {
     /// For people.

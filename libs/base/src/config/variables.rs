@@ -15,22 +15,22 @@ use super::{
     reference::own_name,
 };
 
-/// What all of ours begin with.
+/// The prefix of our variables.
 const OURS: &str = "hubbub_";
-/// Those that stand for a flag of one command.
+/// Variables that replace a command's flag rather than set a key.
 const FLAGS: [&str; 8] =
     ["backup_passphrase", "ca", "config", "data_dir", "join_token", "migrate_to", "token", "url"];
 
-/// What the environment gives.
+/// Reads the values in the environment.
 #[must_use]
 pub fn of_environment() -> Vec<RawValue> {
-    // A variable that is no text cannot be one of ours.
+    // A variable that is not UTF-8 cannot be one of ours.
     let text =
         env::vars_os().filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
     of_variables(text)
 }
 
-/// What these variables give.
+/// Reads the values in `variables`.
 pub fn of_variables(variables: impl Iterator<Item = (String, String)>) -> Vec<RawValue> {
     let mut values = Vec::new();
     for (name, text) in variables {
@@ -42,7 +42,7 @@ pub fn of_variables(variables: impl Iterator<Item = (String, String)>) -> Vec<Ra
     values
 }
 
-/// The value as TOML writes it, or as a shell does: with the quotes that a file of variables keeps.
+/// Parses a value in TOML or shell syntax, including the quotes that an env file leaves in place.
 fn value(text: &str) -> Value {
     let bare = text.trim();
     let inner = bare.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));

@@ -16,7 +16,6 @@ const UNCOUNTED_MAX: usize = 10_000;
 
 /// A key with a name that is unique across all kinds of buckets.
 pub trait BucketKey: Eq + Hash + Clone {
-    /// The name.
     fn name(&self) -> Vec<u8>;
 }
 

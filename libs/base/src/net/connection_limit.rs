@@ -116,7 +116,7 @@ impl ConnectionLimit {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// Counts a new connection from `address`, and says whether that has made few enough.
+    /// Counts a new connection from `address`, and returns whether it is within the rate limit.
     #[must_use]
     pub fn admits(&self, address: IpAddr) -> bool {
         let admits = is_own_machine(address) || self.by_address.take(address.into(), SystemClock.now()).is_ok();

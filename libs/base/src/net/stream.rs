@@ -1,14 +1,14 @@
-//! A client's connection, in the clear or under TLS: bytes in, bytes out, and nobody waits while they go.
+//! A client's non-blocking connection, plain or TLS.
 //!
 //! It has the calls of a [`TcpStream`] that the edge uses. Under TLS, a call encrypts or decrypts what it is given in
 //! the caller's thread, so a delivery needs no task then either.
 //!
 //! # Invariants
 //!
-//! * What [`Stream::try_write`] takes is encrypted; what of that the socket does not take waits here, at most
-//!   [`ENCRYPTED_BYTES_MAX`] and the record being made, and [`Stream::has_more`] says so until [`Stream::flush`] has sent
-//!   it. While it waits nothing more is taken.
-//! * Reading and writing take turns at the keys; neither waits for the socket while it has them.
+//! * [`Stream::try_write`] encrypts what it accepts. Ciphertext that does not fit the socket is buffered, up to
+//!   [`ENCRYPTED_BYTES_MAX`] plus one record. Until [`Stream::flush`] has sent it, [`Stream::has_more`] is true and
+//!   no more data is accepted.
+//! * Reads and writes share a lock on the TLS state, which is never held while waiting for the socket.
 
 use std::{
     io::{self, IoSlice, Read, Write},
@@ -23,15 +23,14 @@ use socket2::SockRef;
 use tokio::{io::Interest, net::TcpStream};
 use tokio_rustls::server::TlsStream;
 
-/// Encrypted bytes that wait for the socket before no more are made: a few records of 16 KiB.
+/// Maximum buffered ciphertext: a few records of 16 KiB.
 const ENCRYPTED_BYTES_MAX: usize = 64 * 1024;
 
-/// See the module.
 #[derive(Debug)]
 pub struct Stream {
     tcp: TcpStream,
     keys: Option<Box<Mutex<ServerConnection>>>,
-    /// Bytes may lie here decrypted that came before this stream was made: the socket does not say so.
+    /// rustls may hold plaintext from before this stream was created, which socket readiness does not reflect.
     unread: AtomicBool,
 }
 
@@ -102,7 +101,7 @@ impl Stream {
     /// Waits until something may be read.
     ///
     /// # Errors
-    /// The socket's.
+    /// Any socket error.
     pub async fn readable(&self) -> io::Result<()> {
         if self.unread.load(Ordering::Relaxed) {
             return Ok(());
@@ -113,22 +112,22 @@ impl Stream {
     /// Waits until something may be written.
     ///
     /// # Errors
-    /// The socket's.
+    /// Any socket error.
     pub async fn writable(&self) -> io::Result<()> {
         self.tcp.writable().await
     }
 
-    /// Whether the client has ended its side, behind what may still lie here unread.
+    /// Whether the client has closed its side. Unread data may remain.
     #[must_use]
     pub fn is_given_up(&self) -> bool {
         let ready = self.tcp.ready(Interest::READABLE).now_or_never();
         ready.is_some_and(|ready| ready.is_ok_and(|ready| ready.is_read_closed()))
     }
 
-    /// Sends small pieces at once, without waiting for the answer to the one before.
+    /// Disables Nagle's algorithm.
     ///
     /// # Errors
-    /// The socket's.
+    /// Any socket error.
     pub fn set_nodelay(&self) -> io::Result<()> {
         self.tcp.set_nodelay(true)
     }
@@ -139,10 +138,10 @@ impl Stream {
         SockRef::from(&self.tcp)
     }
 
-    /// Reads what is there; 0 when the client has ended.
+    /// Reads the available bytes; returns 0 at EOF.
     ///
     /// # Errors
-    /// `WouldBlock` when nothing is; the socket's; `InvalidData` for what is no TLS.
+    /// `WouldBlock` if there are none, `InvalidData` for a TLS error, or any socket error.
     pub fn try_read(&self, bytes: &mut [u8]) -> io::Result<usize> {
         let Some(keys) = &self.keys else { return self.tcp.try_read(bytes) };
         let mut keys = keys.lock();
@@ -156,16 +155,16 @@ impl Stream {
                 return Ok(0);
             }
             let opened = keys.process_new_packets();
-            // An alert, or what TLS has to answer by itself. What does not go now goes with the next write.
+            // Send any pending alert or TLS response. The rest goes out with the next write.
             send(&mut keys, &self.tcp)?;
             opened.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
         }
     }
 
-    /// Writes at once what the socket takes.
+    /// Writes as much as possible without blocking.
     ///
     /// # Errors
-    /// `WouldBlock` when that is nothing; the socket's.
+    /// `WouldBlock` if nothing fits, or any socket error.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         match &self.keys {
             None => self.tcp.try_write(bytes),
@@ -173,7 +172,7 @@ impl Stream {
         }
     }
 
-    /// The same for several pieces.
+    /// The vectored form of [`Stream::try_write`].
     ///
     /// # Errors
     /// As [`Stream::try_write`].
@@ -184,16 +183,16 @@ impl Stream {
         }
     }
 
-    /// Whether something that was written waits here for the socket.
+    /// Whether buffered ciphertext remains to be flushed.
     #[must_use]
     pub fn has_more(&self) -> bool {
         self.keys.as_ref().is_some_and(|keys| keys.lock().wants_write())
     }
 
-    /// Sends what waits here, as far as the socket takes it.
+    /// Sends as much buffered ciphertext as possible without blocking.
     ///
     /// # Errors
-    /// The socket's.
+    /// Any socket error.
     pub fn flush(&self) -> io::Result<()> {
         match &self.keys {
             None => Ok(()),
@@ -206,7 +205,7 @@ impl Stream {
         if let Some(keys) = &self.keys {
             let mut keys = keys.lock();
             keys.send_close_notify();
-            // Tried, not promised.
+            // Best effort.
             let _ = send(&mut keys, &self.tcp);
         }
         // It may be gone already.

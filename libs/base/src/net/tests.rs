@@ -6,7 +6,7 @@ use super::*;
 use crate::config::NodeConfig;
 
 async fn ask(stream: &mut DuplexStream) -> usize {
-    // A connection that has ended takes nothing and gives nothing.
+    // The write may fail if the connection is closed.
     let _ = stream.write_all(b"GET /nowhere HTTP/1.1\r\nHost: here\r\n\r\n").await;
     stream.read(&mut [0; 1_024]).await.unwrap_or(0)
 }

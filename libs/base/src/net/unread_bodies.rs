@@ -1,11 +1,11 @@
 //! Request bodies that are answered before they were read to their end.
 //!
-//! A connection that ends on bytes nobody has read is reset, and the reset takes with it the answer that the client has
-//! not read yet. So the rest of a body that was refused, for its length, its sender or its path, is read and thrown
-//! away, as far as [`BYTES_MAX`], [`SILENT_MAX`] and [`READ_WITHIN`] allow; then the connection ends.
+//! Closing a connection with unread data resets it, and the client may lose the response. So the rest of a refused
+//! body is read and discarded, within [`BYTES_MAX`], [`SILENT_MAX`] and [`READ_WITHIN`], before the connection
+//! closes.
 //!
-//! Over HTTP/2 a request ends alone, and the connection stays. But some clients take one that is reset while they send for
-//! one that failed (curl 7.88), and never look at the answer.
+//! HTTP/2 resets only the stream. But some clients (curl 7.88) treat a reset during an upload as a failure, and
+//! ignore the response.
 
 use std::{
     pin::Pin,
@@ -26,13 +26,13 @@ use hyper::body::{Body as HttpBody, Frame, SizeHint};
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// Most bytes that are discarded: a film that was chosen instead of a picture.
+/// Maximum bytes that are discarded: a film that was chosen instead of a picture.
 const BYTES_MAX: u64 = 256 * 1024 * 1024;
-/// How long a client may be silent meanwhile: one that waits for its answer has it, and sends no more.
+/// Idle timeout while discarding: a client that has seen the response may stop sending.
 const SILENT_MAX: Duration = Duration::from_secs(5);
-/// How long it may take in all, as long as a request.
+/// Total time for discarding, the same as for a request.
 const READ_WITHIN: Duration = Duration::from_secs(30);
-/// A rest that is worth waiting for, so that the connection can be used again.
+/// A remainder up to this size is drained so that the connection can be reused.
 const SHORT: u64 = 256 * 1024;
 
 /// Lets `routes` answer requests whose bodies they do not read to the end.
@@ -52,7 +52,7 @@ async fn answer(request: Request, next: Next) -> Response {
     // Not sooner: reading would answer `Expect: 100-continue`, and make the client send.
     if let Some(rest) = left.lock().take() {
         if !ends_alone && (asks_first || rest.size_hint().exact().is_none_or(|bytes| bytes > SHORT)) {
-            // It may leave the rest out, and then nobody could say where its next request begins.
+            // The client may omit the rest, which would leave the start of its next request unknown.
             response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
         }
         tokio::spawn(discard(rest));

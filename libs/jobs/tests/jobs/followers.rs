@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 
 use crate::{Cluster, Log, Node};
 
-/// Logs the seq of each event. It stands for a follower and what that has stored.
+/// A mock follower that records the seq of each event.
 #[derive(Default)]
 struct Reader {
     log: Log,

@@ -1,13 +1,13 @@
-//! What the head of a request tells of the way it came: `Forwarded` (RFC 7239) and `X-Forwarded-For`.
+//! Parses the `Forwarded` (RFC 7239) and `X-Forwarded-For` headers.
 //!
-//! Each proxy appends whom it was sent the request by, and clients can write what they like before that. So a header is
-//! read from its end, and only as far as those who wrote it are trusted.
+//! Each proxy appends its peer's address, and clients can put anything before that. So a header is read from the
+//! end, and only as far as trusted proxies wrote it.
 //!
 //! # Invariants
 //!
-//! * What cannot be read, hides an address or is empty ends the way there: nothing before it is believed.
-//! * Most proxies keep one of the two headers and pass on whatever a client wrote into the other. So two that name
-//!   different clients name none.
+//! * A malformed, obfuscated or empty entry ends the chain: nothing before it is trusted.
+//! * Most proxies maintain one of the two headers and pass the other through. So if the two disagree, neither is
+//!   used.
 //! * A line of `Forwarded` is read whole or not at all: a quote that a client left open could swallow what a proxy
 //!   appended.
 
@@ -26,11 +26,11 @@ const PROXIES_MAX: usize = 32;
 /// What a trusted proxy's request says of its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Forwarded {
-    /// Nothing.
+    /// No client is named.
     Nothing,
-    /// Where it is; `None` when that is hidden.
+    /// The client's address; `None` if it is obfuscated.
     Client(Option<IpAddr>),
-    /// One thing in one header and another in the other.
+    /// The two headers disagree.
     Contradiction,
 }
 
@@ -41,7 +41,7 @@ struct Step {
     encrypted: bool,
 }
 
-/// Whether the request names a client, whoever wrote that.
+/// Whether the request names a client, trusted or not.
 pub fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(X_FORWARDED_FOR) || headers.contains_key(FORWARDED)
 }
@@ -65,7 +65,7 @@ pub(super) fn client(headers: &HeaderMap, trusted: &Networks) -> (Forwarded, boo
     (told, encrypted)
 }
 
-/// A value that is no text says nothing that could be believed.
+/// A value that is not text yields no address.
 fn text(value: &HeaderValue) -> &str {
     value.to_str().unwrap_or_default()
 }
@@ -83,10 +83,10 @@ fn first_untrusted(steps: impl Iterator<Item = Step>, trusted: &Networks) -> Opt
     last
 }
 
-/// An address, with or without a port; `None` for `unknown`, made-up names and what is none.
+/// An address, with or without a port; `None` for `unknown`, obfuscated names and invalid text.
 fn address(text: &str) -> Option<IpAddr> {
     let text = text.trim();
-    // A port may have a made-up name as well.
+    // The port may be obfuscated too.
     let text = text.rsplit_once(':').filter(|(_, port)| port.starts_with('_')).map_or(text, |(address, _)| address);
     let bare = || text.strip_prefix('[')?.strip_suffix(']')?.parse().ok().map(IpAddr::V6);
     let with_port = || text.parse().ok().map(|address: SocketAddr| address.ip());
@@ -118,7 +118,7 @@ fn step(element: &str) -> Option<Step> {
     Some(step)
 }
 
-/// Splits where `mark` stands outside of quotes; nothing when a quote stays open.
+/// Splits at each `mark` outside quotes; `None` if a quote is not closed.
 fn split(text: &str, mark: char) -> Option<Vec<&str>> {
     let (mut parts, mut begin) = (Vec::new(), 0);
     let (mut quoted, mut escaped) = (false, false);
@@ -139,11 +139,11 @@ fn split(text: &str, mark: char) -> Option<Vec<&str>> {
     (!quoted).then_some(parts)
 }
 
-/// A value without its quotes, which stand around all of it or nowhere.
+/// Strips the quotes, which must enclose the whole value.
 fn unquoted(value: &str) -> Option<&str> {
     let Some(rest) = value.strip_prefix('"') else { return (!value.contains('"')).then_some(value) };
     let inner = rest.strip_suffix('"')?;
-    // An escaped quote inside is of a name, never of an address.
+    // An escaped quote can occur in a name, but never in an address.
     (!inner.replace("\\\"", "").contains('"')).then_some(inner)
 }
 

@@ -1,11 +1,11 @@
-//! What a proxy says of its client before anything else: a header of the PROXY protocol, version 1 or 2.
+//! Reads the PROXY protocol header, version 1 or 2, at the start of a connection.
 //!
-//! The first bytes are looked at and left where they are, unless they begin such a header: HTTP, TLS and WebSockets
-//! begin otherwise. What follows the header is not touched.
+//! The first bytes are peeked, and consumed only if they start such a header, which HTTP and TLS never do. Nothing
+//! after the header is read.
 //!
 //! # Failure
 //!
-//! A header that is cut off, malformed or takes longer than [`HEADER_WITHIN`] is one sentence for the log.
+//! A header that is cut off, malformed or takes longer than [`HEADER_WITHIN`] yields an error message for the log.
 
 use std::{io, net::SocketAddr, time::Duration};
 
@@ -17,22 +17,22 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-/// How long a header may take to come whole. Proxies send it in one piece.
+/// Timeout for the complete header. Proxies send it in one piece.
 const HEADER_WITHIN: Duration = Duration::from_secs(5);
 /// How long to wait for more when the first bytes could be of a header or of a request.
 const PAUSE: Duration = Duration::from_millis(10);
-/// How version 2 begins.
+/// The signature of version 2.
 const BINARY: &[u8] = b"\r\n\r\n\0\r\nQUIT\n";
-/// How version 1 begins.
+/// The signature of version 1.
 const TEXT: &[u8] = b"PROXY ";
-/// A header of version 2 without what its length counts.
+/// The size of the fixed part of a version 2 header.
 const BINARY_HEAD: usize = 16;
 /// The longest header of version 1, with its end of line.
 const TEXT_MAX: usize = 107;
-/// As many bytes of either beginning are no beginning of a request.
+/// This many bytes of either signature rule out an HTTP request.
 const NO_REQUEST: usize = 5;
 
-/// What a header tells.
+/// The content of a header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct DeclaredClient {
     /// The client; `None` when the proxy speaks for itself, as its health checks do.
@@ -48,7 +48,7 @@ pub(super) enum FirstBytes {
     Header,
     /// With something else.
     Other,
-    /// It cannot be told yet.
+    /// More bytes are needed to decide.
     Unclear,
 }
 
@@ -62,7 +62,7 @@ impl FirstBytes {
     }
 }
 
-/// Looks at the first bytes, which may take as long as `silence`. Nothing for a client that sends none.
+/// Peeks at the first bytes, waiting up to `silence`. `None` if the client sends nothing.
 pub(super) async fn peek_header(stream: &TcpStream, silence: Duration) -> Option<FirstBytes> {
     let mut bytes = [0; BINARY.len()];
     let mut came = timeout(silence, stream.peek(&mut bytes)).await.ok()?.ok()?;
@@ -73,7 +73,7 @@ pub(super) async fn peek_header(stream: &TcpStream, silence: Duration) -> Option
                 sleep(PAUSE).await;
                 came = stream.peek(&mut bytes).await.ok()?;
             }
-            // Whoever reads requests waits for the rest.
+            // The HTTP server waits for the rest.
             FirstBytes::Unclear if came < NO_REQUEST => return Some(FirstBytes::Other),
             beginning => return Some(beginning),
         }
@@ -81,7 +81,7 @@ pub(super) async fn peek_header(stream: &TcpStream, silence: Duration) -> Option
     None
 }
 
-/// Whether nothing follows what has come.
+/// Whether the peer has closed its sending side.
 fn is_at_its_end(stream: &TcpStream) -> bool {
     let ready = stream.ready(Interest::READABLE).now_or_never();
     ready.is_some_and(|ready| ready.is_ok_and(|ready| ready.is_read_closed()))

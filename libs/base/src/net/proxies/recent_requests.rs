@@ -9,16 +9,16 @@ const IN_VAIN_FEW: usize = 3;
 /// Requests of a trusted proxy without a client address before `doctor` reports it: an operator's own are fewer.
 const UNNAMED_FEW: usize = 50;
 
-/// What a request said of its client.
+/// How a request identified its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ClientSource {
-    /// Nothing, and it is the client's own.
+    /// It came directly, without a forwarding header.
     Direct,
-    /// That it is another than who sent it, who is not trusted.
+    /// An untrusted peer named a client.
     Untrusted,
-    /// Who it is, by somebody trusted.
+    /// A trusted proxy named the client.
     Client,
-    /// Nothing, though it is a trusted proxy's.
+    /// A trusted proxy named no client.
     Undeclared,
 }
 
@@ -42,9 +42,9 @@ impl RecentRequests {
         self.0.push_back((from, said));
     }
 
-    /// The address that nine of ten requests come from, when it hides whose they are.
+    /// The address that sends nine in ten requests, if its clients cannot be identified.
     pub(super) fn shared_address(&self) -> Option<SharedAddress> {
-        // Whoever makes nine of ten made one of the last few in all likelihood; all are tried, and they are few.
+        // The list is short, so simply try every address.
         let of = |address: IpAddr| self.0.iter().filter(move |(from, _)| *from == address);
         let (address, _) = self.0.iter().find(|(from, _)| of(*from).count() * 10 >= self.0.len() * 9)?;
         let count = |wanted: ClientSource| of(*address).filter(|(_, said)| *said == wanted).count();

@@ -1,4 +1,4 @@
-//! A stream under TLS against a client of another make, whose socket takes little at a time.
+//! Tests of a TLS stream against an independent client with a small socket buffer.
 
 use std::{sync::Arc, time::Duration};
 
@@ -46,7 +46,7 @@ async fn shaken() -> (TlsStream<TcpStream>, client::TlsStream<TcpStream>) {
     tokio::join!(accepted, connected)
 }
 
-/// Bytes whose order can be seen.
+/// A byte pattern that reveals reordering.
 fn bytes(count: usize) -> Vec<u8> {
     (0..count).map(|at| u8::try_from(at * 7 % 251).expect("below 251")).collect()
 }
@@ -120,7 +120,7 @@ async fn what_came_before_the_stream_was_taken_over_is_read_without_a_word_more(
     let (mut shaken, mut client) = shaken().await;
     let all = bytes(10_000);
     client.write_all(&all).await.expect("open");
-    // What follows it was decrypted with it, and waits.
+    // Reading one byte decrypts the whole record, and leaves the rest buffered.
     let mut got = vec![shaken.read_u8().await.expect("open")];
     let stream = Stream::from(shaken);
     let reading = async {

@@ -1,4 +1,4 @@
-//! Ways that proxies tell, and ways that clients lie.
+//! Tests with genuine and forged forwarding headers.
 
 use figment::value::Value;
 use proptest::prelude::*;
@@ -124,7 +124,7 @@ fn the_scheme_is_told_in_either_header() {
 proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Whatever a client writes, what the proxy appends is where it is, or it is nobody.
+    /// Whatever a client sends, the result is either the address that the proxy appended or no address.
     #[test]
     fn no_client_can_say_that_it_is_somebody_else(
         forged in "[ -~]{0,40}",

@@ -1,4 +1,4 @@
-//! Headers as proxies send them, and cut, spoilt or sent by nobody who speaks the protocol.
+//! Tests with valid, truncated and corrupted headers, and with other protocols.
 
 use proptest::prelude::*;
 use proxy_header::{ProxiedAddress, SslInfo, Tlv};
@@ -87,7 +87,7 @@ proptest! {
         let mut spoilt = header("[2001:db8:2::7]:4711", true);
         let at = at % spoilt.len();
         spoilt[at] = byte;
-        // Whatever comes, there is an answer.
+        // Any input must return without a panic.
         let _ = runtime.block_on(read_all(&spoilt));
         let _ = runtime.block_on(read_all(&noise));
     }
