@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_taken_as_people_write_it() {
+    fn common_address_forms_are_accepted() {
         for (written, meant) in [
             ("http://127.0.0.1:8080", "http://127.0.0.1:8080"),
             ("127.0.0.1:8080", "http://127.0.0.1:8080"),

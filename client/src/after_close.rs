@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_close_code_has_its_remedy() {
+    fn close_codes_map_to_recovery_actions() {
         let of = |code| after_close(&SocketError::Closed(code));
         for code in [1000, 1001, 1006, 1009, 1012, 4001, 4002, 4003, 4008, 4009, 4012, 4999] {
             assert_eq!(of(code), AfterClose::Resume, "{code}");

@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn waits_grow_to_half_a_minute_and_not_beyond() {
+    fn backoff_is_capped_at_thirty_seconds() {
         let backoff = Backoff::default();
         assert_eq!(backoff.wait(0, 1.0), Duration::from_millis(500));
         assert_eq!(backoff.wait(3, 1.0), Duration::from_secs(4));
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_connection_that_holds_ends_a_row_of_failures() {
+    fn only_stable_connection_resets_backoff() {
         let backoff = Backoff::default();
         assert_eq!(backoff.failures(4, Duration::from_millis(20)), 5);
         assert_eq!(backoff.failures(4, Duration::from_secs(11)), 0);

@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_token_is_shown_to_who_logs_a_client() {
+    fn debug_output_hides_token() {
         let config = Config::new("http://node", "canary-token");
         let rest = Rest::new("http://node").with_token("canary-token");
         let shown = format!("{config:?} {rest:?}");

@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn each_kind_of_frame_is_told_from_the_others() {
+    fn frame_kinds_are_distinguished() {
         assert!(matches!(json(r#"{"re":7,"ok":{}}"#), Some(Incoming::Answer(_))));
         assert_eq!(json(r#"{"ev":"resumed"}"#), Some(Incoming::Push(Push::Resumed)));
         assert_eq!(json(r#"{"ev":"brand.new","x":1}"#), Some(Incoming::Later));
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_has_the_same_bytes_in_both_formats() {
+    fn event_bytes_match_in_both_formats() {
         let created = MessageContent { text: "hi".into(), ..MessageContent::default() };
         let body = EventBody::MessageCreated(Box::new(created));
         let (room, by) = (RoomId::from_raw(1), UserId::from_raw(2));

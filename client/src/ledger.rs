@@ -20,7 +20,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_fault_is_counted_as_what_it_is() {
+    fn faults_are_counted_by_kind() {
         let (mut ledger, room) = (Ledger::default(), RoomId::from_raw(1));
         for seq in [1, 2, 2, 5, 3, 6] {
             ledger.note(room, Seq(seq), b"x");
@@ -30,7 +30,7 @@ mod tests {
     }
 
     #[test]
-    fn two_who_saw_the_same_have_the_same_hash() {
+    fn equal_histories_have_equal_hashes() {
         let (mut one, mut other, room) = (Ledger::default(), Ledger::default(), RoomId::from_raw(1));
         for seq in 1..10 {
             one.note(room, Seq(seq), b"same");
@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ledger_that_is_not_the_log_is_found_out() {
+    fn ledger_differing_from_log_is_detected() {
         let log = of(&[(1, b"a"), (2, b"b"), (3, b"c"), (4, b"d")]);
         let clean = of(&[(1, b"a"), (2, b"b"), (3, b"c"), (4, b"d")]).verdict(&log);
         assert!(clean.is_clean(), "{clean}");

@@ -41,7 +41,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_pass_is_tried_again_and_what_is_final_is_not() {
+    fn only_transient_errors_are_retried() {
         for code in [ErrorCode::Moving, ErrorCode::Busy, ErrorCode::Unavailable, ErrorCode::RateLimited] {
             assert!(pause(&refused(code), 0, MINUTE, 0.5).is_some(), "{code}");
         }
@@ -55,14 +55,14 @@ mod tests {
     }
 
     #[test]
-    fn the_time_that_the_node_names_is_kept_to() {
+    fn retry_after_is_honoured() {
         let slow = RequestError::Refused(Refusal::new(ErrorCode::SlowMode, "slow").after_ms(4_200));
         assert_eq!(pause(&slow, 5, MINUTE, 0.0), Some(Duration::from_millis(4_200)));
         assert_eq!(pause(&slow, 0, Duration::from_secs(4), 0.0), None);
     }
 
     #[test]
-    fn our_own_pauses_grow_to_two_seconds() {
+    fn retry_delay_grows_to_two_seconds() {
         let at = |tries| pause(&RequestError::Disconnected, tries, MINUTE, 1.0);
         assert_eq!(at(0), Some(Duration::from_millis(100)));
         assert_eq!(at(2), Some(Duration::from_millis(400)));

@@ -24,7 +24,7 @@ fn group(size: u64, zones: u64) -> Vec<Candidate> {
 }
 
 #[test]
-fn the_number_of_voters_follows_the_number_of_members() {
+fn voter_count_follows_member_count() {
     let counts = [1, 2, 3, 4, 5, 6, 7, 9].map(|size| wanted_count(&group(size, 1), 5));
     assert_eq!(counts, [1, 1, 3, 3, 5, 5, 5, 5]);
     assert_eq!(wanted_count(&group(5, 3), 5), 5);
@@ -33,7 +33,7 @@ fn the_number_of_voters_follows_the_number_of_members() {
 }
 
 #[test]
-fn a_cluster_of_one_becomes_three_voters_in_three_changes() {
+fn single_node_grows_to_three_voters_in_three_changes() {
     let (members, mut voters, mut learners) = (group(3, 1), nodes(&[1]), nodes(&[]));
     for _ in 0..2 {
         let change = next_change(&members, &voters, &learners, 5, true);
@@ -47,7 +47,7 @@ fn a_cluster_of_one_becomes_three_voters_in_three_changes() {
 }
 
 #[test]
-fn nothing_changes_soon_after_a_change_or_before_the_new_one_has_caught_up() {
+fn change_waits_for_cooldown_and_learner_catch_up() {
     let mut members = group(3, 1);
     assert_eq!(next_change(&members, &nodes(&[1]), &nodes(&[]), 5, false), None);
     members[2].lag = Some(LAG_MAX + 1);
@@ -55,7 +55,7 @@ fn nothing_changes_soon_after_a_change_or_before_the_new_one_has_caught_up() {
 }
 
 #[test]
-fn a_dead_voter_is_replaced_by_a_standby_and_a_group_does_not_shrink_for_the_dead() {
+fn standby_replaces_dead_voter_and_group_never_shrinks() {
     let mut members = group(4, 1);
     members[1].stable = false;
     let change = next_change(&members, &nodes(&[1, 2, 3]), &nodes(&[4]), 5, true);
@@ -64,13 +64,13 @@ fn a_dead_voter_is_replaced_by_a_standby_and_a_group_does_not_shrink_for_the_dea
 }
 
 #[test]
-fn voters_stand_in_different_zones() {
+fn voters_are_spread_across_zones() {
     let members: Vec<_> = [(1, 0), (2, 0), (3, 0), (4, 1), (5, 2)].map(|(node, zone)| candidate(node, zone)).into();
     assert_eq!(wanted(&members, &nodes(&[1, 2, 3]), 3), nodes(&[1, 4, 5]));
 }
 
 #[test]
-fn two_others_stand_by_once_the_voters_are_chosen_and_take_a_lost_ones_place() {
+fn two_standbys_are_added_and_replace_lost_voters() {
     let (mut members, voters, mut learners) = (group(6, 1), nodes(&[1, 2, 3]), nodes(&[]));
     for wanted in [4, 5] {
         let change = next_change(&members, &voters, &learners, 3, true);
@@ -95,7 +95,7 @@ fn two_others_stand_by_once_the_voters_are_chosen_and_take_a_lost_ones_place() {
 }
 
 #[test]
-fn five_members_with_three_voters_get_five_and_keep_them_while_two_are_away() {
+fn five_members_get_five_voters_and_keep_them_with_two_down() {
     let (mut members, all) = (group(5, 1), nodes(&[1, 2, 3, 4, 5]));
     let change = next_change(&members, &nodes(&[1, 2, 3]), &nodes(&[4, 5]), 5, true);
     assert_eq!(change, Some(Change::SetVoters { voters: all.clone() }));
@@ -106,7 +106,7 @@ fn five_members_with_three_voters_get_five_and_keep_them_while_two_are_away() {
 }
 
 #[test]
-fn who_stands_by_does_so_in_another_zone_than_the_voters_and_the_other() {
+fn standbys_prefer_unused_zones() {
     let members: Vec<_> =
         [(1, 0), (2, 0), (3, 0), (4, 0), (5, 1), (6, 1), (7, 2)].map(|(node, zone)| candidate(node, zone)).into();
     assert_eq!(standbys(&members, &nodes(&[1, 2, 3]), &nodes(&[])), nodes(&[5, 7]));
@@ -120,7 +120,7 @@ fn who_stands_by_does_so_in_another_zone_than_the_voters_and_the_other() {
 
 proptest! {
     #[test]
-    fn the_voters_are_odd_stable_and_reached_in_few_changes(
+    fn voters_converge_to_odd_stable_set(
         states in prop::collection::vec((0_u64..4, prop::option::of(0_u64..20), 0_u64..500), 1..12),
         max in 1_usize..9,
     ) {

@@ -50,21 +50,21 @@ fn settle((nodes, placed, costs): &Cluster) -> (usize, Vec<NodeId>) {
 
 proptest! {
     #[test]
-    fn a_constant_load_comes_to_rest(cluster in any_cluster()) {
+    fn constant_load_converges(cluster in any_cluster()) {
         let (rounds, placed) = settle(&cluster);
         prop_assert!(rounds <= 64, "{rounds}");
         prop_assert!(exchanges(&cluster.0, &placed, &cluster.2, |_| true).is_empty());
     }
 
     #[test]
-    fn every_node_keeps_its_number_of_shards_so_the_other_planner_moves_none(cluster in any_cluster()) {
+    fn exchanges_preserve_shard_counts(cluster in any_cluster()) {
         let (_, placed) = settle(&cluster);
         prop_assert_eq!(counts(&placed), counts(&cluster.1));
         prop_assert!(plan::moves(&cluster.0, &placed).is_empty());
     }
 
     #[test]
-    fn few_shards_move_at_a_time_each_once_and_none_that_rests((nodes, placed, costs) in any_cluster(), rests in any::<u32>()) {
+    fn exchanges_are_bounded_distinct_and_respect_cooldown((nodes, placed, costs) in any_cluster(), rests in any::<u32>()) {
         let may = |shard: ShardId| rests & (1 << (shard.0 % 32)) == 0;
         let chosen = exchanges(&nodes, &placed, &costs, may);
         prop_assert!(chosen.len() <= EXCHANGES_MAX);
@@ -76,7 +76,7 @@ proptest! {
     }
 
     #[test]
-    fn the_busiest_node_is_never_busier_afterwards((nodes, placed, costs) in any_cluster()) {
+    fn peak_load_never_increases((nodes, placed, costs) in any_cluster()) {
         let busiest = |placed: &[NodeId]| extremes(&loads(&nodes, placed, &costs)).map(|(_, busiest, _)| busiest.relative_work());
         let moved = after(&placed, exchanges(&nodes, &placed, &costs, |_| true).into_iter().flatten());
         prop_assert!(busiest(&moved) <= busiest(&placed));
@@ -84,7 +84,7 @@ proptest! {
 
     /// Forty shards, each cheap enough to allow an even distribution.
     #[test]
-    fn a_load_of_small_parts_ends_even(parts in prop::collection::vec(20_000_u32..40_000, 40), count in 2_u64..4) {
+    fn fine_grained_load_is_evened_out(parts in prop::collection::vec(20_000_u32..40_000, 40), count in 2_u64..4) {
         let nodes: Vec<EligibleNode> = (1..=count).map(|node| EligibleNode { node: NodeId(node), capacity: 1 }).collect();
         let mut placed: Vec<NodeId> = vec![NodeId(1); 40];
         placed.extend((2..=count).flat_map(|node| vec![NodeId(node); 40]));
@@ -102,7 +102,7 @@ fn two() -> Vec<EligibleNode> {
 }
 
 #[test]
-fn a_dear_shard_and_a_cheap_one_change_places() {
+fn expensive_shard_is_swapped_with_cheap_one() {
     let placed = [1, 1, 2, 2].map(NodeId);
     let costs = BTreeMap::from([(ShardId(0), 300_000), (ShardId(1), 200_000), (ShardId(2), 20_000)]);
     assert!(is_uneven(&two(), &placed, &costs));
@@ -111,21 +111,21 @@ fn a_dear_shard_and_a_cheap_one_change_places() {
 }
 
 #[test]
-fn one_room_that_is_all_there_is_to_do_stays_where_it_is() {
+fn single_hot_shard_is_not_moved() {
     let costs = BTreeMap::from([(ShardId(0), 900_000)]);
     assert!(is_uneven(&two(), &[1, 2].map(NodeId), &costs));
     assert_eq!(exchanges(&two(), &[1, 2].map(NodeId), &costs, |_| true), Vec::<Exchange>::new());
 }
 
 #[test]
-fn little_work_moves_nothing_however_uneven() {
+fn low_load_is_not_rebalanced() {
     let costs = BTreeMap::from([(ShardId(0), 40_000), (ShardId(1), 40_000)]);
     assert!(!is_uneven(&two(), &[1, 1, 2, 2].map(NodeId), &costs));
     assert_eq!(exchanges(&two(), &[1, 1, 2, 2].map(NodeId), &costs, |_| true), Vec::<Exchange>::new());
 }
 
 #[test]
-fn a_node_of_twice_the_capacity_carries_twice_as_much() {
+fn load_is_proportional_to_capacity() {
     let nodes = [EligibleNode { node: NodeId(1), capacity: 2 }, EligibleNode { node: NodeId(2), capacity: 1 }];
     let costs = BTreeMap::from([(ShardId(0), 200_000), (ShardId(1), 200_000), (ShardId(2), 200_000)]);
     assert!(!is_uneven(&nodes, &[1, 1, 2].map(NodeId), &costs));

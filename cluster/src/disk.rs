@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_replaced_whole_and_is_its_users_alone() {
+    fn replaced_file_is_complete_and_owner_only() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.json");
         fs::write(&path, "old and long").expect("written");
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_made_with_those_above_it() {
+    fn make_folder_creates_missing_parents() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a/b/c");
         for _ in 0..2 {

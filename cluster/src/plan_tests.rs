@@ -41,7 +41,7 @@ proptest! {
     }
 
     #[test]
-    fn only_orphans_and_what_is_beyond_a_share_move_and_each_shard_once((nodes, placed) in any_cluster()) {
+    fn only_orphaned_and_surplus_shards_move_once((nodes, placed) in any_cluster()) {
         let moves = moves(&nodes, &placed);
         let (before, end) = (counts(&placed), counts(&after(&placed, &moves)));
         let takes = |node: &NodeId| nodes.iter().any(|eligible| eligible.node == *node);
@@ -56,7 +56,7 @@ proptest! {
     }
 
     #[test]
-    fn a_balanced_cluster_is_left_alone_and_the_order_of_nodes_does_not_matter((mut nodes, placed) in any_cluster()) {
+    fn balanced_cluster_is_stable_in_any_node_order((mut nodes, placed) in any_cluster()) {
         let first = moves(&nodes, &placed);
         prop_assert!(moves(&nodes, &after(&placed, &first)).is_empty());
         nodes.reverse();
@@ -64,7 +64,7 @@ proptest! {
     }
 
     #[test]
-    fn a_node_that_joins_a_balanced_cluster_takes_its_share_and_nothing_else_moves(size in 1_u64..10) {
+    fn join_moves_only_new_nodes_share(size in 1_u64..10) {
         let nodes = |size: u64| (1..=size).map(|node| EligibleNode { node: NodeId(node), capacity: 1 }).collect::<Vec<_>>();
         let placed = after(&[NodeId(99); 256], &moves(&nodes(size), &[NodeId(99); 256]));
         let moved = moves(&nodes(size + 1), &placed);

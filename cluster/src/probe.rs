@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_seed_is_understood() {
+    fn every_seed_decodes() {
         let seeds = seeds();
         assert!(seeds.len() > 100, "{}", seeds.len());
         for seed in &seeds {
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_to_the_actors_is_given_to_them() {
+    fn actor_envelopes_are_forwarded() {
         let envelope = Envelope { kind: 100, map_version: 3, body: Bytes::from_static(b"x") };
         assert_eq!(read(&seed(envelope.clone()), |given| *given == envelope), 2);
     }
@@ -103,7 +103,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, cases: 4_000, ..ProptestConfig::default() })]
 
         #[test]
-        fn no_seed_that_was_tampered_with_makes_a_node_panic(
+        fn mutated_seeds_never_panic(
             which in any::<prop::sample::Index>(), at in any::<prop::sample::Index>(), with in any::<u8>(), cut: bool,
         ) {
             let mut bytes = which.get(&seeds()).clone();

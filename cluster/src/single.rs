@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn epochs_rise_whatever_the_fence_says() {
+    async fn epochs_increase_for_any_fence() {
         let node = SingleNode::new(ShardBits::new(6));
         for (stored, fresh) in [(0, 1), (5, 6), (3, 7), (3, 8)] {
             assert_eq!(node.fresh_epoch(ShardId(1), Epoch(stored)).await, Some(Epoch(fresh)));

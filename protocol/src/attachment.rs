@@ -186,7 +186,7 @@ mod tests {
     use crate::event::MessageContent;
 
     #[test]
-    fn a_message_keeps_the_details_of_its_files() {
+    fn message_keeps_file_details() {
         let files = json!([
             {"id": "0AXS751X00W7C", "name": "tide.png", "type": "image/png", "size": 2048, "width": 64, "height": 48},
             {"id": "0AXS751X00W7D", "name": "notes.txt", "type": "text/plain", "size": 12},

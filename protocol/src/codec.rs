@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_reads_back_and_nothing_else_does() {
+    fn value_round_trips_and_invalid_bytes_are_refused() {
         let value = (7_u32, String::from("ada"), Some(9_u64));
         let bytes = encode::<64>(1, &value).expect("small");
         assert_eq!(bytes.len(), 1 + 4 + 8 + 3 + 1 + 8);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_length_beyond_the_limit_is_refused_before_memory_is_taken() {
+    fn oversized_length_is_refused_before_allocation() {
         let mut bytes = vec![1];
         bytes.extend(u64::MAX.to_le_bytes());
         assert!(matches!(decode::<64, Vec<u8>>(1, &bytes), Err(CodecError::Decode(_))));
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bytes_of_a_value_are_those_that_older_nodes_wrote() {
+    fn encoding_matches_golden_bytes() {
         let bytes = |value: &Sample| encode::<LIMIT>(1, value).expect("small");
         assert_eq!(bytes(&Sample::Nothing), [1, 0, 0, 0, 0]);
         assert_eq!(bytes(&Sample::Pair(0x0102, Some(3))), [1, 1, 0, 0, 0, 2, 1, 1, 3, 0, 0, 0, 0, 0, 0, 0]);
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_leaves_its_body_untouched() {
+    fn header_leaves_body_untouched() {
         let frame = Bytes::from([encode::<LIMIT>(1, &named()).expect("small"), b"body".to_vec()].concat());
         let (header, body) = decode_header::<LIMIT, Sample>(1, &frame).expect("as written");
         assert_eq!((header, &body[..]), (named(), &b"body"[..]));
@@ -185,13 +185,13 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, cases: 2_000, ..ProptestConfig::default() })]
 
         #[test]
-        fn every_value_is_read_back_as_it_was(value in samples()) {
+        fn any_value_round_trips(value in samples()) {
             let bytes = encode::<LIMIT>(1, &value).expect("small");
             prop_assert_eq!(decode::<LIMIT, Sample>(1, &bytes).expect("as written"), value);
         }
 
         #[test]
-        fn a_flipped_or_cut_value_is_refused_or_is_another_value(
+        fn corrupted_value_never_decodes_as_original(
             value in samples(), at in any::<usize>(), with in any::<u8>(), cut in any::<bool>(),
         ) {
             let mut bytes = encode::<LIMIT>(1, &value).expect("small");

@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_emoji_or_one_name_is_taken() {
+    fn single_emoji_or_name_is_accepted() {
         for text in ["👍", "👍🏽", "❤️", "🏳️‍🌈", ":iihanashi:", ":thumbsup::skin-tone-2:", ":+1:"]
         {
             assert!(Emoji::parse(text).is_ok(), "{text}");
@@ -117,7 +117,7 @@ mod tests {
 
     /// Two people who reacted with one emoji, typed on different keyboards, were shown as two reactions.
     #[test]
-    fn an_emoji_is_the_same_with_and_without_its_variation_selectors() {
+    fn variation_selectors_are_normalised() {
         for emoji in emojis::iter() {
             let bare = emoji.as_str().replace(SELECTORS, "");
             let (coloured, as_text) = (format!("{bare}\u{FE0F}"), format!("{bare}\u{FE0E}"));
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_gets_its_emoji_back() {
+    fn archived_emoji_are_restored() {
         for text in ["+1", "iihanashi", "wave::skin-tone-3", "👍"] {
             assert_eq!(Emoji::from_archive(text).to_archive(), text);
         }

@@ -243,7 +243,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_has_the_documented_shape() {
+    fn refusal_has_documented_shape() {
         let refusal = Refusal::new(ErrorCode::RateLimited, "slow down").after_ms(1200);
         let json = serde_json::to_string(&refusal).expect("plain data");
         let wanted = r#"{"code":"rate_limited","message":"slow down","retryable":true,"retry_after_ms":1200}"#;
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_from_a_later_version_is_read_as_unknown() {
+    fn newer_error_code_reads_as_unknown() {
         let code: ErrorCode = serde_json::from_str("\"brand_new\"").expect("any text");
         assert_eq!(code, ErrorCode::Unknown);
     }

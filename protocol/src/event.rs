@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_is_stored_as_the_push_of_the_contract() {
+    fn message_is_stored_as_documented_push() {
         let created =
             MessageContent { text: "hi **all**".into(), reply_to: Some(Seq(1040)), ..MessageContent::default() };
         let key = MessageKey(uuid::Uuid::from_u128(1));
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_reads_back() {
+    fn every_kind_round_trips() {
         let (user, target) = (UserId::from_raw(3), Seq(7));
         let emoji = Emoji::parse("👍").expect("an emoji");
         let changed: serde_json::Map<_, _> = [("topic".to_owned(), "new".into())].into_iter().collect();
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn foreign_bytes_are_an_error_and_no_panic() {
+    fn invalid_bytes_fail_without_panic() {
         for bytes in [&b""[..], b"{}", b"\xff\xfe", br#"{"ev":"room"}"#] {
             assert!(Event::decode(bytes).is_err());
         }

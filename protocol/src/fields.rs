@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_names_the_field() {
+    fn refusal_names_field() {
         let bad = |field: &str| Some((ErrorCode::BadRequest, Some(field.to_owned())));
         assert_eq!(with(r#"{"room":7}"#, |f| f.room()).err(), bad("room"));
         assert_eq!(with("{}", |f| f.room()).err(), bad("room"));
@@ -191,12 +191,12 @@ mod tests {
     }
 
     #[test]
-    fn an_id_that_cannot_exist_is_not_found() {
+    fn impossible_id_is_not_found() {
         assert_eq!(with(r#"{"room":"nowhere"}"#, |f| f.room()), Err((ErrorCode::NotFound, None)));
     }
 
     #[test]
-    fn the_largest_numbers_are_read() {
+    fn largest_numbers_are_parsed() {
         assert_eq!(with(r#"{"seq":9223372036854775808}"#, |f| f.seq("seq")), Ok(Seq(1 << 63)));
         assert_eq!(with("{}", |f| f.limit(50, 100)), Ok(50));
         assert_eq!(with(r#"{"after":null}"#, |f| f.maybe_seq("after")), Ok(None));

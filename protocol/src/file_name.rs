@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_cannot_hide_its_ending_or_be_a_path() {
+    fn name_cannot_hide_extension_or_be_path() {
         for (given, expected) in [
             ("../up.png", ".._up.png"),
             ("C:\\up.ini", "C:_up.ini"),
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn an_extension_is_found_in_any_spelling() {
+    fn extension_is_found_in_any_spelling() {
         assert!(
             ["a.EXE", "a.png.exe. ", "a．ｅｘｅ", "a.e\u{200d}xe"].iter().all(|name| has_extension(name, ".exe"))
         );

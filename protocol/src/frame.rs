@@ -211,7 +211,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_header_tells_the_length_in_one_two_or_eight_bytes() {
+    fn header_encodes_length_in_one_two_or_eight_bytes() {
         for (length, header) in [(0, 2), (125, 2), (126, 4), (65_535, 4), (65_536, 10)] {
             let frame = Frame::new(&vec![b' '; length]);
             assert_eq!(frame.wire(Format::Json).len(), length + header);
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn both_formats_say_the_same() {
+    fn both_formats_are_equivalent() {
         let frame = Frame::ok(7, &serde_json::json!({"seq": 1042, "text": "hé", "none": null}));
         assert_eq!(frame.wire(Format::Json)[0], 0x81);
         let packed = frame.wire(Format::MessagePack);
@@ -229,14 +229,14 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_a_value_makes_the_payload_unreadable() {
+    fn trailing_bytes_are_rejected() {
         assert_eq!(Format::MessagePack.read(&[0x01, 0x02]), None);
         assert_eq!(Format::MessagePack.read(&[0xc4, 0x01, 0x00]), None);
         assert_eq!(Format::Json.read(b"1 2"), None);
     }
 
     #[test]
-    fn the_first_subprotocol_we_know_is_taken() {
+    fn first_known_subprotocol_is_chosen() {
         assert_eq!(Format::negotiate("x, hubbub.v1.msgpack, hubbub.v1.json"), Some(Format::MessagePack));
         assert_eq!(Format::negotiate("graphql-ws"), None);
     }

@@ -324,7 +324,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_reads_back_from_its_text() {
+    fn id_round_trips_through_text() {
         for raw in [0, 1, 31, 32, 0x0123_4567_89AB_CDEF, u64::MAX >> 1] {
             let id = RoomId::from_raw(raw);
             assert_eq!(id.to_string().len(), ID_CHARS);
@@ -334,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn text_that_names_no_id_is_refused() {
+    fn invalid_id_text_is_refused() {
         let beyond = "8000000000000";
         for text in ["", "0AXS751X00W7", "0AXS751X00W7CC", "0axs751x00w7c", "0AXS751X00W7U", beyond, "éééééé0"]
         {
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_are_unique_and_sorted_even_when_the_clock_stands_or_steps_back() {
+    fn ids_increase_when_clock_stalls_or_steps_back() {
         let generator = TsidGenerator::new(3);
         let now = TSID_EPOCH_UNIX_MS + 1_000;
         let clock = (0..10_000).map(|i| if i % 7 == 0 { now - 500 } else { now });
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_version_7_key_tells_its_time() {
+    fn only_uuid_v7_key_has_timestamp() {
         let v7: Uuid = "018cc251-f400-7000-8000-000000000000".parse().expect("a uuid");
         assert_eq!(MessageKey(v7).unix_ms(), Some(TSID_EPOCH_UNIX_MS));
         assert_eq!(MessageKey(Uuid::from_u128(0x1234)).unix_ms(), None);

@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_one_line_of_at_most_a_hundred_characters() {
+    fn name_is_one_line_of_at_most_100_characters() {
         for good in [
             "general",
             " a ",
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_nobody_can_see_is_refused() {
+    fn invisible_name_is_refused() {
         let unseen = [
             "",
             " ",
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_read_the_same_are_folded_to_the_same() {
+    fn lookalike_names_fold_equally() {
         let same = [
             ["General", "general"],
             [" general  chat ", "General Chat"],
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_made_of_the_first_line_that_shows_something() {
+    fn name_is_derived_from_first_visible_line() {
         assert_eq!(beginning_of("\u{200b}\n\n  Tides \u{2028}of today", "thread"), "Tides");
         assert_eq!(beginning_of("a\tb", "thread"), "a b");
         assert_eq!(beginning_of("\u{200b}", "thread"), "thread");

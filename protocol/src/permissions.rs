@@ -176,13 +176,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_administrator_has_every_right() {
+    fn administrator_has_every_permission() {
         assert!(Permissions::ADMINISTRATOR.has(Permissions::BAN | Permissions::SEND));
         assert!(!Permissions::MEMBER.has(Permissions::BAN));
     }
 
     #[test]
-    fn a_set_is_a_decimal_string() {
+    fn set_serialises_as_decimal_string() {
         let json = serde_json::to_string(&(Permissions::VIEW | Permissions::ADMINISTRATOR)).expect("plain data");
         assert_eq!(json, "\"1099511627777\"");
         let back: Permissions = serde_json::from_str(&json).expect("our own form");

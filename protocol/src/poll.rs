@@ -141,7 +141,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_counts_are_those_of_the_last_votes(votes in prop::collection::vec((0..6u64, 0..8u32), 0..60)) {
+        fn counts_reflect_latest_votes(votes in prop::collection::vec((0..6u64, 0..8u32), 0..60)) {
             let wanted = NewPoll { answers: ["a", "b", "c"].map(str::to_owned).into(), multiple: true, for_s: None };
             let mut state = PollState::new(wanted.opened(Timestamp(0)).expect("a valid poll"));
             let mut last = BTreeMap::new();

@@ -247,7 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pushes_have_the_shapes_of_the_contract() {
+    fn pushes_have_documented_shapes() {
         let room = RoomId::from_raw(1);
         let typing = Push::Typing { room, users: vec![UserId::from_raw(2)], more: 4 };
         let json = serde_json::to_string(&typing).expect("plain data");

@@ -38,7 +38,7 @@ mod tests {
     use crate::op::Op;
 
     #[test]
-    fn no_token_is_shown() {
+    fn debug_output_hides_tokens() {
         let op = Op::Reauth { token: Secret::from("eyJ.abc.def") };
         let shown = format!("{op:?}");
         assert!(!shown.contains("abc") && shown.contains("***"), "{shown}");

@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn rooms_made_one_after_another_spread_over_the_shards() {
+    fn consecutive_rooms_spread_over_shards() {
         let bits = ShardBits::new(6);
         let mut rooms_in = vec![0_u32; 64];
         for raw in 0..6_400 {
@@ -82,7 +82,7 @@ mod tests {
 
     /// The hash is part of the stored form; this fails when somebody changes it.
     #[test]
-    fn the_hash_is_fixed_for_ever() {
+    fn shard_hash_is_stable() {
         let bits = ShardBits::new(16);
         let shards = [0, 1, 0x0123_4567_89AB_CDEF].map(|raw| bits.shard_of(RoomId::from_raw(raw)).0);
         assert_eq!(shards, [57888, 37130, 5498]);

@@ -239,7 +239,7 @@ mod tests {
     use crate::push::Push;
 
     #[test]
-    fn a_badge_is_three_numbers_on_the_wire() {
+    fn badge_serialises_as_three_numbers() {
         let badge = Badge { head: Seq(12), read: Seq(9), mentions: 1 };
         let push = Push::Sync(Synced { badges: [(RoomId::from_raw(1), badge)].into(), ..Synced::default() });
         let json = serde_json::to_string(&push).expect("plain data");

@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_has_one_to_8000_characters() {
+    fn text_has_1_to_8000_characters() {
         assert_eq!(code("a"), None);
         assert_eq!(code(&"é".repeat(8_000)), None);
         assert_eq!(code(&"😀".repeat(8_000)), None);
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn mentions_are_read_once_each_in_order() {
+    fn mentions_are_deduplicated_in_order() {
         let (ada, bob) = (UserId::from_raw(7), UserId::from_raw(8));
         let mentions = Mentions::of(&format!("<@{bob}> and <@{ada}>, <@{bob}> <@&{ada}> <@{ada} <@nobody>"));
         assert_eq!(mentions.users, [bob, ada]);
@@ -166,7 +166,7 @@ mod tests {
 
     /// Regression test: `@everyone` in quoted code notified all members.
     #[test]
-    fn what_is_code_mentions_nobody() {
+    fn mentions_in_code_are_ignored() {
         let ada = UserId::from_raw(7);
         let quoted = format!("`<@{ada}>` and\n```\n@everyone <@&{ada}>\n```\n``@here ` ``");
         assert_eq!(Mentions::of(&quoted), Mentions::default());
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn everyone_is_a_word_of_its_own() {
+    fn everyone_must_be_whole_word() {
         assert!(Mentions::of("@everyone!").everyone);
         assert!(Mentions::of("hi @here").everyone);
         assert!(!Mentions::of("me@here.example").everyone);

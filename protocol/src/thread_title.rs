@@ -75,7 +75,7 @@ mod tests {
     const BOB: &str = "<@0000000000002>";
 
     #[test]
-    fn a_title_is_recognised_whatever_names_it_was_made_with() {
+    fn derived_title_is_recognised_with_any_names() {
         let long = format!("{BOB} {}", "word ".repeat(30));
         for text in [format!("{BOB} is **high** tide"), format!("ask {BOB} or {BOB}\nplease"), long, "||x||".into()]
         {
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chosen_title_stays_unless_it_quotes_words_that_were_removed() {
+    fn custom_title_stays_unless_it_quotes_removed_text() {
         let after = |title, text| updated(title, &["so my password is SWORDFISH"], text, |_| None);
         assert_eq!(after("so my password is SWORDFISH", "never *mind*").as_deref(), Some("never mind"));
         assert_eq!(after("Password", "never mind"), None);

@@ -97,21 +97,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_has_exactly_three_fractional_digits() {
+    fn timestamp_has_three_fractional_digits() {
         assert_eq!(Timestamp(0).to_string(), "1970-01-01T00:00:00.000Z");
         assert_eq!(Timestamp(1_795_435_200_007).to_string(), "2026-11-23T12:00:00.007Z");
         assert_eq!(Timestamp(-1).to_string(), "1969-12-31T23:59:59.999Z");
     }
 
     #[test]
-    fn what_a_clock_that_was_ahead_has_dated_is_as_old_as_can_be() {
+    fn future_timestamp_has_maximum_age() {
         let now = Timestamp(1_795_435_200_000);
         assert_eq!([0, -5_000, 5_000].map(|ms| now.plus_ms(ms).age_at(now)), [0, 5_000, 0]);
         assert_eq!(now.plus_ms(86_400_000).age_at(now), u64::MAX);
     }
 
     #[test]
-    fn finer_digits_and_other_zones_are_read() {
+    fn extra_precision_and_offsets_are_parsed() {
         let micro = Timestamp::parse("2025-03-04T22:52:25.278029Z").expect("a time");
         assert_eq!(micro.to_string(), "2025-03-04T22:52:25.278Z");
         let zone = Timestamp::parse("2025-03-05T00:52:25.278+02:00").expect("a time");

@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_word_is_whole_by_the_letters_and_marks_of_its_script() {
+    fn word_boundaries_depend_on_script() {
         for (word, text, expected) in [
             ("sik", "sık sık", false),
             ("sik", "SİK", true),

@@ -19,7 +19,7 @@ fn row(emoji: &Emoji) -> String {
 
 /// With `HUBBUB_WRITE=1` the list is written anew, after an update of `emojis`.
 #[test]
-fn the_web_client_has_the_emoji_of_the_server() {
+fn web_client_emoji_match_server() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src/parts/emoji/names.json");
     let groups = Group::iter().map(|group| {
         let rows = group.emojis().map(|emoji| format!("        {}", serde_json::json!(row(emoji))));

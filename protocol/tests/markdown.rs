@@ -26,7 +26,7 @@ struct Mentioned {
 }
 
 #[test]
-fn the_server_tells_those_whom_the_client_shows() {
+fn mentions_match_shared_corpus() {
     let cases: Vec<Case> = serde_json::from_str(include_str!("markdown.json")).expect("the corpus is JSON");
     assert!(cases.len() > 100, "only {} cases", cases.len());
     for Case { text, mentions, .. } in cases {
@@ -39,7 +39,7 @@ fn the_server_tells_those_whom_the_client_shows() {
 }
 
 #[test]
-fn the_server_reads_the_trees_that_the_client_draws() {
+fn trees_match_shared_corpus() {
     let cases: Vec<Case> = serde_json::from_str(include_str!("markdown.json")).expect("the corpus is JSON");
     for Case { text, tree, .. } in cases {
         assert_eq!(Value::from(blocks(&parse(&text))), tree, "{text:?}");
@@ -172,7 +172,7 @@ fn marked() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn any_text_is_read_and_those_whom_it_shows_are_told(text in marked()) {
+    fn rendered_mentions_are_notified_for_any_text(text in marked()) {
         let tree = Value::from(blocks(&parse(&text)));
         let mut shown = Vec::new();
         mentions_in(&tree, &mut shown);
@@ -181,14 +181,14 @@ proptest! {
     }
 
     #[test]
-    fn no_text_makes_the_reader_panic(text in any::<String>()) {
+    fn parser_never_panics(text in any::<String>()) {
         let _ = parse(&text);
     }
 }
 
 /// Pathological input is parsed quickly, even without optimisation.
 #[test]
-fn a_long_text_of_nothing_but_marks_is_read() {
+fn long_markup_only_text_is_parsed() {
     for part in [
         "`",
         "**a ",

@@ -67,7 +67,7 @@ fn seqs(effects: &[Effect]) -> Vec<u64> {
 }
 
 #[test]
-fn a_new_session_follows_every_room_again_and_no_more_at_a_time_than_are_answered() {
+fn new_session_resubscribes_within_in_flight_limit() {
     let rooms: Vec<RoomId> = (1..=200).map(RoomId::from_raw).collect();
     let mut core = following(rooms.clone());
     core.event(received(ROOM, 1));
@@ -85,7 +85,7 @@ fn a_new_session_follows_every_room_again_and_no_more_at_a_time_than_are_answere
 }
 
 #[test]
-fn a_room_refused_for_now_is_asked_for_again_and_one_refused_for_good_is_told() {
+fn transient_refusal_is_retried_and_permanent_one_reported() {
     let mut core = following([ROOM, RoomId::from_raw(2)]);
     core.disconnected();
     let open = subscribes(&identified(&mut core));
@@ -100,7 +100,7 @@ fn a_room_refused_for_now_is_asked_for_again_and_one_refused_for_good_is_told() 
 }
 
 #[test]
-fn resume_names_every_live_room_and_what_the_node_left_out_is_asked_for() {
+fn resume_lists_live_rooms_and_resubscribes_omitted_ones() {
     let other = RoomId::from_raw(2);
     let mut core = following([ROOM, other]);
     core.event(received(ROOM, 1));
@@ -117,7 +117,7 @@ fn resume_names_every_live_room_and_what_the_node_left_out_is_asked_for() {
 
 /// A client that followed a few thousand rooms was closed with 4002 whenever it came back.
 #[test]
-fn a_resume_fits_a_frame_however_many_rooms_are_followed() {
+fn resume_fits_frame_with_any_room_count() {
     let rooms: Vec<RoomId> = (0..5_000).map(|at| RoomId::from_raw(u64::MAX - at)).collect();
     let mut core = following(rooms.clone());
     rooms.iter().for_each(|room| drop(core.event(received(*room, 1))));
@@ -131,7 +131,7 @@ fn a_resume_fits_a_frame_however_many_rooms_are_followed() {
 }
 
 #[test]
-fn a_room_that_was_let_go_is_not_resumed() {
+fn unsubscribed_room_is_not_resumed() {
     let mut core = following([ROOM]);
     let id = core.next_id();
     core.ask(id, Op::Unsubscribe { room: ROOM });
@@ -142,7 +142,7 @@ fn a_room_that_was_let_go_is_not_resumed() {
 }
 
 #[test]
-fn what_a_resume_promised_and_did_not_send_is_fetched() {
+fn events_missing_after_resume_are_fetched() {
     let mut core = following([ROOM]);
     core.disconnected();
     let rooms = json!({ROOM.to_string(): {"head": 3, "replay": 3}});
@@ -155,7 +155,7 @@ fn what_a_resume_promised_and_did_not_send_is_fetched() {
 
 /// A live event may overtake `resumed`. The older head must then not be mistaken for a rewind.
 #[test]
-fn a_room_that_got_beyond_what_a_resume_promised_goes_on_from_there() {
+fn room_ahead_of_resumed_head_keeps_cursor() {
     let mut core = following([ROOM]);
     core.disconnected();
     let rooms = json!({ROOM.to_string(): {"head": 1, "replay": 1}});
@@ -167,7 +167,7 @@ fn a_room_that_got_beyond_what_a_resume_promised_goes_on_from_there() {
 }
 
 #[test]
-fn one_hole_is_fetched_once_until_it_is_filled() {
+fn gap_has_one_fetch_in_flight() {
     let mut core = following([ROOM]);
     assert_eq!(fetches(&core.event(received(ROOM, 4))), [(ROOM, Seq(0), 0)]);
     assert!(core.event(received(ROOM, 6)).is_empty());
@@ -180,7 +180,7 @@ fn one_hole_is_fetched_once_until_it_is_filled() {
 }
 
 #[test]
-fn what_the_node_says_it_left_out_is_fetched_though_nothing_follows() {
+fn announced_trailing_gap_is_fetched() {
     let mut core = following([ROOM]);
     let effects = core.push(Push::Gap { room: ROOM, from: Seq(1), to: Seq(2) });
     assert_eq!(fetches(&effects), [(ROOM, Seq(0), 0)]);
@@ -188,7 +188,7 @@ fn what_the_node_says_it_left_out_is_fetched_though_nothing_follows() {
 }
 
 #[test]
-fn few_rooms_are_healed_at_once_and_all_of_them_in_the_end() {
+fn gap_fetches_are_limited_and_all_complete() {
     let rooms: Vec<RoomId> = (1..=20).map(RoomId::from_raw).collect();
     let mut core = following(rooms.clone());
     let mut open: Vec<_> = rooms.iter().flat_map(|room| fetches(&core.event(received(*room, 2)))).collect();
@@ -205,7 +205,7 @@ fn few_rooms_are_healed_at_once_and_all_of_them_in_the_end() {
 }
 
 #[test]
-fn a_log_that_does_not_hold_what_is_owed_is_believed_after_five_tries() {
+fn missing_events_count_as_lost_after_five_fetches() {
     let mut core = following([ROOM]);
     core.event(received(ROOM, 3));
     for tries in 1..5 {
@@ -217,7 +217,7 @@ fn a_log_that_does_not_hold_what_is_owed_is_believed_after_five_tries() {
 }
 
 #[test]
-fn a_room_whose_log_is_refused_is_let_go_and_told() {
+fn refused_fetch_drops_room_and_reports_it() {
     let mut core = following([ROOM]);
     core.event(received(ROOM, 3));
     let refusal = Refusal::not_found("room");
@@ -227,7 +227,7 @@ fn a_room_whose_log_is_refused_is_let_go_and_told() {
 }
 
 #[test]
-fn a_page_of_a_room_that_was_followed_anew_meanwhile_is_not_taken_for_a_loss() {
+fn stale_page_after_resubscribe_is_not_loss() {
     let mut core = following([ROOM]);
     core.event(received(ROOM, 1));
     assert_eq!(fetches(&core.event(received(ROOM, 3))), [(ROOM, Seq(1), 0)]);
@@ -241,7 +241,7 @@ fn a_page_of_a_room_that_was_followed_anew_meanwhile_is_not_taken_for_a_loss() {
 }
 
 #[test]
-fn a_head_before_what_was_seen_is_told_as_a_log_that_went_back() {
+fn head_behind_cursor_is_reported_as_rewind() {
     let mut core = following([ROOM]);
     (1..=5).for_each(|seq| drop(core.event(received(ROOM, seq))));
     core.disconnected();
@@ -252,7 +252,7 @@ fn a_head_before_what_was_seen_is_told_as_a_log_that_went_back() {
 }
 
 #[test]
-fn classes_that_were_left_out_make_no_holes_and_are_not_told_when_healed() {
+fn filtered_classes_cause_no_gaps_or_updates() {
     let mut core = Core::new(Intents::MESSAGES);
     identified(&mut core);
     let id = core.next_id();
@@ -267,14 +267,14 @@ fn classes_that_were_left_out_make_no_holes_and_are_not_told_when_healed() {
 }
 
 #[test]
-fn an_answer_to_nothing_is_ignored() {
+fn unsolicited_response_is_ignored() {
     let mut core = following([]);
     assert!(core.answer(&json!({"re": 77, "ok": {}})).is_empty());
     assert!(core.answer(&json!({"re": "x"})).is_empty());
 }
 
 #[test]
-fn every_connection_syncs_from_the_lists_that_the_client_has() {
+fn each_connection_syncs_from_known_lists() {
     let sync_of = |effects: Vec<Effect>| {
         let sync = |effect| match effect {
             Effect::Send(id, Op::Sync { cursors, hidden, .. }) => Some((id, cursors, hidden)),

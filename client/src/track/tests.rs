@@ -35,7 +35,7 @@ fn updates(steps: Vec<Step>) -> Vec<i64> {
 }
 
 #[test]
-fn doubles_are_dropped_and_holes_are_waited_for() {
+fn duplicates_are_dropped_and_gaps_block_delivery() {
     let mut track = Track::after(Seq(0), false);
     assert_eq!(updates(track.take(received(1))), [1]);
     assert_eq!(updates(track.take(received(3))), NOTHING);
@@ -46,7 +46,7 @@ fn doubles_are_dropped_and_holes_are_waited_for() {
 }
 
 #[test]
-fn what_the_node_says_is_missing_is_waited_for_though_no_hole_shows() {
+fn announced_gap_is_awaited_without_later_events() {
     let mut track = Track::after(Seq(4), false);
     track.expect_through(Seq(6));
     assert!(track.is_behind());
@@ -55,7 +55,7 @@ fn what_the_node_says_is_missing_is_waited_for_though_no_hole_shows() {
 }
 
 #[test]
-fn what_the_log_no_longer_holds_is_told_and_passed_over() {
+fn pruned_events_are_reported_and_skipped() {
     let mut track = Track::after(Seq(0), false);
     track.expect_through(Seq(9));
     assert_eq!(updates(track.page(page([3, 4]))), [-1, -2, 3, 4]);
@@ -65,7 +65,7 @@ fn what_the_log_no_longer_holds_is_told_and_passed_over() {
 }
 
 #[test]
-fn a_sparse_track_takes_holes_for_what_was_left_out() {
+fn sparse_track_treats_gaps_as_filtered() {
     let mut track = Track::after(Seq(0), true);
     assert_eq!(updates(track.take(received(3))), [3]);
     track.expect_through(Seq(5));
@@ -74,14 +74,14 @@ fn a_sparse_track_takes_holes_for_what_was_left_out() {
 }
 
 #[test]
-fn a_restored_log_begins_anew_at_its_head() {
+fn restored_log_restarts_at_head() {
     let mut track = Track::after(Seq(50), false);
     track.rewind(Seq(20));
     assert_eq!(updates(track.take(received(21))), [21]);
 }
 
 #[test]
-fn an_event_of_a_later_version_keeps_its_place() {
+fn unknown_event_keeps_its_position() {
     let json = br#"{"ev":"room","room":"0000000000001","seq":2,"ts":"2026-11-22T12:00:00.000Z","type":"poll.closed","by":"0000000000001","data":{}}"#;
     let later = RoomEvent::read(Bytes::from_static(json)).expect("a place");
     assert!(later.event.is_none());
@@ -91,7 +91,7 @@ fn an_event_of_a_later_version_keeps_its_place() {
 }
 
 #[test]
-fn what_waits_is_bounded_and_owed() {
+fn reorder_buffer_is_bounded_and_overflow_is_missing() {
     let mut track = Track::after(Seq(0), false);
     for seq in 2..1_000 {
         assert!(track.take(received(seq)).is_empty());
@@ -105,7 +105,7 @@ fn what_waits_is_bounded_and_owed() {
 
 /// Live events are randomly dropped, duplicated and shuffled; pages are fetched whenever the track is behind.
 #[test]
-fn whatever_is_dropped_doubled_or_shuffled_each_is_handed_on_once_in_order() {
+fn events_are_delivered_once_in_order_under_any_faults() {
     for seed in 0..RANDOM_CASES {
         let mut random = StdRng::seed_from_u64(seed);
         let head = random.random_range(1..600_u64);

@@ -22,7 +22,7 @@ fn post(node: &Node) {
 }
 
 #[tokio::test]
-async fn after_every_code_that_is_no_last_word_the_client_comes_back_and_misses_nothing() {
+async fn client_reconnects_without_loss_after_non_fatal_close() {
     for code in [1000, 1001, 1011, 4001, 4002, 4003, 4005, 4008, 4009, 4012, 4321] {
         let node = Node::start(Faults::default()).await;
         let (client, mut updates) = node.client(Format::Json).await;
@@ -40,7 +40,7 @@ async fn after_every_code_that_is_no_last_word_the_client_comes_back_and_misses_
 }
 
 #[tokio::test]
-async fn a_session_that_the_node_forgot_is_begun_anew_with_its_rooms_and_cursors() {
+async fn expired_session_is_recreated_with_rooms_and_cursors() {
     let node = Node::start(Faults::default()).await;
     let (client, mut updates) = node.client(Format::Json).await;
     client.subscribe(ROOM, Some(Seq(0)), Mode::Live).await.expect("a room");
@@ -71,7 +71,7 @@ async fn a_session_that_the_node_forgot_is_begun_anew_with_its_rooms_and_cursors
 }
 
 #[tokio::test]
-async fn the_last_words_end_the_client_and_everyone_who_asks() {
+async fn fatal_close_ends_client_and_its_requests() {
     for code in [4004, 4010, 4011] {
         let node = Node::start(Faults::default()).await;
         let (client, mut updates) = node.client(Format::Json).await;
@@ -88,7 +88,7 @@ async fn the_last_words_end_the_client_and_everyone_who_asks() {
 }
 
 #[tokio::test]
-async fn a_refused_token_ends_the_first_connection() {
+async fn refused_token_fails_first_connection() {
     let node = Node::start(Faults::default()).await;
     node.state().bad_tokens.insert("token".into(), 4004);
     let refused = Client::connect(node.config(Format::Json)).await.map(drop);
@@ -97,7 +97,7 @@ async fn a_refused_token_ends_the_first_connection() {
 
 /// Regression test: the client reconnected for ever without reporting why.
 #[tokio::test]
-async fn the_only_token_there_is_ends_the_client_when_it_has_expired() {
+async fn expired_fixed_token_ends_client() {
     let node = Node::start(Faults::default()).await;
     let (client, mut updates) = node.client(Format::Json).await;
     node.state().bad_tokens.insert("token".into(), 4005);
@@ -114,7 +114,7 @@ async fn the_only_token_there_is_ends_the_client_when_it_has_expired() {
 }
 
 #[tokio::test]
-async fn a_node_that_is_not_there_is_tried_for_as_long_as_an_answer_may_take() {
+async fn unreachable_node_is_retried_until_timeout() {
     let answer_within = Duration::from_millis(200);
     let config = Config { answer_within, ..Config::new("http://127.0.0.1:1", "token") };
     assert_eq!(Client::connect(config).await.map(drop), Err(RequestError::Late));
@@ -137,7 +137,7 @@ impl TokenSource for Changing {
 }
 
 #[tokio::test]
-async fn an_expired_token_is_replaced_and_the_session_goes_on() {
+async fn expired_token_is_replaced_and_session_continues() {
     let node = Node::start(Faults::default()).await;
     let token = Arc::new(Changing(Mutex::new("old")));
     let (client, mut updates) =
@@ -153,7 +153,7 @@ async fn an_expired_token_is_replaced_and_the_session_goes_on() {
 }
 
 #[tokio::test]
-async fn a_client_told_when_to_come_back_does_not_come_sooner() {
+async fn reconnect_delay_is_honoured() {
     let node = Node::start(Faults::default()).await;
     let (_client, mut updates) = node.client(Format::Json).await;
     let told = Instant::now();
@@ -165,7 +165,7 @@ async fn a_client_told_when_to_come_back_does_not_come_sooner() {
 }
 
 #[tokio::test]
-async fn a_client_whose_handles_are_gone_says_goodbye() {
+async fn dropping_all_handles_closes_cleanly() {
     let node = Node::start(Faults::default()).await;
     let (client, mut updates) = node.client(Format::Json).await;
     drop(client);

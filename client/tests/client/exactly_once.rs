@@ -56,7 +56,7 @@ async fn survives(faults: Faults, format: Format) {
 }
 
 #[tokio::test]
-async fn a_faithful_node_is_read_whole_in_both_formats() {
+async fn all_events_arrive_in_both_formats() {
     survives(Faults::default(), Format::Json).await;
     survives(Faults::default(), Format::MessagePack).await;
 }
@@ -67,23 +67,23 @@ async fn dropped_events_are_fetched() {
 }
 
 #[tokio::test]
-async fn doubled_and_late_events_are_put_in_order() {
+async fn duplicate_and_late_events_are_reordered() {
     survives(Faults { double: 0.2, late: 0.2, ..Faults::default() }, Format::MessagePack).await;
 }
 
 #[tokio::test]
-async fn gaps_that_the_node_tells_of_are_filled() {
+async fn announced_gaps_are_filled() {
     survives(Faults { gap: 0.2, ..Faults::default() }, Format::Json).await;
 }
 
 #[tokio::test]
-async fn a_line_cut_in_the_middle_of_the_stream_loses_nothing() {
+async fn mid_stream_disconnect_loses_nothing() {
     survives(Faults { cut: 0.02, ..Faults::default() }, Format::Json).await;
     survives(Faults { cut: 0.02, replay_max: 2, ..Faults::default() }, Format::MessagePack).await;
 }
 
 #[tokio::test]
-async fn everything_at_once_over_many_seeds_loses_nothing() {
+async fn combined_faults_lose_nothing() {
     for seed in 0..12 {
         let faults = Faults {
             seed,
@@ -101,7 +101,7 @@ async fn everything_at_once_over_many_seeds_loses_nothing() {
 }
 
 #[tokio::test]
-async fn a_long_log_is_fetched_page_by_page_when_it_is_too_long_to_replay() {
+async fn log_too_long_to_replay_is_fetched_in_pages() {
     let node = Node::start(Faults { replay_max: 10, ..Faults::default() }).await;
     let room = RoomId::from_raw(1);
     (0..1_234).for_each(|at| post(&node, room, &at.to_string()));
@@ -113,7 +113,7 @@ async fn a_long_log_is_fetched_page_by_page_when_it_is_too_long_to_replay() {
 }
 
 #[tokio::test]
-async fn an_application_that_reads_late_loses_nothing_and_stays_connected() {
+async fn slow_consumer_loses_nothing_and_stays_connected() {
     let node = Node::start(Faults { heartbeat_ms: 200, ..Faults::default() }).await;
     let room = RoomId::from_raw(1);
     let (client, mut updates) = node.client(Format::Json).await;
@@ -134,7 +134,7 @@ async fn an_application_that_reads_late_loses_nothing_and_stays_connected() {
 
 /// 32 MB are posted; what fits the updates and the system's socket buffers, some 20 MB at most, leaves the node.
 #[tokio::test]
-async fn while_the_application_does_not_read_the_line_is_not_read_either() {
+async fn stalled_consumer_applies_backpressure() {
     let node = Node::start(Faults::default()).await;
     let room = RoomId::from_raw(1);
     let (client, mut updates) = node.client(Format::Json).await;
@@ -152,7 +152,7 @@ async fn while_the_application_does_not_read_the_line_is_not_read_either() {
 }
 
 #[tokio::test]
-async fn an_event_of_a_later_version_takes_its_place_and_holds_nothing_up() {
+async fn unknown_event_does_not_block_delivery() {
     let node = Node::start(Faults::default()).await;
     let room = RoomId::from_raw(1);
     let (client, mut updates) = node.client(Format::MessagePack).await;
@@ -174,7 +174,7 @@ async fn an_event_of_a_later_version_takes_its_place_and_holds_nothing_up() {
 }
 
 #[tokio::test]
-async fn a_room_that_was_left_is_told_of_no_more() {
+async fn unsubscribed_room_yields_no_updates() {
     let node = Node::start(Faults::default()).await;
     let (one, other) = (RoomId::from_raw(1), RoomId::from_raw(2));
     let (client, mut updates) = node.client(Format::Json).await;

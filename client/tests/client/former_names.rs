@@ -4,6 +4,6 @@ use hubbub_client::ledger::RecordingClient;
 
 #[test]
 #[expect(deprecated, reason = "it is what is tested")]
-fn a_program_that_uses_a_former_name_compiles() {
+fn former_names_still_compile() {
     let _same: fn(hubbub_client::ledger::Witness) -> RecordingClient = std::convert::identity;
 }

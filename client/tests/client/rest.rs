@@ -31,7 +31,7 @@ async fn node_with_a_long_log() -> Node {
 }
 
 #[tokio::test]
-async fn what_is_missing_is_fetched_from_the_node_itself() {
+async fn missing_events_are_fetched_over_rest() {
     let node = node_with_a_long_log().await;
     let config = Config { backfill: None, ..node.config(Format::MessagePack) };
     let (client, mut updates) = Client::connect(config).await.expect("the node is there");
@@ -41,7 +41,7 @@ async fn what_is_missing_is_fetched_from_the_node_itself() {
 }
 
 #[tokio::test]
-async fn an_account_renews_the_token_that_a_fetch_was_refused_with() {
+async fn account_renews_token_after_refused_fetch() {
     let node = node_with_a_long_log().await;
     let account = Arc::new(Account::new(Rest::new(node.url()), signed_in()));
     let config = Config { backfill: None, token: account.clone(), ..node.config(Format::Json) };

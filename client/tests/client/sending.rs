@@ -16,7 +16,7 @@ use crate::node::{Faults, Node, Out};
 const ROOM: RoomId = RoomId::from_raw(1);
 
 #[tokio::test]
-async fn a_send_whose_answer_was_lost_is_answered_after_all_and_made_once() {
+async fn send_with_lost_response_succeeds_once() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::Json).await;
     node.state().send_answers = vec![None, None];
@@ -32,7 +32,7 @@ async fn a_send_whose_answer_was_lost_is_answered_after_all_and_made_once() {
 }
 
 #[tokio::test]
-async fn what_the_node_refuses_for_now_is_sent_again_when_it_says() {
+async fn transient_refusal_is_retried_after_given_delay() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::MessagePack).await;
     let slow = Refusal::new(ErrorCode::SlowMode, "slow").after_ms(300);
@@ -48,7 +48,7 @@ async fn what_the_node_refuses_for_now_is_sent_again_when_it_says() {
 }
 
 #[tokio::test]
-async fn what_the_node_refuses_for_good_is_not_sent_again() {
+async fn permanent_refusal_is_not_retried() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::Json).await;
     let refusal = Refusal::new(ErrorCode::NotMember, "no");
@@ -58,7 +58,7 @@ async fn what_the_node_refuses_for_good_is_not_sent_again() {
 }
 
 #[tokio::test]
-async fn a_deadline_ends_the_tries_and_the_draft_can_be_sent_later() {
+async fn deadline_stops_retries_and_draft_can_be_resent() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::Json).await;
     node.state().send_answers = vec![Some(Refusal::new(ErrorCode::Busy, "later")); 100];
@@ -73,7 +73,7 @@ async fn a_deadline_ends_the_tries_and_the_draft_can_be_sent_later() {
 }
 
 #[tokio::test]
-async fn many_sends_over_a_line_that_is_cut_again_and_again_are_each_made_once() {
+async fn sends_apply_once_across_repeated_disconnects() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::Json).await;
     let cutting = async {
@@ -100,7 +100,7 @@ async fn many_sends_over_a_line_that_is_cut_again_and_again_are_each_made_once()
 }
 
 #[tokio::test]
-async fn a_request_larger_than_a_frame_is_refused_here_and_costs_no_connection() {
+async fn oversized_request_fails_locally_without_disconnect() {
     let node = Node::start(Faults::default()).await;
     let (client, _updates) = node.client(Format::Json).await;
     let error = client.send(ROOM, &"x".repeat(limits::FRAME_BYTES_MAX), None).await.expect_err("too large");
@@ -110,7 +110,7 @@ async fn a_request_larger_than_a_frame_is_refused_here_and_costs_no_connection()
 }
 
 #[tokio::test]
-async fn a_request_without_an_answer_is_late() {
+async fn unanswered_request_times_out() {
     let node = Node::start(Faults::default()).await;
     let answer_within = Duration::from_millis(300);
     let config = Config { answer_within, ..node.config(Format::Json) };

@@ -22,7 +22,7 @@ use crate::node::{Faults, Node, SOON, assert_whole, next, read_to};
 const ROOM: RoomId = RoomId::from_raw(1);
 
 #[tokio::test]
-async fn a_node_that_falls_silent_is_left_and_what_it_kept_back_is_had() {
+async fn silent_node_triggers_reconnect_without_loss() {
     let node = Node::start(Faults { heartbeat_ms: 100, ..Faults::default() }).await;
     let (client, mut updates) = node.client(Format::Json).await;
     client.subscribe(ROOM, Some(Seq(0)), Mode::Live).await.expect("a room");
@@ -52,7 +52,7 @@ async fn over_one_connection(node: &Node, op: &str, times: usize) {
 }
 
 #[tokio::test]
-async fn an_idle_client_beats_and_stays_connected() {
+async fn idle_client_sends_heartbeats_and_stays_connected() {
     let node = Node::start(Faults { heartbeat_ms: 60, ..Faults::default() }).await;
     let (_client, _updates) = node.client(Format::MessagePack).await;
     over_one_connection(&node, "heartbeat", 5).await;
@@ -70,7 +70,7 @@ impl TokenSource for Counting {
 }
 
 #[tokio::test]
-async fn a_fresh_token_is_handed_in_before_the_old_one_ends() {
+async fn token_is_refreshed_before_expiry() {
     let node = Node::start(Faults { heartbeat_ms: 60, ..Faults::default() }).await;
     let config = Config { token: Arc::new(Counting::default()), ..node.config(Format::Json) };
     let (_client, _updates) = Client::connect(config).await.expect("the node is there");
@@ -78,7 +78,7 @@ async fn a_fresh_token_is_handed_in_before_the_old_one_ends() {
 }
 
 #[tokio::test]
-async fn without_a_token_the_client_waits_and_asks_again() {
+async fn unavailable_token_is_requested_again() {
     /// Fails to provide a token at first.
     #[derive(Debug, Default)]
     struct Slow(AtomicU32);

@@ -77,7 +77,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn epochs_only_grow_and_an_owner_never_changes_without_one(log in any_log()) {
+    fn epochs_are_monotonic_and_rise_on_owner_change(log in any_log()) {
         let mut control = founded();
         let mut holders: BTreeMap<(usize, Epoch), NodeId> = BTreeMap::new();
         for (index, requests) in (3..).zip(log) {
@@ -106,7 +106,7 @@ proptest! {
     }
 
     #[test]
-    fn a_node_number_is_never_given_again_and_a_removed_node_stays_out(log in any_log()) {
+    fn node_ids_are_never_reused_and_removal_is_permanent(log in any_log()) {
         let mut control = founded();
         let mut keys: BTreeMap<NodeId, [u8; 32]> = BTreeMap::new();
         let mut revoked = BTreeSet::new();
@@ -124,7 +124,7 @@ proptest! {
     }
 
     #[test]
-    fn a_token_admits_no_more_nodes_than_it_says(log in any_log()) {
+    fn token_use_limit_is_enforced(log in any_log()) {
         let mut control = founded();
         let mut permitted = 0_usize;
         for (index, requests) in (3..).zip(log) {
@@ -151,7 +151,7 @@ proptest! {
     }
 
     #[test]
-    fn a_snapshot_and_the_tail_make_the_same_bytes_as_the_whole_log(log in any_log(), cut in 0_usize..60) {
+    fn snapshot_plus_tail_equals_full_log(log in any_log(), cut in 0_usize..60) {
         let mut whole = founded();
         let mut restored = founded();
         for (at, (index, requests)) in (3..).zip(log).enumerate() {
@@ -167,7 +167,7 @@ proptest! {
     }
 
     #[test]
-    fn a_refused_command_changes_nothing(log in any_log()) {
+    fn refused_command_changes_nothing(log in any_log()) {
         let mut control = founded();
         for (index, requests) in (3..).zip(log) {
             for request in requests {
@@ -182,7 +182,7 @@ proptest! {
 }
 
 #[test]
-fn a_request_sent_twice_is_carried_out_once() {
+fn duplicate_request_is_applied_once() {
     let mut control = founded();
     let create = Request { id: Some(RequestId { proposer: 9, n: 1 }), command: samples::create_token(1, 1) };
     let configure = Command::Configure { version: 0, changes: [("a".into(), Some("b".into()))].into() };
@@ -194,7 +194,7 @@ fn a_request_sent_twice_is_carried_out_once() {
 }
 
 #[test]
-fn a_used_or_expired_token_admits_nobody_and_a_retry_with_the_same_key_gets_the_same_number() {
+fn spent_token_is_refused_but_retry_keeps_node_id() {
     let mut control = founded();
     apply(&mut control, 3, samples::create_token(1, 1));
     let joined = Answer::Joined { node: NodeId(4), election_slot: 1 };
@@ -208,7 +208,7 @@ fn a_used_or_expired_token_admits_nobody_and_a_retry_with_the_same_key_gets_the_
 }
 
 #[test]
-fn two_nodes_that_join_in_one_entry_do_not_get_one_number() {
+fn joins_in_one_entry_never_share_node_id() {
     let mut control = founded();
     apply(&mut control, 3, samples::create_token(1, 9));
     let requests = [2, 3].map(|number| Request { id: None, command: samples::join(1, number) });
@@ -218,7 +218,7 @@ fn two_nodes_that_join_in_one_entry_do_not_get_one_number() {
 }
 
 #[test]
-fn a_report_about_an_earlier_start_of_a_node_is_not_believed() {
+fn report_about_old_incarnation_is_refused() {
     let mut control = founded();
     let versions = VersionRange { min: 1, max: 2 };
     let start = Command::Register { node: NodeId(1), incarnation: 2, addresses: vec!["a:1".into()], versions };
@@ -229,7 +229,7 @@ fn a_report_about_an_earlier_start_of_a_node_is_not_believed() {
 }
 
 #[test]
-fn the_first_seven_nodes_have_election_windows_of_their_own() {
+fn first_seven_nodes_get_distinct_election_slots() {
     let mut control = founded();
     apply(&mut control, 3, samples::create_token(1, 9));
     for number in 2..8 {
@@ -240,7 +240,7 @@ fn the_first_seven_nodes_have_election_windows_of_their_own() {
 }
 
 #[test]
-fn formats_change_only_when_every_node_speaks_the_new_one() {
+fn finalize_requires_support_on_all_nodes() {
     let mut control = founded();
     assert_eq!(apply(&mut control, 3, samples::finalize(3)), Answer::Refused(Refusal::Version(3)));
     assert_eq!(apply(&mut control, 4, samples::finalize(2)), Answer::Done);

@@ -78,7 +78,7 @@ mod tests {
     /// When this fails, the log of every cluster out there has become unreadable. Add a variant at the end, or a new
     /// [`FORMAT`] that still reads this one.
     #[test]
-    fn every_command_keeps_its_bytes_for_ever() {
+    fn commands_match_golden_bytes() {
         let golden = include_str!("golden/commands.txt");
         let mut lines = golden.lines();
         for (name, command) in samples::every_command() {
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn the_facts_keep_their_bytes_for_ever() {
+    fn state_matches_golden_bytes() {
         let control = samples::control_after_every_command();
         let bytes = control_to_bytes(&control).expect("small");
         assert_eq!(hex(&bytes), include_str!("golden/control.txt").trim_end());
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_of_a_later_release_is_an_error() {
+    fn unknown_command_fails_to_decode() {
         let mut bytes = requests_to_bytes(&[Request { id: None, command: samples::finalize(1) }]).expect("small");
         assert_eq!(bytes[..10], [1, 1, 0, 0, 0, 0, 0, 0, 0, 0]);
         bytes[10] = 200;

@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_names_the_key_that_signed_it() {
+    fn signing_request_yields_its_key_hash() {
         let key = NodeKey::new().expect("made");
         let kept = NodeKey::from_pkcs8(&key.to_pkcs8()).expect("kept");
         let request = kept.request().expect("asked");

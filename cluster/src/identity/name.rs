@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_means_one_node_of_one_cluster() {
+    fn node_name_identifies_node_and_cluster() {
         let cluster: ClusterId = "abc1".parse().expect("plain");
         assert_eq!(node_name(&cluster, NodeId(7)), "n7.abc1.hubbub");
         assert_eq!(node_of(&cluster, "n7.abc1.hubbub"), Some(NodeId(7)));
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_id_is_plain() {
+    fn cluster_id_rejects_invalid_text() {
         for text in ["", "Abc", "a.b", "a-b", "é", &"a".repeat(33)] {
             assert_eq!(text.parse::<ClusterId>(), Err(InvalidClusterId), "{text}");
         }

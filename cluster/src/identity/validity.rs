@@ -77,7 +77,7 @@ mod tests {
     use crate::identity::Authority;
 
     #[test]
-    fn the_times_of_a_certificate_are_those_it_was_made_with() {
+    fn validity_matches_issued_period() {
         let now = OffsetDateTime::from_unix_timestamp(1_800_000_000).expect("a time");
         let authority = Authority::new("c1".parse().expect("plain"), now).expect("made");
         let hour = Duration::from_hours(1);

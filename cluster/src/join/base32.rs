@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_is_read_and_nothing_else() {
+    fn only_canonical_text_decodes() {
         assert_eq!(encode(b"foobar"), "mzxw6ytboi");
         assert_eq!(decode::<6>("mzxw6ytboi"), Some(*b"foobar"));
         for other in ["", "mzxw6ytbo", "mzxw6ytboj", "MZXW6YTBOI", "mzxw6ytboi=", "mzxw6ytboiaa", "mzxw6ytbo1"] {
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_number_makes_a_cluster_id() {
+    fn cluster_number_encodes_as_cluster_id() {
         assert_eq!(cluster_id(u128::MAX).to_string().len(), 26);
         assert_ne!(cluster_id(1), cluster_id(2));
     }

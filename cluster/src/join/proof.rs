@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_proof_holds_for_its_secret_channel_and_application_alone() {
+    fn proof_is_bound_to_secret_channel_and_application() {
         let proof = prove(&[1; 32], &[2; 32], b"n3");
         assert!(holds(&[1; 32], &[2; 32], b"n3", &proof));
         assert!(!holds(&[9; 32], &[2; 32], b"n3", &proof), "another secret");

@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_authority_opens_under_its_own_key_alone() {
+    fn authority_unseals_only_with_its_key() {
         let (key, now) = (SealingKey::random(), OffsetDateTime::now_utc());
         let authority = Authority::new(cluster_id(5), now).expect("made");
         let mut facts = key.seal_authority(&authority);
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrapped_key_opens_for_the_one_application_and_secret() {
+    fn wrapped_key_is_bound_to_application_and_secret() {
         let key = SealingKey::random();
         let wrapped = key.wrap(&[1; 32], &[2; 32]);
         assert_eq!(SealingKey::unwrap_for(&[1; 32], &[2; 32], &wrapped), Some(key));

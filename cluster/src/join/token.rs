@@ -142,7 +142,7 @@ mod tests {
     use crate::identity::Authority;
 
     #[test]
-    fn a_token_is_read_as_it_was_printed_and_shown_without_its_secret() {
+    fn token_round_trips_and_debug_masks_secret() {
         let token = JoinToken::new([7; 32]);
         let text = token.to_string();
         assert_eq!(text.parse(), Ok(token.clone()));
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_token_says_which_line_to_copy() {
+    fn malformed_token_is_refused() {
         let text = JoinToken::new([7; 32]).to_string();
         for other in ["", "hub1", &text[..text.len() - 1], &format!("{text}.a"), &text.to_uppercase(), "a.b.c.d"] {
             assert_eq!(other.parse::<JoinToken>(), Err(TokenParseError::Text), "{other}");
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn the_pin_of_a_root_is_that_of_its_authority() {
+    fn root_pin_matches_authority_pin() {
         let authority = Authority::new("c1".parse().expect("plain"), OffsetDateTime::now_utc()).expect("made");
         assert_eq!(pin_of(authority.root()), Some(authority.pin()));
     }

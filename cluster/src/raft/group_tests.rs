@@ -26,7 +26,7 @@ fn set(version: u64, value: &str) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_group_goes_on_without_its_leader_and_a_restarted_node_has_everything() {
+async fn group_survives_leader_loss_and_restarted_node_catches_up() {
     let mut group = Group::of_three().await;
     assert_eq!(group.write(set(0, "one")).await, Answer::Done);
     let (first, before) = (group.leader().await, group.nodes[&FOUNDER].status().voters);
@@ -54,7 +54,7 @@ async fn a_group_goes_on_without_its_leader_and_a_restarted_node_has_everything(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_in_a_minority_confirms_nothing_and_its_request_is_carried_out_once_when_sent_again() {
+async fn minority_leader_commits_nothing_and_retry_applies_once() {
     let mut group = Group::of_three().await;
     let old = group.leader().await;
     group.network.cut(&[old]);
@@ -80,7 +80,7 @@ async fn a_leader_in_a_minority_confirms_nothing_and_its_request_is_carried_out_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_commits_although_round_trips_take_several_heartbeats() {
+async fn leader_commits_despite_slow_round_trips() {
     let mut group = Group::of_three().await;
     group.network.delay_replies(std::time::Duration::from_millis(300));
     assert_eq!(group.write(set(0, "from afar")).await, Answer::Done);
@@ -89,7 +89,7 @@ async fn a_leader_commits_although_round_trips_take_several_heartbeats() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_returns_with_an_older_journal_does_not_fork_the_log() {
+async fn leader_with_rolled_back_journal_does_not_fork_log() {
     let mut group = Group::of_three().await;
     let leader = group.leader().await;
     let journal = group.path(leader).join("raft.journal");
@@ -106,7 +106,7 @@ async fn a_leader_that_returns_with_an_older_journal_does_not_fork_the_log() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_does_not_lead_tells_who_does() {
+async fn follower_redirects_to_leader() {
     let group = Group::of_three().await;
     let leader = group.leader().await;
     let follower = group.nodes.iter().find(|(node, _)| **node != leader).expect("two follow").1;
@@ -123,7 +123,7 @@ async fn a_node_that_does_not_lead_tells_who_does() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_joins_behind_a_purged_log_gets_the_snapshot_and_starts_from_it() {
+async fn joiner_behind_purged_log_starts_from_snapshot() {
     let mut group = Group::of_one().await;
     group.write(samples::create_token(1, 9)).await;
     for version in 0..60 {
@@ -146,7 +146,7 @@ async fn a_node_that_joins_behind_a_purged_log_gets_the_snapshot_and_starts_from
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_whose_snapshot_was_deleted_does_not_start() {
+async fn deleted_snapshot_prevents_start() {
     let mut group = Group::of_one().await;
     // Three snapshots: the purge that follows the first is over when the third is made.
     for version in 0..120 {
@@ -187,7 +187,7 @@ async fn voters_change_one_step_at_a_time() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_requests_at_once_share_entries_and_each_gets_its_own_answer() {
+async fn concurrent_requests_are_batched_with_separate_responses() {
     let group = Group::of_one().await;
     let founder = Arc::clone(&group.nodes[&FOUNDER]);
     let before = founder.status().last_index;
@@ -208,7 +208,7 @@ async fn many_requests_at_once_share_entries_and_each_gets_its_own_answer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_speaks_to_raft_under_another_nodes_number_or_in_nonsense() {
+async fn spoofed_or_malformed_messages_are_rejected() {
     let group = Group::of_one().await;
     let founder = &group.nodes[&FOUNDER];
     let vote = openraft::raft::VoteRequest::new(Vote::new(9, 5), None);
@@ -222,7 +222,7 @@ async fn nobody_speaks_to_raft_under_another_nodes_number_or_in_nonsense() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_dies_is_replaced_every_time_within_two_of_the_widest_windows() {
+async fn dead_leader_is_replaced_promptly_every_time() {
     let mut group = Group::of_three().await;
     let widest = group.slots.values().map(|slot| TIMING.window(*slot).1).max().expect("three nodes");
     // Two windows, a tick for each, and as much again for a machine that is busy with other tests.
@@ -241,7 +241,7 @@ async fn a_leader_that_dies_is_replaced_every_time_within_two_of_the_widest_wind
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_whose_raft_has_ended_says_so_and_is_not_asked_again_at_once() {
+async fn stopped_raft_is_reported_and_retried_with_backoff() {
     let mut group = Group::of_three().await;
     let leader = group.leader().await;
     let dead = *group.nodes.keys().find(|node| **node != leader).expect("two follow");
@@ -265,7 +265,7 @@ async fn a_member_whose_raft_has_ended_says_so_and_is_not_asked_again_at_once() 
 
 /// As when a leader dies between the two entries of a change.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_change_of_the_voters_that_was_begun_can_be_finished_by_the_next_leader() {
+async fn next_leader_can_finish_interrupted_voter_change() {
     let mut group = Group::of_three().await;
     let old = group.leader().await;
     let voters: std::collections::BTreeSet<NodeId> =

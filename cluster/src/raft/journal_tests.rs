@@ -19,7 +19,7 @@ fn written() -> (tempfile::TempDir, PathBuf, Vec<u8>) {
 }
 
 #[test]
-fn a_file_cut_at_any_byte_opens_with_the_records_that_were_whole_and_can_be_written_again() {
+fn truncated_journal_keeps_complete_records_and_stays_writable() {
     let (_directory, path, bytes) = written();
     let (mut ends, mut end) = (vec![FILE_HEAD_BYTES], FILE_HEAD_BYTES);
     for record in records() {
@@ -39,7 +39,7 @@ fn a_file_cut_at_any_byte_opens_with_the_records_that_were_whole_and_can_be_writ
 }
 
 #[test]
-fn a_flipped_byte_before_the_last_record_is_refused_and_in_it_loses_that_record_alone() {
+fn corruption_is_refused_unless_in_last_record() {
     let (_directory, path, bytes) = written();
     let last = bytes.len() - RECORD_HEAD_BYTES - b"last one".len();
     for at in FILE_HEAD_BYTES..bytes.len() {
@@ -66,7 +66,7 @@ fn a_flipped_byte_before_the_last_record_is_refused_and_in_it_loses_that_record_
 }
 
 #[test]
-fn a_record_inside_another_ones_bytes_is_not_taken_for_a_record() {
+fn embedded_record_is_not_parsed_as_record() {
     let (_directory, path, bytes) = written();
     let copied = bytes[FILE_HEAD_BYTES..].to_vec();
     let (mut journal, _) = Journal::open(&path).expect("good");
@@ -79,7 +79,7 @@ fn a_record_inside_another_ones_bytes_is_not_taken_for_a_record() {
 }
 
 #[test]
-fn a_rewritten_file_holds_only_what_was_given_and_goes_on() {
+fn rewrite_replaces_records_and_stays_writable() {
     let (_directory, path, _) = written();
     let (mut journal, _) = Journal::open(&path).expect("good");
     journal.rewrite(&records()[3..]).expect("rewritten");
@@ -90,7 +90,7 @@ fn a_rewritten_file_holds_only_what_was_given_and_goes_on() {
 }
 
 #[test]
-fn an_empty_or_enormous_record_is_not_written() {
+fn empty_or_oversized_record_is_rejected() {
     let (_directory, path, bytes) = written();
     let (mut journal, _) = Journal::open(&path).expect("good");
     assert!(journal.append(&[Vec::new()], true).is_err());

@@ -70,7 +70,7 @@ async fn install_newest(directory: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_kill_at_any_step_of_taking_a_snapshot_leaves_a_node_that_starts() {
+async fn node_starts_after_kill_at_any_snapshot_install_step() {
     let folder = tempfile::tempdir().expect("a directory");
     let (before, here) = (folder.path().join("before"), folder.path().join("here"));
     std::fs::create_dir(&before).expect("made");
@@ -94,7 +94,7 @@ async fn a_kill_at_any_step_of_taking_a_snapshot_leaves_a_node_that_starts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_snapshot_taken_while_the_log_is_purged_and_another_is_made_is_whole_and_the_newest() {
+async fn snapshot_install_survives_concurrent_purge_and_build() {
     let folder = tempfile::tempdir().expect("a directory");
     let (before, here) = (folder.path().join("before"), folder.path().join("here"));
     std::fs::create_dir(&before).expect("made");
@@ -116,7 +116,7 @@ async fn gap(directory: &Path) {
 }
 
 #[tokio::test]
-async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
+async fn interrupted_writes_of_earlier_releases_are_recovered() {
     let folder = tempfile::tempdir().expect("a directory");
     let whole = folder.path().join("whole");
     std::fs::create_dir(&whole).expect("made");
@@ -155,7 +155,7 @@ async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
 }
 
 #[tokio::test]
-async fn an_entry_after_a_gap_was_confirmed_to_somebody_so_the_node_is_refused() {
+async fn entry_after_log_gap_prevents_start() {
     let folder = tempfile::tempdir().expect("a directory");
     gap(folder.path()).await;
     let mut log = LogStore::open(folder.path()).expect("good");
@@ -171,7 +171,7 @@ fn set(version: u64) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_follower_far_behind_is_killed_at_every_step_and_has_everything_in_the_end() {
+async fn lagging_follower_catches_up_after_kill_at_any_step() {
     let mut group = Group::of_three().await;
     let leader = group.leader().await;
     let behind: NodeId = group.nodes.keys().copied().find(|node| *node != leader).expect("two follow");

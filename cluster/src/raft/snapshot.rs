@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_snapshot_reads_back_and_one_that_was_cut_or_flipped_anywhere_is_refused() {
+    fn snapshot_round_trips_and_corruption_is_refused() {
         let directory = tempfile::tempdir().expect("a directory");
         assert!(load(directory.path()).expect("nothing is wrong").is_none());
         let (file, _) = SnapshotFile::open(directory.path()).expect("nothing is there");

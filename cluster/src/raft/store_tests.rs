@@ -27,7 +27,7 @@ impl StoreBuilder<Types, LogStore, StateMachine, tempfile::TempDir> for InADirec
 }
 
 #[test]
-fn the_store_does_all_that_openraft_asks_of_one() {
+fn store_passes_openraft_suite() {
     Suite::test_all(InADirectory).expect("every test of the suite");
 }
 
@@ -43,7 +43,7 @@ async fn entries(log: &mut LogStore) -> Vec<u64> {
 
 /// The state after each acknowledged write is what a start finds, wherever the next write was interrupted.
 #[tokio::test]
-async fn a_start_after_a_kill_at_any_byte_finds_every_acknowledged_write() {
+async fn acknowledged_writes_survive_kill_at_any_byte() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("raft.journal");
     let mut log = LogStore::open(directory.path()).expect("a new log");
@@ -84,7 +84,7 @@ async fn a_start_after_a_kill_at_any_byte_finds_every_acknowledged_write() {
 }
 
 #[tokio::test]
-async fn a_journal_that_is_mostly_purged_is_rewritten_and_still_holds_the_log() {
+async fn mostly_purged_journal_is_compacted() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("raft.journal");
     let mut log = LogStore::open(directory.path()).expect("a new log");
@@ -106,7 +106,7 @@ async fn a_journal_that_is_mostly_purged_is_rewritten_and_still_holds_the_log() 
 
 /// Two of the largest batches, and everything else that is short, go into one message.
 #[tokio::test]
-async fn entries_are_sent_in_portions_that_fit_a_message() {
+async fn entry_batches_fit_message_limit() {
     let directory = tempfile::tempdir().expect("a directory");
     let mut log = LogStore::open(directory.path()).expect("a new log");
     let large = |index| Entry { payload: EntryPayload::Normal(Batch(vec![1; BATCH_BYTES_MAX])), ..entry(index) };

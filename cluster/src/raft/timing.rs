@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn windows_of_different_slots_lie_more_than_half_a_step_apart_and_a_step_is_longer_than_a_tick() {
+    fn election_windows_are_well_separated() {
         let timing = Timing::default();
         assert!(timing.election_step_ms > timing.heartbeat_ms * 3 / 2);
         for slot in 1..ELECTION_SLOTS {

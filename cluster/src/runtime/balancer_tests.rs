@@ -36,7 +36,7 @@ fn uneven(control: &Control) -> BTreeMap<ShardId, Cost> {
 }
 
 #[test]
-fn an_imbalance_must_last_before_anything_moves_and_again_after_each_time() {
+fn imbalance_must_persist_before_each_exchange() {
     let (control, start) = (two_nodes(), Instant::now());
     let (costs, timing) = (uneven(&control), RuntimeTiming::default());
     let mut balancer = Balancer::default();
@@ -55,7 +55,7 @@ fn an_imbalance_must_last_before_anything_moves_and_again_after_each_time() {
 }
 
 #[test]
-fn only_what_an_owner_said_lately_of_its_own_shards_counts() {
+fn only_fresh_cost_reports_from_owners_count() {
     let (control, now) = (two_nodes(), Instant::now());
     let (shard, owner) = (ShardId(0), control.shards[0].owner);
     let other = control.members.keys().copied().find(|node| *node != owner).expect("there are two");

@@ -62,7 +62,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn an_epoch_is_given_once_over_all_starts_and_above_the_fence(steps in prop::collection::vec(any_step(), 1..150)) {
+    fn epochs_are_unique_across_restarts_and_above_fence(steps in prop::collection::vec(any_step(), 1..150)) {
         let mut control = two_nodes();
         let (mut history, mut at) = (vec![Map::of(&control)], 0);
         let (mut issued, mut incarnation) = (IssuedEpochs::default(), 1);
@@ -102,7 +102,7 @@ proptest! {
 }
 
 #[test]
-fn what_the_map_offers_comes_first_and_what_it_does_not_is_asked_for_above_every_fence() {
+fn map_epoch_is_used_before_renewing_above_fence() {
     let (control, mut issued) = (two_nodes(), IssuedEpochs::default());
     let map = Map::of(&control);
     let mut offer = |incarnation, shard, stored| issued.offer(&map, ME, incarnation, ShardId(shard), Epoch(stored));
@@ -115,7 +115,7 @@ fn what_the_map_offers_comes_first_and_what_it_does_not_is_asked_for_above_every
 }
 
 #[test]
-fn a_shard_of_another_or_on_its_way_is_not_given() {
+fn foreign_or_moving_shard_gets_no_epoch() {
     let (mut control, mut issued) = (two_nodes(), IssuedEpochs::default());
     apply(&mut control, 14, Command::Assign { moves: vec![samples::to(0, 1, 12)] });
     apply(&mut control, 15, Command::BeginMoves { moves: vec![samples::to(1, 1, 12)] });

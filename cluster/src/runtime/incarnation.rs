@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_start_has_a_higher_number_and_a_damaged_file_is_refused() {
+    fn incarnation_increases_and_damaged_file_is_refused() {
         let directory = tempfile::tempdir().expect("a directory");
         let next = |least| next(directory.path(), least);
         assert_eq!(

@@ -82,20 +82,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn uptime_is_read_to_the_hundredth() {
+    fn uptime_is_parsed_with_two_decimals() {
         assert_eq!(milliseconds("350735.47 234388.90\n"), Some(350_735_470));
         assert_eq!(milliseconds("0.05 1.0"), Some(50));
         assert_eq!(milliseconds("soon"), None);
     }
 
     #[test]
-    fn time_does_not_go_back_when_the_uptime_cannot_be_read() {
+    fn clock_is_monotonic_when_uptime_is_unreadable() {
         let before = BootClock::new().now_ms();
         assert!(BootClock::new().estimate_ms() >= before);
     }
 
     #[test]
-    fn a_lease_counts_from_the_sending_and_a_late_answer_does_not_shorten_it() {
+    fn lease_starts_at_send_and_late_response_never_shortens_it() {
         let lease = Lease::new();
         assert!(lease.has_expired() && lease.last_contact().is_none());
         let now = lease.clock.now_ms();

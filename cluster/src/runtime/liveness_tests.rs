@@ -64,7 +64,7 @@ impl Scene {
 const LONG: Duration = Duration::from_millis(1_500);
 
 #[test]
-fn a_silent_node_is_down_early_when_the_other_peer_of_three_misses_it_too() {
+fn early_detection_needs_one_report_with_three_nodes() {
     let mut scene = Scene::of(2);
     scene.silent.insert(node(3), LONG);
     assert_eq!(scene.state_changes(), [], "nobody else misses it");
@@ -75,7 +75,7 @@ fn a_silent_node_is_down_early_when_the_other_peer_of_three_misses_it_too() {
 }
 
 #[test]
-fn in_a_larger_cluster_two_peers_must_miss_it_and_the_word_of_the_dead_does_not_count() {
+fn early_detection_needs_two_live_reporters_in_larger_cluster() {
     let mut scene = Scene::of(4);
     scene.silent.insert(node(5), LONG);
     scene.heartbeats(node(2), &[node(5)]);
@@ -94,7 +94,7 @@ fn in_a_larger_cluster_two_peers_must_miss_it_and_the_word_of_the_dead_does_not_
 }
 
 #[test]
-fn a_leader_that_hears_nobody_gives_nobody_up_early() {
+fn isolated_leader_skips_early_detection() {
     let mut scene = Scene::of(2);
     for number in [2, 3] {
         scene.heartbeats(node(number), &[]);
@@ -104,7 +104,7 @@ fn a_leader_that_hears_nobody_gives_nobody_up_early() {
 }
 
 #[test]
-fn without_a_heartbeat_a_node_is_down_late_counted_from_the_election_or_the_waking() {
+fn heartbeat_timeout_counts_from_election_or_resume() {
     let mut scene = Scene::of(1);
     scene.pass(Duration::from_millis(5_900));
     assert_eq!(scene.state_changes(), []);
@@ -120,7 +120,7 @@ fn without_a_heartbeat_a_node_is_down_late_counted_from_the_election_or_the_waki
 }
 
 #[test]
-fn a_node_that_has_just_joined_has_had_no_time_to_be_silent() {
+fn new_member_gets_full_heartbeat_timeout() {
     let mut scene = Scene::of(1);
     scene.heartbeats(node(2), &[]);
     scene.state_changes();
@@ -136,7 +136,7 @@ fn a_node_that_has_just_joined_has_had_no_time_to_be_silent() {
 }
 
 #[test]
-fn a_node_that_joins_serves_once_it_has_been_well_for_a_while() {
+fn joining_node_is_up_after_settle_period() {
     let mut scene = Scene::of(2);
     scene.set(node(3), MemberState::Down);
     scene.set(node(3), MemberState::Joining);
@@ -154,7 +154,7 @@ fn a_node_that_joins_serves_once_it_has_been_well_for_a_while() {
 }
 
 #[test]
-fn a_node_with_broken_storage_drains_and_comes_back_unless_it_was_asked_to_leave() {
+fn node_with_failed_storage_drains_and_recovers_unless_leaving() {
     let mut scene = Scene::of(2);
     let broken = Heartbeat { storage_ok: false, ..heartbeat(&[]) };
     for _ in 0..4 {
@@ -183,7 +183,7 @@ fn a_node_with_broken_storage_drains_and_comes_back_unless_it_was_asked_to_leave
 }
 
 #[test]
-fn a_heartbeat_of_an_earlier_start_says_nothing() {
+fn heartbeat_of_old_incarnation_is_ignored() {
     let mut scene = Scene::of(2);
     scene.set(node(3), MemberState::Down);
     let old = Heartbeat { incarnation: 0, ..heartbeat(&[]) };

@@ -43,7 +43,7 @@ fn any_change() -> impl Strategy<Value = Command> {
 
 proptest! {
     #[test]
-    fn a_follower_that_hears_of_some_changes_ends_with_the_leaders_map(
+    fn follower_missing_deltas_converges_to_leaders_map(
         changes in prop::collection::vec((any_change(), 0_u8..4), 1..40),
     ) {
         let mut control = Control::default();
@@ -74,7 +74,7 @@ proptest! {
 }
 
 #[test]
-fn a_large_map_goes_in_pieces_that_fit_a_message_and_a_push_of_one_alone_is_a_gap() {
+fn large_map_is_split_and_partial_push_is_gap() {
     let mut control = Control::default();
     apply(&mut control, 10, samples::bootstrap());
     let member = control.members[&NodeId(1)].clone();
@@ -105,7 +105,7 @@ fn a_large_map_goes_in_pieces_that_fit_a_message_and_a_push_of_one_alone_is_a_ga
 }
 
 #[test]
-fn a_part_that_is_ahead_of_its_version_is_not_taken_back() {
+fn newer_delta_part_is_not_rolled_back() {
     let mut control = Control::default();
     apply(&mut control, 10, samples::bootstrap());
     let (leader, follower) = (SharedMap::new(NodeId(1)), SharedMap::new(NodeId(2)));
@@ -133,7 +133,7 @@ impl ShardHost for Host {
 
 /// A node never took over the users of shards that it got while it was starting, so they stayed online for ever.
 #[test]
-fn a_shard_host_is_told_of_changes_from_before_it_was_set() {
+fn shard_host_is_notified_of_earlier_changes() {
     let mut control = Control::default();
     apply(&mut control, 10, samples::bootstrap());
     let (shared_map, host) = (SharedMap::new(NodeId(1)), Arc::new(Host::default()));

@@ -24,7 +24,7 @@ fn wanted(shards: u32) -> Vec<ShardMove> {
 }
 
 #[test]
-fn moves_begin_at_their_rate_within_the_owners_bound_and_drains_come_first() {
+fn moves_respect_rate_and_owner_limit_with_drains_first() {
     let (control, start) = (two_nodes(), Instant::now());
     let timing = RuntimeTiming { moves_per_owner: 3, ..RuntimeTiming::default() };
     let plan = Plan { orphans: Vec::new(), drains: wanted(1), balance: wanted(8).split_off(1) };
@@ -37,7 +37,7 @@ fn moves_begin_at_their_rate_within_the_owners_bound_and_drains_come_first() {
 }
 
 #[test]
-fn what_is_under_way_counts_and_what_was_moved_for_balance_rests() {
+fn active_moves_count_against_limit_and_moved_shards_cool_down() {
     let (mut control, start) = (two_nodes(), Instant::now());
     let timing = RuntimeTiming::default();
     apply(&mut control, 14, Command::BeginMoves { moves: wanted(7) });
@@ -51,7 +51,7 @@ fn what_is_under_way_counts_and_what_was_moved_for_balance_rests() {
 }
 
 #[test]
-fn a_move_ends_when_its_time_is_over_or_one_of_its_nodes_is_gone() {
+fn move_is_overdue_after_timeout_or_node_loss() {
     let (mut control, start) = (two_nodes(), Instant::now());
     let (within, mut moves) = (Duration::from_secs(5), Moves::new(start));
     apply(&mut control, 14, Command::BeginMoves { moves: wanted(1) });

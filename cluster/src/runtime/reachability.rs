@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_peer_is_named_and_a_sleeper_forgives() {
+    async fn silent_peer_is_reported_until_silence_is_reset() {
         let (reachability, limit) = (Reachability::new(), Duration::from_secs(1));
         reachability.track([NodeId(2), NodeId(3)].into_iter());
         tokio::time::advance(Duration::from_millis(900)).await;

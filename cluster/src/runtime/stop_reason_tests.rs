@@ -114,7 +114,7 @@ impl World {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_whose_raft_has_ended_says_so_hands_over_and_loses_its_vote() {
+async fn leader_with_stopped_raft_reports_it_and_is_replaced() {
     let world = World::of(4).await;
     let broken = until("somebody leads", || world.leader()).await;
     let (me, path) = (broken.core.me, world.path(broken.core.me));
@@ -136,7 +136,7 @@ async fn a_leader_whose_raft_has_ended_says_so_hands_over_and_loses_its_vote() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it_starts_again() {
+async fn removal_is_detected_live_after_partition_and_on_restart() {
     let mut world = World::of(4).await;
     let leader = until("somebody leads", || world.leader()).await;
     let others: Vec<NodeId> = world.nodes.keys().copied().filter(|node| *node != leader.core.me).collect();
@@ -177,7 +177,7 @@ async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it
 /// Regression test: a leader that died between the two entries of a change left the cluster permanently needing a
 /// majority of the old voters too.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_next_leader_finishes_a_change_of_the_voters() {
+async fn next_leader_finishes_voter_change() {
     let mut world = World::of(3).await;
     let old = until("somebody leads", || world.leader()).await;
     let me = old.core.me;

@@ -59,13 +59,13 @@ mod tests {
     }
 
     #[test]
-    fn the_last_slot_stands_once_a_majority_may_vote() {
+    fn highest_slot_campaigns_once_majority_can_vote() {
         assert_eq!(of(&[2, 1], 3), Some((2, 1_410)));
         assert_eq!(of(&[4, 1, 2, 3], 5), Some((4, 1_650)));
     }
 
     #[test]
-    fn a_minority_does_not_stand() {
+    fn minority_does_not_campaign() {
         assert_eq!((of(&[2], 3), of(&[0, 4], 5), of(&[], 1)), (None, None, None));
     }
 }

@@ -7,7 +7,7 @@ use crate::control::{Request, samples};
 
 /// When this fails, nodes of two releases no longer understand each other.
 #[test]
-fn every_message_keeps_its_kind_and_its_bytes_for_ever() {
+fn messages_match_golden_kinds_and_bytes() {
     let leader_info = LeaderInfo { term: 3, leader: Some(NodeId(1)) };
     let load = Load { sessions: 1, appends_per_s: 2, deliveries_per_s: 3 };
     let unreachable = vec![NodeId(9)];

@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bytes_of_each_frame_are_those_that_older_nodes_wrote() {
+    fn frames_match_golden_bytes() {
         for (frame, bytes) in frames().iter().zip(GOLDEN) {
             let mut out = BytesMut::new();
             frame.write(&mut out).expect("small");
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_come_back_whole_however_the_bytes_arrive() {
+    fn frames_round_trip_with_any_chunking() {
         let mut written = BytesMut::new();
         frames().iter().for_each(|frame| frame.write(&mut written).expect("small"));
         for step in 1..=written.len() {
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_frame_beyond_the_bound_is_refused_by_its_length_alone() {
+    fn oversized_frame_is_refused_by_length_prefix() {
         let mut read = BytesMut::from(&u32::MAX.to_le_bytes()[..]);
         assert!(matches!(take(&mut read), Err(FrameError::TooLarge { bytes: 0xffff_ffff })));
     }
@@ -185,7 +185,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, cases: 4_000, ..ProptestConfig::default() })]
 
         #[test]
-        fn no_bytes_on_a_stream_make_a_node_panic(bytes in any::<Vec<u8>>(), framed in any::<bool>()) {
+        fn random_stream_bytes_never_panic(bytes in any::<Vec<u8>>(), framed in any::<bool>()) {
             let mut read = BytesMut::new();
             if framed {
                 read.put_u32_le(u32::try_from(bytes.len() + 1).expect("small"));

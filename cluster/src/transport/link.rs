@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_links_both_ends_keep_the_one_that_the_lower_node_dialled() {
+    fn duplicate_links_keep_one_dialled_by_lower_node() {
         let me = NodeId(1);
         assert!(link(true, 5).replaces(&link(false, 5), me));
         assert!(!link(false, 5).replaces(&link(true, 5), me));
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_sent_is_refused_by_name() {
+    fn unsendable_messages_return_specific_errors() {
         let link = link(true, 5);
         let envelope = |bytes| Envelope { kind: 1, map_version: 0, body: Bytes::from(vec![0; bytes]) };
         let stream = |class, number| Stream { class, number };

@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_reply_finds_its_request_and_a_late_one_finds_nobody() {
+    async fn reply_completes_request_and_late_reply_is_dropped() {
         let pending = PendingRequests::default();
         let mut first = pending.add().expect("there is room");
         let second = pending.add().expect("there is room");

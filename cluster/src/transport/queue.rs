@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_full_class_takes_more_only_when_something_was_written() {
+    async fn full_class_accepts_frames_only_after_write() {
         let budget = Budget::new(2 * (1_000 + FRAME_HEADER_BYTES_MAX));
         let (first, mut reader) = queue(budget.clone());
         let (second, _second_reader) = queue(budget.clone());
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_takes_a_bounded_number_of_small_frames() {
+    fn stream_queue_limits_frame_count() {
         let (queue, reader) = queue(Budget::new(usize::MAX));
         (0..STREAM_FRAMES_MAX).for_each(|_| assert_eq!(queue.push(frame(0)), Ok(())));
         assert_eq!(queue.push(frame(0)), Err(QueueError::Full));

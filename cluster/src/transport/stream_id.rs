@@ -83,7 +83,7 @@ mod tests {
     use crate::transport::limits::STREAMS_MAX;
 
     #[test]
-    fn each_stream_has_a_preamble_of_its_own_that_never_changes() {
+    fn stream_preambles_are_unique_and_stable() {
         let main: Vec<StreamId> = StreamId::all(Purpose::Main).collect();
         assert_eq!(main.len(), 2 + 1 + 8 + 8 + 4);
         assert!(u32::try_from(main.len()).expect("few") <= STREAMS_MAX);

@@ -143,7 +143,7 @@ const REFUSED: u32 = 1;
 const TOKEN: u32 = 0;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_proof_is_good_on_its_own_connection_and_on_no_other() {
+async fn proof_is_bound_to_its_connection() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Voter, 9, HOUR).await.unwrap();
     let (_first, seen) = dial(world.leader.address, b"hubbub-join/1", true).await.unwrap();
@@ -159,7 +159,7 @@ async fn a_proof_is_good_on_its_own_connection_and_on_no_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn garbage_on_the_join_port_harms_nobody() {
+async fn join_endpoint_survives_garbage() {
     let world = World::new().await;
     let seed = world.leader.address;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
@@ -179,7 +179,7 @@ async fn garbage_on_the_join_port_harms_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_mark_of_a_joiner_opens_no_way_to_the_nodes_protocols() {
+async fn joiner_mark_grants_no_access_to_peer_protocols() {
     let world = World::new().await;
     let seed = world.leader.address;
     for (alpn, marked) in [
@@ -199,7 +199,7 @@ async fn the_mark_of_a_joiner_opens_no_way_to_the_nodes_protocols() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strangers_who_say_nothing_do_not_keep_joiners_out_for_long() {
+async fn idle_connections_block_joiners_only_briefly() {
     let world = World::new().await;
     let seed = world.leader.address;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();

@@ -51,7 +51,7 @@ async fn assert_refused(dialler: &Node, dialled: &Node, named: NodeId, sentence:
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_of_another_cluster_is_refused_whoever_dials() {
+async fn foreign_cluster_is_refused_in_both_directions() {
     let (ours, theirs) = (Quic::of("c1"), Quic::of("c1"));
     let (a, stranger) = (of(&ours, A), of(&theirs, B));
     assert_refused(&a, &stranger, B, "it shows a certificate of another cluster").await;
@@ -61,7 +61,7 @@ async fn a_node_of_another_cluster_is_refused_whoever_dials() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_at_an_address_must_be_the_one_that_was_dialled() {
+async fn dialled_node_must_match_certificate() {
     let world = Quic::of("c1");
     let (a, b) = (of(&world, A), of(&world, B));
     let other = "it shows a certificate for another name: is the address that of another node?";
@@ -69,7 +69,7 @@ async fn the_node_at_an_address_must_be_the_one_that_was_dialled() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_node_that_dials_back_is_told_so() {
+async fn removed_node_learns_of_removal_when_dialling() {
     let world = Quic::of("c1");
     let (trust, removed) = (world.trust(), of(&world, B));
     trust.revoke(B);
@@ -82,7 +82,7 @@ async fn a_removed_node_that_dials_back_is_told_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_certificate_out_of_date_is_refused() {
+async fn expired_certificate_is_refused() {
     let world = Quic::of("c1");
     let then = OffsetDateTime::now_utc() - Duration::from_hours(24);
     let late = world.authority.issue_until(B, then, then + Duration::from_hours(1)).unwrap();
@@ -93,7 +93,7 @@ async fn a_certificate_out_of_date_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_renewed_certificate_holds_from_the_next_handshake() {
+async fn renewed_certificate_applies_from_next_handshake() {
     let world = Quic::of("c1");
     let (a, b) = (of(&world, A), of(&world, B));
     b.0.renew(world.credentials(B)).unwrap();
@@ -103,7 +103,7 @@ async fn a_renewed_certificate_holds_from_the_next_handshake() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_of_the_roots_that_a_node_was_given_is_believed() {
+async fn all_configured_roots_are_trusted() {
     let (old, new) = (Quic::of("c1"), Quic::of("c1"));
     let both = [old.authority.root().clone(), new.authority.root().clone()];
     let trust = |roots| Trust::new("c1".parse().unwrap(), roots).unwrap();
@@ -118,7 +118,7 @@ async fn any_of_the_roots_that_a_node_was_given_is_believed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_address_where_nothing_answers_is_named_as_such() {
+async fn unresponsive_address_is_reported() {
     let world = Quic::of("c1");
     let a = of(&world, A);
     // Bound and never read: silence, rather than a port that is closed.
@@ -132,7 +132,7 @@ async fn an_address_where_nothing_answers_is_named_as_such() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_nodes_that_dial_each_other_at_once_keep_one_link() {
+async fn simultaneous_dials_keep_one_link() {
     for _ in 0..5 {
         let pair = Pair::<Quic>::linked().await;
         tokio::time::sleep(Duration::from_millis(400)).await;
@@ -144,7 +144,7 @@ async fn two_nodes_that_dial_each_other_at_once_keep_one_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn garbage_on_the_port_harms_nobody() {
+async fn peer_port_survives_garbage() {
     use rand::{Rng as _, SeedableRng as _};
     let pair = Pair::<Quic>::linked().await;
     let target = pair.b.local_addr().unwrap();

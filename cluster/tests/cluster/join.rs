@@ -43,7 +43,7 @@ async fn refused(token: &JoinToken, seed: SocketAddr, applicant: &Applicant) -> 
 const NOBODY: &str = "this token admits nobody: make a new one with `hubbub token create`";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_joins_by_way_of_any_member_and_a_retry_gives_it_the_same_number() {
+async fn node_joins_via_any_member_and_retry_keeps_id() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Voter, 1, HOUR).await.unwrap();
     let bob = applicant("bob");
@@ -57,7 +57,7 @@ async fn a_node_joins_by_way_of_any_member_and_a_retry_gives_it_the_same_number(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_worker_is_never_sent_the_key_that_unseals_the_authority() {
+async fn worker_never_receives_sealing_key() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 2, HOUR).await.unwrap();
     let bob = applicant("bob");
@@ -71,7 +71,7 @@ async fn a_worker_is_never_sent_the_key_that_unseals_the_authority() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_in_between_cannot_read_the_key_it_hands_on() {
+async fn forwarding_member_cannot_read_sealing_key() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Voter, 1, HOUR).await.unwrap();
     let joined = try_join(&token, world.worker.address, &applicant("bob")).await.unwrap();
@@ -81,7 +81,7 @@ async fn a_member_in_between_cannot_read_the_key_it_hands_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn used_expired_forged_and_dropped_tokens_are_answered_alike() {
+async fn all_invalid_tokens_get_same_refusal() {
     let world = World::new().await;
     let join_service = &world.leader.join_service;
     let eve = applicant("eve");
@@ -104,7 +104,7 @@ async fn used_expired_forged_and_dropped_tokens_are_answered_alike() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_of_another_cluster_is_told_so_before_anything_is_sent() {
+async fn foreign_cluster_token_fails_before_sending() {
     let (ours, theirs) = (World::new().await, World::new().await);
     let token = theirs.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
     let seed = ours.leader.address;
@@ -116,7 +116,7 @@ async fn a_token_of_another_cluster_is_told_so_before_anything_is_sent() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_second_node_with_a_members_name_directory_or_key_is_refused() {
+async fn duplicate_name_directory_or_key_is_refused() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 9, HOUR).await.unwrap();
     let bob = applicant("bob");
@@ -140,7 +140,7 @@ async fn a_second_node_with_a_members_name_directory_or_key_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_over_the_database_of_another_cluster_asks_for_nothing() {
+async fn node_with_foreign_database_sends_no_request() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
     let seed = world.leader.address;
@@ -157,7 +157,7 @@ async fn a_node_over_the_database_of_another_cluster_asks_for_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_of_an_older_or_newer_version_is_told_which_one_to_install() {
+async fn version_mismatch_names_version_to_install() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 9, HOUR).await.unwrap();
     let mut newer = applicant("bob");
@@ -169,7 +169,7 @@ async fn a_node_of_an_older_or_newer_version_is_told_which_one_to_install() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_node_says_of_itself_is_looked_at() {
+async fn invalid_application_is_refused() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 9, HOUR).await.unwrap();
     let mut strange = applicant("bob");
@@ -179,7 +179,7 @@ async fn what_a_node_says_of_itself_is_looked_at() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_leader_a_joiner_waits_and_is_told_so() {
+async fn joiner_retries_and_reports_missing_leader() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
     world.agreed.set_leader(None);
@@ -197,7 +197,7 @@ async fn without_a_leader_a_joiner_waits_and_is_told_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn where_nobody_listens_the_joiner_is_told_what_to_look_at() {
+async fn unreachable_seed_error_gives_hint() {
     let silent = std::net::UdpSocket::bind("127.0.0.1:0").unwrap();
     let seed = silent.local_addr().unwrap();
     let sentence = format!(
@@ -211,7 +211,7 @@ async fn where_nobody_listens_the_joiner_is_told_what_to_look_at() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_certificate_is_renewed_for_the_key_of_its_member_alone() {
+async fn renewal_requires_members_own_key() {
     let world = World::new().await;
     let key = &world.worker.key;
     let renewed = world.worker.join_service.renew(&key.request().unwrap()).await.unwrap();
@@ -225,7 +225,7 @@ async fn a_certificate_is_renewed_for_the_key_of_its_member_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn tokens_are_listed_at_any_member_without_their_secrets() {
+async fn any_member_lists_tokens_without_secrets() {
     let world = World::new().await;
     let token = world.worker.join_service.create_token(Role::Voter, 3, HOUR).await.unwrap();
     let listed = world.worker.join_service.tokens().await.unwrap();
@@ -234,7 +234,7 @@ async fn tokens_are_listed_at_any_member_without_their_secrets() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_certificate_is_renewed_by_itself_and_the_links_stay() {
+async fn automatic_renewal_keeps_links() {
     let world = World::new().await;
     let worker = &world.worker;
     let now = OffsetDateTime::now_utc();
@@ -262,7 +262,7 @@ async fn a_certificate_is_renewed_by_itself_and_the_links_stay() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_running_voter_without_a_leader_replaces_a_certificate_that_is_not_valid() {
+async fn leaderless_voter_replaces_invalid_certificate() {
     let world = World::new().await;
     let (voter, now) = (&world.leader, OffsetDateTime::now_utc());
     world.agreed.set_leader(None);

@@ -90,7 +90,7 @@ fn hello(cluster: &str, node: NodeId, versions: (u8, u8)) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_peer_that_claims_another_number_than_its_certificate_is_declined() {
+async fn hello_with_spoofed_node_id_is_refused() {
     let scene = Scene::new().await;
     scene.greet(&hello("c1", NodeId(2), (1, 1))).await;
     scene.assert_closed_with("the greeting claims to be node 2, and the certificate names node 5").await;
@@ -98,14 +98,14 @@ async fn a_peer_that_claims_another_number_than_its_certificate_is_declined() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_peer_of_a_version_that_is_not_read_is_declined() {
+async fn unsupported_peer_version_is_refused() {
     let scene = Scene::new().await;
     scene.greet(&hello("c1", ROGUE, (2, 3))).await;
     scene.assert_closed_with("versions 2 to 3 meet 1 to 1: finish the upgrade of the older node").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_greeting_of_garbage_is_declined() {
+async fn malformed_hello_is_refused() {
     let scene = Scene::new().await;
     scene.greet(b"\x09GET / HTTP/1.1").await;
     scene
@@ -114,7 +114,7 @@ async fn a_greeting_of_garbage_is_declined() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_frame_beyond_the_bound_closes_the_link_before_it_is_read() {
+async fn oversized_frame_closes_link_unread() {
     let scene = Scene::welcomed().await;
     let mut stream = scene.open(CONTROL_PREAMBLE).await;
     stream.write_all(&u32::MAX.to_le_bytes()).await.unwrap();
@@ -124,7 +124,7 @@ async fn a_frame_beyond_the_bound_closes_the_link_before_it_is_read() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_frame_of_garbage_closes_the_link() {
+async fn malformed_frame_closes_link() {
     let scene = Scene::welcomed().await;
     let mut stream = scene.open(CONTROL_PREAMBLE).await;
     stream.write_all(&[5, 0, 0, 0, 1, 0xff, 0xff, 0xff, 0xff]).await.unwrap();
@@ -132,7 +132,7 @@ async fn a_frame_of_garbage_closes_the_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_reply_on_a_message_stream_closes_the_link() {
+async fn reply_on_message_stream_closes_link() {
     let scene = Scene::welcomed().await;
     let mut stream = scene.open(CONTROL_PREAMBLE).await;
     let answer = codec::encode::<64>(1, &(2_u32, 3_u64, 7_u16, 9_u64)).unwrap();
@@ -142,7 +142,7 @@ async fn a_reply_on_a_message_stream_closes_the_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stream_opened_twice_closes_the_link() {
+async fn duplicate_stream_closes_link() {
     let scene = Scene::welcomed().await;
     let _first = scene.open(CONTROL_PREAMBLE).await;
     let _second = scene.open(CONTROL_PREAMBLE).await;
@@ -150,14 +150,14 @@ async fn a_stream_opened_twice_closes_the_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stream_that_does_not_exist_closes_the_link() {
+async fn unknown_stream_closes_link() {
     let scene = Scene::welcomed().await;
     let _stream = scene.open([9, 9]).await;
     scene.assert_closed_with("the peer opened an unknown stream, or one twice").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_datagram_of_garbage_closes_the_link() {
+async fn malformed_datagram_closes_link() {
     let scene = Scene::welcomed().await;
     scene.rogue.send_datagram(bytes::Bytes::from_static(b"\x01\xff\xff\xff\xff")).unwrap();
     scene.assert_closed_with("the peer sent a frame that cannot be read: malformed bytes").await;

@@ -11,7 +11,7 @@ use crate::members::{PATIENCE, World, until};
 
 /// Regression test: `node remove` reported that the removal continues, but the node kept draining for ever.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removal_goes_on_without_its_caller_unless_the_drain_is_taken_back() {
+async fn removal_outlives_caller_unless_undrained() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     world.nodes[&node].actors.release_ms.store(200, Ordering::Relaxed);
@@ -32,7 +32,7 @@ async fn a_removal_goes_on_without_its_caller_unless_the_drain_is_taken_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_last_member_cannot_be_removed_and_goes_on() {
+async fn last_member_cannot_be_removed() {
     let world = World::of_one().await;
     world.settled(1).await;
     let refused = world.node(FOUNDER).remove(FOUNDER, PATIENCE).await;

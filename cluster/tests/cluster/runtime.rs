@@ -22,7 +22,7 @@ use hubbub_protocol::{
 const SLACK: Duration = Duration::from_millis(1_200);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_that_join_get_their_share_and_three_of_them_vote() {
+async fn joined_nodes_share_shards_and_three_vote() {
     let world = World::of(3).await;
     for node in world.ids() {
         let status = world.node(node).status();
@@ -43,7 +43,7 @@ async fn nodes_that_join_get_their_share_and_three_of_them_vote() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_shards_of_a_dead_owner_are_elsewhere_at_higher_epochs_soon() {
+async fn dead_owners_shards_fail_over_by_early_detection() {
     let mut world = World::of(3).await;
     let (leader, dead) = (world.leader().await, world.follower().await);
     let before = world.shards_of(leader, dead);
@@ -57,7 +57,7 @@ async fn the_shards_of_a_dead_owner_are_elsewhere_at_higher_epochs_soon() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_shards_of_a_dead_leader_are_elsewhere_after_an_election() {
+async fn dead_leaders_shards_fail_over_after_election() {
     let mut world = World::of(3).await;
     let dead = world.leader().await;
     let by = world.follower().await;
@@ -77,7 +77,7 @@ async fn the_shards_of_a_dead_leader_are_elsewhere_after_an_election() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_with_too_much_of_the_work_exchanges_a_dear_shard_and_keeps_its_number_of_shards() {
+async fn overloaded_node_swaps_expensive_shard_and_keeps_count() {
     let world = World::of(3).await;
     let busy = world.follower().await;
     let before = world.shards_of(busy, busy);
@@ -98,7 +98,7 @@ async fn a_node_with_too_much_of_the_work_exchanges_a_dear_shard_and_keeps_its_n
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
+async fn move_waits_for_owner_to_release_shard() {
     let world = World::of(3).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let (shard, epoch) = world.shards_of(to, from).into_iter().next().unwrap();
@@ -125,7 +125,7 @@ async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_is_taken_from_an_owner_that_does_not_release_it() {
+async fn unreleased_shard_moves_after_timeout() {
     let world = World::of(3).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let shard = *world.shards_of(to, from).keys().next().unwrap();
@@ -139,7 +139,7 @@ async fn a_shard_is_taken_from_an_owner_that_does_not_release_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_starts_again_keeps_its_shards_and_gets_fresh_epochs() {
+async fn restarted_node_keeps_shards_at_fresh_epochs() {
     let mut world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     let mut before = world.shards_of(leader, node);
@@ -164,7 +164,7 @@ async fn a_node_that_starts_again_keeps_its_shards_and_gets_fresh_epochs() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_epoch_is_given_twice_however_many_ask_and_each_is_above_the_fence() {
+async fn concurrent_epoch_requests_are_unique_and_above_fence() {
     let world = World::of(3).await;
     let node = world.follower().await;
     let cluster = world.node(node);
@@ -193,7 +193,7 @@ async fn no_epoch_is_given_twice_however_many_ask_and_each_is_above_the_fence() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_cut_off_coasts_loses_its_shards_and_comes_back() {
+async fn partitioned_node_coasts_loses_shards_and_rejoins() {
     let world = World::of(3).await;
     let (leader, lost) = (world.leader().await, world.follower().await);
     let before = world.shards_of(leader, lost);
@@ -216,7 +216,7 @@ async fn a_node_that_was_cut_off_coasts_loses_its_shards_and_comes_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_was_cut_off_confirms_nobody_and_gives_no_epochs_above_the_maps() {
+async fn partitioned_leader_extends_no_leases_and_renews_no_epochs() {
     let world = World::of(3).await;
     let old = world.leader().await;
     let shard = *world.shards_of(old, old).keys().next().unwrap();
@@ -238,7 +238,7 @@ async fn a_leader_that_was_cut_off_confirms_nobody_and_gives_no_epochs_above_the
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn workers_know_the_map_serve_shards_and_hear_of_changes_without_the_leader() {
+async fn workers_serve_shards_and_get_map_without_leader() {
     let mut world = World::of(3).await;
     for number in [4, 5] {
         world.join(number, Role::Worker).await;
@@ -268,7 +268,7 @@ async fn workers_know_the_map_serve_shards_and_hear_of_changes_without_the_leade
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_drained_node_owns_nothing_until_it_is_asked_back() {
+async fn drained_node_owns_nothing_until_undrained() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     world.node(leader).drain(node, PATIENCE).await.unwrap();
@@ -282,7 +282,7 @@ async fn a_drained_node_owns_nothing_until_it_is_asked_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_leaves_hands_over_its_shards_and_the_leadership_and_comes_back() {
+async fn leaving_leader_hands_over_and_rejoins() {
     let mut world = World::of(3).await;
     let leaves = world.leader().await;
     let epochs = world.shards_of(leaves, leaves);
@@ -303,7 +303,7 @@ async fn a_leader_that_leaves_hands_over_its_shards_and_the_leadership_and_comes
 
 /// Regression test: when stopping a whole cluster, the last node took half a minute.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_last_that_leaves_waits_for_nobody_to_take_its_shards() {
+async fn last_node_leaves_without_handover() {
     let world = World::of(3).await;
     let last = world.leader().await;
     for node in world.ids().into_iter().filter(|node| *node != last) {
@@ -314,7 +314,7 @@ async fn the_last_that_leaves_waits_for_nobody_to_take_its_shards() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removed_node_is_refused_by_all_and_loses_its_vote() {
+async fn removed_node_is_refused_and_loses_vote() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     world.node(leader).remove(node, PATIENCE).await.unwrap();
@@ -332,7 +332,7 @@ async fn a_removed_node_is_refused_by_all_and_loses_its_vote() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_founder_can_be_removed_from_a_cluster_of_two() {
+async fn founder_can_be_removed_from_two_node_cluster() {
     let mut world = World::of_one().await;
     let second = world.join(2, Role::Voter).await;
     world.settled(1).await;
@@ -347,7 +347,7 @@ async fn the_founder_can_be_removed_from_a_cluster_of_two() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_without_storage_gives_its_shards_away_and_gets_them_back() {
+async fn storage_failure_moves_shards_until_recovery() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     let report = |storage_ok| Report { storage_ok, load: hubbub_cluster::runtime::Load::default() };
@@ -359,8 +359,7 @@ async fn a_node_without_storage_gives_its_shards_away_and_gets_them_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn with_the_times_of_a_real_cluster_a_dead_owner_is_replaced_within_two_seconds_and_a_dead_leader_within_four()
- {
+async fn heavy_default_timing_meets_failover_targets() {
     let timing = RuntimeTiming {
         stable: Duration::from_millis(400),
         rest: Duration::from_millis(200),

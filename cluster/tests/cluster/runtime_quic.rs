@@ -79,7 +79,7 @@ async fn until(what: &str, is: impl Fn() -> bool) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn three_nodes_form_a_cluster_over_quic_and_two_go_on_without_the_third() {
+async fn quic_cluster_of_three_survives_node_loss() {
     let (world, directory) = (Quic::new(), tempfile::tempdir().unwrap());
     let mut nodes: BTreeMap<NodeId, Node> = BTreeMap::new();
     let founder = start(&world, directory.path(), FOUNDER, 0, &nodes).await;

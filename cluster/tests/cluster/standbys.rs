@@ -13,7 +13,7 @@ async fn five_members(timing: RuntimeTiming) -> World {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn five_members_survive_the_loss_of_their_leader_and_another_voter() {
+async fn five_members_survive_loss_of_leader_and_voter() {
     let mut world = five_members(RuntimeTiming::for_tests()).await;
     world.settled(5).await;
     let leader = world.leader().await;
@@ -30,7 +30,7 @@ async fn five_members_survive_the_loss_of_their_leader_and_another_voter() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_others_stand_by_and_one_of_them_takes_a_dead_voters_place() {
+async fn standby_replaces_dead_voter() {
     let mut world = five_members(RuntimeTiming { voters_max: 3, ..RuntimeTiming::for_tests() }).await;
     world.settled(3).await;
     let leader = world.leader().await;

@@ -24,20 +24,20 @@ macro_rules! suite {
 }
 
 suite! {
-    messages_arrive_once_in_the_order_of_their_stream
-    a_request_is_answered_on_its_own_and_replies_may_overtake
-    a_peer_that_does_not_answer_is_told_from_one_that_refuses
-    a_full_class_is_busy_and_the_others_go_on
-    a_datagram_arrives_and_a_long_one_is_refused
-    a_message_beyond_the_bound_is_refused_and_the_largest_arrives
-    what_is_not_linked_is_unreachable
-    a_link_that_breaks_ends_its_requests_and_comes_back
-    a_revoked_peer_is_cut_off_and_stays_so
-    a_peer_that_starts_anew_is_linked_anew
-    a_closed_transport_leaves_no_link
+    messages_arrive_once_in_stream_order
+    replies_may_arrive_out_of_order
+    timeout_is_distinct_from_rejection
+    full_class_does_not_block_others
+    datagram_arrives_unless_oversized
+    message_size_limit_is_exact
+    unlinked_peer_is_unreachable
+    broken_link_fails_requests_and_reconnects
+    revoked_peer_stays_disconnected
+    restarted_peer_is_relinked
+    closing_transport_drops_links
 }
 
-async fn messages_arrive_once_in_the_order_of_their_stream<W: World>() {
+async fn messages_arrive_once_in_stream_order<W: World>() {
     const COUNT: u32 = 2_000;
     let pair = Pair::<W>::linked().await;
     let streams = [RAFT, Class::Append.stream_for(3), Class::Append.stream_for(4), BULK];
@@ -56,7 +56,7 @@ async fn messages_arrive_once_in_the_order_of_their_stream<W: World>() {
     }
 }
 
-async fn a_request_is_answered_on_its_own_and_replies_may_overtake<W: World>() {
+async fn replies_may_arrive_out_of_order<W: World>() {
     let pair = Pair::<W>::linked().await;
     let slow = pair.a.request(B, CONTROL, Envelope { kind: support::SLOW, ..number(1) }, PATIENCE);
     let quick = pair.a.request(B, CONTROL, number(2), PATIENCE);
@@ -70,7 +70,7 @@ async fn a_request_is_answered_on_its_own_and_replies_may_overtake<W: World>() {
     assert_eq!(pair.heard_b.requests(), [1, 2], "begun in the order of the stream");
 }
 
-async fn a_peer_that_does_not_answer_is_told_from_one_that_refuses<W: World>() {
+async fn timeout_is_distinct_from_rejection<W: World>() {
     let pair = Pair::<W>::linked().await;
     let waited = Duration::from_millis(100);
     let silent =
@@ -83,7 +83,7 @@ async fn a_peer_that_does_not_answer_is_told_from_one_that_refuses<W: World>() {
     assert!(refused.is_safe_to_retry());
 }
 
-async fn a_full_class_is_busy_and_the_others_go_on<W: World>() {
+async fn full_class_does_not_block_others<W: World>() {
     let pair = Pair::<W>::linked().await;
     pair.heard_b.hold_class(Class::Deliver);
     let body = Bytes::from(vec![7; 256 * 1024]);
@@ -117,7 +117,7 @@ async fn a_full_class_is_busy_and_the_others_go_on<W: World>() {
     assert_eq!(pair.a.send(B, stream, number(1)), Ok(()), "and there is room again");
 }
 
-async fn a_datagram_arrives_and_a_long_one_is_refused<W: World>() {
+async fn datagram_arrives_unless_oversized<W: World>() {
     let pair = Pair::<W>::linked().await;
     let send = || {
         // A datagram may be lost, so resend it, as presence does.
@@ -128,7 +128,7 @@ async fn a_datagram_arrives_and_a_long_one_is_refused<W: World>() {
     assert!(matches!(pair.a.send_datagram(B, long), Err(SendError::TooLarge { .. })));
 }
 
-async fn a_message_beyond_the_bound_is_refused_and_the_largest_arrives<W: World>() {
+async fn message_size_limit_is_exact<W: World>() {
     let pair = Pair::<W>::linked().await;
     let of = |bytes| Envelope { kind: 1, map_version: 3, body: Bytes::from(vec![1; bytes]) };
     let bytes_max = hubbub_protocol::peer::PEER_MESSAGE_BYTES_MAX;
@@ -140,7 +140,7 @@ async fn a_message_beyond_the_bound_is_refused_and_the_largest_arrives<W: World>
     assert_eq!(pair.a.send(B, stream, of(1)), Err(SendError::NoStream { stream }));
 }
 
-async fn what_is_not_linked_is_unreachable<W: World>() {
+async fn unlinked_peer_is_unreachable<W: World>() {
     let pair = Pair::<W>::linked().await;
     let nobody = NodeId(9);
     assert_eq!(pair.a.send(nobody, RAFT, number(1)), Err(SendError::Unreachable { node: nobody }));
@@ -149,7 +149,7 @@ async fn what_is_not_linked_is_unreachable<W: World>() {
     assert!(asked.is_safe_to_retry());
 }
 
-async fn a_link_that_breaks_ends_its_requests_and_comes_back<W: World>() {
+async fn broken_link_fails_requests_and_reconnects<W: World>() {
     let pair = Pair::<W>::linked().await;
     let unanswered = pair.a.request(B, CONTROL, Envelope { kind: support::NEVER, ..number(1) }, PATIENCE);
     pair.heard_b.until("the request has begun", |heard| heard.requests() == [1]).await;
@@ -184,7 +184,7 @@ fn assert_in_bounds(notes: &[Received], peer: NodeId) {
     }
 }
 
-async fn a_revoked_peer_is_cut_off_and_stays_so<W: World>() {
+async fn revoked_peer_stays_disconnected<W: World>() {
     let pair = Pair::<W>::linked().await;
     pair.a.revoke(B);
     pair.heard_b.until("it is cut off", |heard| heard.changes(A).last() == Some(&LinkState::Down)).await;
@@ -194,7 +194,7 @@ async fn a_revoked_peer_is_cut_off_and_stays_so<W: World>() {
 
 /// Regression test: the link stayed open, so the revoked node never dialled again and was never told.
 #[tokio::test(start_paused = true)]
-async fn a_peer_that_is_revoked_while_it_dials_in_memory_is_told() {
+async fn peer_revoked_while_dialling_in_memory_is_notified() {
     let network = MemoryNetwork::new(1);
     let [a, b] = [A, B].map(|node| Arc::new(network.join(node, Arc::new(RecordingInbox::default()))));
     // On one thread, tasks run in the order in which they were spawned: the dial, the revocation, the link.
@@ -205,7 +205,7 @@ async fn a_peer_that_is_revoked_while_it_dials_in_memory_is_told() {
     assert!(a.peers().iter().all(|peer| !peer.linked));
 }
 
-async fn a_peer_that_starts_anew_is_linked_anew<W: World>() {
+async fn restarted_peer_is_relinked<W: World>() {
     let mut pair = Pair::<W>::linked().await;
     pair.restart_b().await;
     assert!(pair.a.wait_linked(B, PATIENCE).await);
@@ -216,7 +216,7 @@ async fn a_peer_that_starts_anew_is_linked_anew<W: World>() {
     assert_in_bounds(&pair.heard_a.received(), B);
 }
 
-async fn a_closed_transport_leaves_no_link<W: World>() {
+async fn closing_transport_drops_links<W: World>() {
     let pair = Pair::<W>::linked().await;
     pair.a.close().await;
     assert!(pair.a.peers().iter().all(|peer| !peer.linked && peer.waiting_bytes == 0));

@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_jump_counts_only_once_the_database_confirms_it() {
+    fn clock_jump_needs_database_confirmation() {
         for jump_ms in [3_600_000, -3_600_000] {
             let (origin, now) = (Origin(0.into()), MachineClock.now());
             let jumped = now.plus_ms(jump_ms);

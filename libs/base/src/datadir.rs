@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_directory_is_held_by_one_process() {
+    fn directory_lock_is_exclusive() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let path = folder.path().join("data");
         let held = DataDir::lock(&path).expect("a fresh directory");
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_made_here_is_its_users_alone() {
+    fn new_directory_is_owner_only() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let path = folder.path().join("data");
         let _held = DataDir::lock(&path).expect("a fresh directory");
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_others_could_look_into_is_closed_to_them() {
+    fn readable_folder_is_made_owner_only() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let mode = |path: &Path| fs::metadata(path).expect("it is there").permissions().mode() & 0o777;
         let (new, old) = (folder.path().join("new"), folder.path().join("old"));
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newer_format_is_left_alone() {
+    fn newer_format_is_left_untouched() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         fs::write(folder.path().join("format"), "2").expect("a writable folder");
         let refused = DataDir::lock(folder.path()).expect_err("newer");
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_first_start_that_a_power_cut_ended_is_made_up_for() {
+    fn interrupted_first_start_is_completed() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let file = folder.path().join("format");
         fs::write(&file, "").expect("a writable folder");
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_in_its_place_is_named() {
+    fn file_in_place_of_directory_is_reported() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let path = folder.path().join("data");
         fs::write(&path, "not a directory").expect("a writable folder");

@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scarce_room_is_told_with_the_directory_and_the_key() {
+    fn low_space_warning_names_directory_and_key() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let disk = |space_min_bytes| Disk { path: folder.path().to_owned(), space_min_bytes };
         assert_eq!(disk(0).warning(), None);

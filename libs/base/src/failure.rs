@@ -197,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_becomes_the_documented_exit_code() {
+    fn refusal_maps_to_documented_exit_code() {
         let exit = |code| Failure::from(Refusal::new(code, "no")).exit_code();
         assert_eq!(exit(ErrorCode::BadRequest), 2);
         assert_eq!(exit(ErrorCode::Forbidden), 4);
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_succeed_later_is_told_with_where_to_look() {
+    fn transient_failure_gives_hint() {
         for code in [ErrorCode::Unavailable, ErrorCode::Busy, ErrorCode::Moving] {
             let told = Failure::from(Refusal::new(code, "repeat with the same key")).to_string();
             assert!(told.contains("`hubbub doctor` says why"), "{told}");
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_that_is_not_accepted_is_told_with_what_to_do() {
+    fn rejected_certificate_error_gives_remedy() {
         use rustls::CertificateError::{BadSignature, Expired, NotValidForName, UnknownIssuer};
         for (why, remedy) in [
             (UnknownIssuer, Some(TRUST_AUTHORITY)),

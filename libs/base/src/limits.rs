@@ -164,7 +164,7 @@ mod tests {
     const THREE: Limit = Limit { burst: 3, every_ms: 1_000 };
 
     #[test]
-    fn a_burst_passes_and_then_one_each_interval() {
+    fn limit_allows_burst_then_one_per_interval() {
         let mut bucket = Timestamp(0);
         let mut ask = |ms| {
             let (empty_at, decision) = THREE.take(bucket, Timestamp(ms));
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bucket_that_a_clock_has_filled_which_was_ahead_begins_anew() {
+    fn bucket_filled_under_fast_clock_is_reset() {
         let (now, day) = (Timestamp(100_000_000), 86_400_000);
         let (tomorrow, _) = THREE.take(Timestamp(0), now.plus_ms(day));
         let (empty_at, decision) = THREE.take(tomorrow, now);
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn one_name_is_guessed_at_slower_than_many_sign_in() {
+    fn login_limit_per_name_is_stricter_than_per_address() {
         let limits = Limits::new(true);
         let address = Some("192.0.2.1".parse().expect("an address"));
         let ask = |name: &str| limits.anonymous(address, Some(name), Timestamp(0));
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_that_are_off_let_everything_pass() {
+    fn disabled_limits_allow_everything() {
         let limits = Limits::new(false);
         let address = Some("192.0.2.1".parse().expect("an address"));
         assert_eq!(limits.anonymous(address, None, Timestamp(0)), None);
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn the_shares_of_all_nodes_are_a_limit() {
+    fn node_shares_add_up_to_limit() {
         let six = Limit { burst: 6, every_ms: 1_000 };
         assert_eq!(six.share(3), Limit { burst: 2, every_ms: 3_000 });
         assert_eq!((six.share(1), six.share(0)), (six, six));

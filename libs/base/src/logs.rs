@@ -99,7 +99,7 @@ mod tests {
     use crate::config::log_filter::with_quiet_libraries;
 
     #[test]
-    fn a_filter_is_levels_by_module() {
+    fn filter_sets_levels_per_module() {
         for good in ["info", "off", "WARN", "info,hubbub_actors=debug", "warn, hubbub::edge=trace"] {
             assert!(filter(good).is_ok(), "{good}");
         }
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn the_level_for_all_modules_lets_libraries_warn_at_most() {
+    fn global_level_caps_libraries_at_warn() {
         let levels = |text: &str| with_quiet_libraries(&text.split(',').collect::<Vec<_>>());
         assert_eq!(levels("info"), "warn,openraft=off,hubbub=info");
         assert_eq!(levels("error"), "error,openraft=off,hubbub=error");
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_does_not_log_says_so() {
+    fn filter_change_fails_without_logger() {
         let levels = Levels::none();
         assert_eq!(levels.change(Some("info")), Err(LevelsError::NoLog));
         assert_eq!((levels.configured(), levels.current().as_str()), ("off", "off"));

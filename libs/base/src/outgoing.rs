@@ -255,7 +255,7 @@ mod tests {
 
     /// A page that was sent gzipped got no preview.
     #[test]
-    fn a_gzipped_body_is_unpacked_up_to_the_limit_even_if_it_is_cut_off() {
+    fn truncated_gzip_body_is_inflated_up_to_limit() {
         let mut packed = Vec::new();
         let mut encoder =
             flate2::read::GzEncoder::new(&b"<title>Tides</title>"[..], flate2::Compression::default());
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn no_spelling_of_a_local_address_is_connected_to() {
+    async fn local_address_is_blocked_in_any_spelling() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let (port, client) =
             (listener.local_addr().expect("an address").port(), OutgoingClient::new(Networks::default()));

@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn columns_stand_below_their_heads() {
+    fn columns_align_with_headers() {
         let rows = [vec!["ada".to_owned(), "owner".to_owned()], vec!["grace hopper".to_owned(), String::new()]];
         let wanted = "NAME          ROLE\nada           owner\ngrace hopper";
         assert_eq!(table(&["NAME", "ROLE"], &rows), wanted);

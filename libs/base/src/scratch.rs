@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_in_memory_is_the_last_choice_and_a_missing_one_none() {
+    fn memory_folder_is_last_choice_and_missing_one_skipped() {
         let choose = |folders: &[&str]| choose(folders.iter().map(PathBuf::from));
         let disk = env!("CARGO_MANIFEST_DIR");
         assert_eq!(choose(&["/nonexistent", disk, "."]), Some(disk.into()));

@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn only_events_that_follow_the_position_without_a_gap_are_returned() {
+    fn only_contiguous_events_are_returned() {
         let messages =
             |all: &[u64]| all.iter().map(|at| part(*at, EventKind::MessageCreated, 9)).collect::<Vec<_>>();
         assert_eq!(taken(&messages(&[4, 5, 6]), 4), Some(vec![5, 6]));
@@ -118,14 +118,14 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_message_is_read_from_the_store() {
+    fn deleted_message_is_read_from_store() {
         let kinds = [EventKind::MessageCreated, EventKind::MessageDeleted, EventKind::MessageCreated];
         let parts: Vec<_> = (1..).zip(kinds).map(|(at, kind)| part(at, kind, 9)).collect();
         assert_eq!((taken(&parts, 0), taken(&parts, 2)), (None, Some(vec![3])));
     }
 
     #[test]
-    fn no_more_than_the_limit_is_kept() {
+    fn buffer_stays_within_limit() {
         let parts = [1, 2, 3].map(|at| part(at, EventKind::MessageCreated, BYTES_MAX / 2));
         assert_eq!((taken(&parts, 0), taken(&parts, 2)), (None, Some(vec![3])));
     }

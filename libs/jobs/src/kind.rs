@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_double_up_to_the_longest() {
+    fn backoff_doubles_up_to_maximum() {
         let pauses = [0, 1, 2, 3, 8, 9, u32::MAX].map(|failures| Backoff::DEFAULT.after(failures).as_secs());
         assert_eq!(pauses, [2, 2, 4, 8, 256, 300, 300]);
     }

@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_receiver_that_works_does_not_hide_one_that_fails() {
+    fn healthy_receiver_does_not_mask_failing_one() {
         let meter = Meter::new("webhook_delivery");
         meter.receiver("broken").failed(&"refused");
         meter.receiver("healthy").done(1);

@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_the_emoji_it_stands_for() {
+    fn name_resolves_to_emoji() {
         for (name, emoji) in [
             ("+1", "👍"),
             ("thumbsup", "👍"),
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn every_name_of_the_list_is_needed_and_leads_to_an_emoji() {
+    fn listed_names_are_needed_and_resolve() {
         for (name, emoji) in NAMES.lines().filter_map(|line| line.split_once(' ')) {
             assert_eq!((by_name(name), in_one_word(name).as_str()), (Some(emoji), name));
             assert_eq!(of_github(name), None, "{name}");

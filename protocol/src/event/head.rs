@@ -51,7 +51,7 @@ mod tests {
     };
 
     #[test]
-    fn the_head_of_a_push_is_that_of_its_event() {
+    fn push_head_matches_event_head() {
         let text = r#"","type":"member.left","by":""#;
         for (seq, key) in [(1, None), (u64::MAX, Some(MessageKey(uuid::Uuid::max())))] {
             let created = MessageContent { text: text.into(), ..MessageContent::default() };

@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_message_leaves_its_events_and_none_of_their_words() {
+    fn deletion_keeps_events_but_redacts_text() {
         let (target, room) = (Seq(1), RoomId::from_raw(6));
         let events = log(vec![
             (ADA, created("my password is @everyone")),
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_purge_empties_what_it_deleted_and_no_more() {
+    fn purge_redacts_only_deleted_messages() {
         let purge = |user| EventBody::MessagesPurged { user, from: Seq(1), to: Seq(9) };
         let talk = |user| {
             vec![

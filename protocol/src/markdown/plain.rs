@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn plain_text_has_names_and_neither_marks_nor_spoilers() {
+    fn plain_text_resolves_names_and_strips_markup_and_spoilers() {
         let text =
             "# <@0000000000001> is **high** tide\n\n- ||at <@0000000000002>|| :wave: :shipit:\n- <#0000000000003>";
         let name = |named| matches!(named, Named::User(_)).then(|| "bob".to_owned());

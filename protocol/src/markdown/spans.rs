@@ -60,7 +60,7 @@ mod tests {
 
     /// In each text, `x` is code and `o` is not.
     #[test]
-    fn code_is_what_commonmark_says() {
+    fn code_spans_follow_commonmark() {
         let texts = [
             "o `x` o ``x ` x`` o",
             "o `` o ` o",

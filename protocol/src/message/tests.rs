@@ -35,7 +35,7 @@ fn reactions_count_people_once_in_order_of_first_use() {
 }
 
 #[test]
-fn who_is_mentioned_by_an_edit_is_so_since_then_and_only_once() {
+fn mention_added_by_edit_counts_once_from_edit() {
     let edited =
         |text: String| (ADA, EventBody::MessageEdited { target: Seq(1), mentions: Mentions::of(&text), text });
     let (bob, all) = (format!("<@{BOB}>"), "@everyone".to_owned());
@@ -47,7 +47,7 @@ fn who_is_mentioned_by_an_edit_is_so_since_then_and_only_once() {
 }
 
 #[test]
-fn a_deleted_message_keeps_its_place_and_nothing_else() {
+fn deleted_message_keeps_only_its_position() {
     let target = Seq(1);
     let edited = EventBody::MessageEdited { target, text: "late".into(), mentions: Mentions::default() };
     let deleted = EventBody::MessageDeleted { target, reason: None, moved_to: None };
@@ -57,7 +57,7 @@ fn a_deleted_message_keeps_its_place_and_nothing_else() {
 }
 
 #[test]
-fn a_title_is_words_of_the_message_whatever_its_case_and_marks() {
+fn title_matches_message_ignoring_case_and_markup() {
     let named = |text: &str, title: &str| {
         let edited = EventBody::MessageEdited { target: Seq(1), text: text.into(), mentions: Mentions::default() };
         let thread =
@@ -73,7 +73,7 @@ fn a_title_is_words_of_the_message_whatever_its_case_and_marks() {
 }
 
 #[test]
-fn a_purge_reaches_only_its_range_and_its_user() {
+fn purge_affects_only_its_range_and_user() {
     let purge = |user, from| EventBody::MessagesPurged { user, from: Seq(from), to: Seq(9) };
     assert!(folded(vec![(BOB, purge(Some(ADA), 1))]).deleted);
     assert!(!folded(vec![(BOB, purge(Some(BOB), 1))]).deleted);

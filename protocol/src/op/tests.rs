@@ -8,7 +8,7 @@ fn decode(json: &str) -> Result<Request, MalformedFrame> {
 }
 
 #[test]
-fn a_frame_without_id_or_op_cannot_be_answered() {
+fn frame_without_id_or_op_is_unanswerable() {
     for json in ["", "[]", "{", r#"{"op":"send"}"#, r#"{"id":1}"#, r#"{"id":-1,"op":"send"}"#, r#"{"id":1,"op":2}"#]
     {
         assert_eq!(decode(json), Err(MalformedFrame), "{json}");
@@ -19,14 +19,14 @@ fn a_frame_without_id_or_op_cannot_be_answered() {
 }
 
 #[test]
-fn an_unknown_op_is_answered() {
+fn unknown_op_gets_response() {
     let request = decode(r#"{"id":7,"op":"dance"}"#).expect("answerable");
     assert_eq!(request.id, 7);
     assert_eq!(request.op.expect_err("unknown").code, ErrorCode::BadRequest);
 }
 
 #[test]
-fn every_op_reads_back_in_both_formats() {
+fn every_op_round_trips_in_both_formats() {
     let (room, seq) = (RoomId::from_raw(5), Seq(9));
     let thumb = Emoji::parse("👍").expect("an emoji");
     let ops = [

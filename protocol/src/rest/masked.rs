@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn debug_output_of_a_body_shows_no_password_and_no_token() {
+    fn debug_output_hides_passwords_and_tokens() {
         let user = r#"{"id":"0000000000001","name":"ada","display":"Ada","avatar":null,"created_at":"2026-11-22T12:00:00.000Z"}"#;
         let signed =
             format!(r#"{{"user":{user},"access_token":"hush1","refresh_token":"hush2","expires_in":900}}"#);

@@ -59,7 +59,7 @@ fn come_back(core: &mut Core, cut: u64, head: u64, new_ts: i64) -> (Option<u64>,
 }
 
 #[test]
-fn the_cut_is_found_in_a_few_pages_however_far_the_log_has_grown_since() {
+fn restore_point_is_found_in_few_pages() {
     let cases =
         [(20, 10, 10), (20, 10, 25), (20, 0, 30), (20, 0, 0), (20, 19, 20), (1_000_000, 654_321, 2_000_000)];
     for (seen, cut, head) in cases {
@@ -70,7 +70,7 @@ fn the_cut_is_found_in_a_few_pages_however_far_the_log_has_grown_since() {
 }
 
 #[test]
-fn a_room_that_lost_nothing_goes_on_where_it_was() {
+fn room_without_loss_keeps_cursor() {
     for (seen, cut) in [(0, 0), (20, 20), (20, 30), (500, 500)] {
         let (rewound, followed, _) = come_back(&mut away(seen), cut, 600, 2_000);
         assert_eq!((rewound, followed), (None, Some(seen)), "{seen} {cut}");
@@ -78,14 +78,14 @@ fn a_room_that_lost_nothing_goes_on_where_it_was() {
 }
 
 #[test]
-fn events_from_between_two_restores_are_not_taken_for_those_that_were_seen() {
+fn events_between_two_restores_count_as_unseen() {
     let mut core = away(19);
     core.event(event(20, 10));
     assert_eq!(come_back(&mut core, 10, 25, 500).0, Some(10));
 }
 
 #[test]
-fn a_search_goes_on_after_a_lost_connection_and_hands_nothing_on_meanwhile() {
+fn search_survives_reconnect_and_withholds_events() {
     let mut core = away(20);
     core.disconnected();
     assert!(core.hello(Some(RESTORED_AT)));

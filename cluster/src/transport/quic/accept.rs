@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_that_is_refused_again_and_again_is_logged_once_a_minute() {
+    fn repeated_refusal_is_logged_once_a_minute() {
         let (logged, begun) = (LoggedFaults::default(), Instant::now());
         let times = |fault: &str, from: u64| {
             let seconds = (from..from + 60).map(|second| begun + Duration::from_secs(second));

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_bytes_of_a_greeting_are_those_that_older_nodes_wrote() {
+    fn hello_matches_golden_bytes() {
         let hello = Hello::new("c1".into(), NodeId(2), 3);
         let bytes = codec::encode::<HELLO_BYTES_MAX>(HELLO_VERSION, &hello).expect("small");
         let mut golden = vec![1, 2, 0, 0, 0, 0, 0, 0, 0, b'c', b'1'];
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_greeting_that_the_certificate_contradicts_is_declined() {
+    fn hello_contradicting_certificate_is_refused() {
         let ours = Hello::new("c1".into(), NodeId(2), 3);
         let theirs = Hello::new("c1".into(), NodeId(5), 4);
         assert_eq!(ours.check(&theirs, NodeId(5)), Ok(()));

@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_taken_as_people_write_it() {
+    fn common_address_forms_are_accepted() {
         let here = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         for text in
             ["127.0.0.1:8099", "localhost:8099", "Localhost:8099", "http://127.0.0.1:8099/", " 127.0.0.1:8099 "]

@@ -189,14 +189,14 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_named_with_their_tables() {
+    fn key_names_include_their_table() {
         let given = file(b"[edge]\nheartbeat = \"5s\"\n[store]\n").expect("TOML");
         let keys: Vec<&str> = given.iter().map(|given| given.key.as_str()).collect();
         assert_eq!(keys, ["edge.heartbeat", "store"]);
     }
 
     #[test]
-    fn garbage_is_refused_in_one_line_that_names_the_place() {
+    fn syntax_error_is_one_line_with_location() {
         for (bytes, place) in [
             (&b"[edge\nheartbeat = 5"[..], "line 1, column"),
             (b"[edge]\nheartbeat = = 5", "line 2, column"),

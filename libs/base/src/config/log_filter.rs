@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_for_an_earlier_release_selects_the_same_modules() {
+    fn legacy_filter_selects_same_modules() {
         for (given, meant) in [
             ("hubbub::oidc::flow=debug", "hubbub_identity::oidc::flow=debug"),
             ("hubbub::store=trace", "hubbub_base::store=trace"),

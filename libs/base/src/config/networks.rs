@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_and_networks_are_taken_in_every_form() {
+    fn all_address_and_network_forms_are_accepted() {
         let networks = read("10.0.0.0/8, 127.0.0.1 2001:db8::/32, ::ffff:192.0.2.0/120, ::1").expect("all are");
         for inside in ["10.255.0.1", "::ffff:10.1.2.3", "127.0.0.1", "2001:db8:7::9", "192.0.2.77", "::1"] {
             assert!(networks.contains(inside.parse().expect("an address")), "{inside}");
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_network_or_is_everybody_is_refused() {
+    fn invalid_or_catch_all_network_is_refused() {
         for wrong in
             ["proxy.example", "10.0.0.0/33", "10.0.0", "*", "0.0.0.0/0", "::/0", "::ffff:0:0/96", "10.0.0.1:80"]
         {

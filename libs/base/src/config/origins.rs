@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn an_origin_is_taken_as_people_write_it() {
+    fn common_origin_forms_are_accepted() {
         for (written, sent) in [
             ("https://chat.example", "https://chat.example"),
             ("https://chat.example/", "https://chat.example"),
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_browser_sends_is_refused() {
+    fn invalid_origin_is_refused() {
         for wrong in
             ["chat.example", "chat.example:8443", "*", "https://*.example", "https://", "null", "//chat.example"]
         {

@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_reference_changes_nothing_and_its_lines_are_the_defaults() {
+    fn reference_matches_defaults() {
         assert_eq!(read(&toml()), Ok(NodeConfig::default()));
         assert_eq!(read(&live()), Ok(NodeConfig::default()));
         assert_eq!(
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_stands_in_the_reference_with_its_variable() {
+    fn reference_lists_every_key_and_variable() {
         let (toml, json) = (toml(), json());
         for key in KEYS {
             assert!(toml.contains(&key.variable()), "{}", key.name);
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn the_example_file_is_what_the_program_prints() {
+    fn example_file_matches_printed_reference() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/hubbub.example.toml");
         let example = std::fs::read_to_string(file).expect("deploy/hubbub.example.toml is there");
         assert!(example == toml(), "write it anew: hubbub config reference > deploy/hubbub.example.toml");

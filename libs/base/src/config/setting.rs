@@ -270,7 +270,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_password_of_a_url_is_shown() {
+    fn url_passwords_are_masked() {
         assert_eq!(masked("postgres://ada:s3cret@db.example/chat"), "postgres://ada:***@db.example/chat");
         assert_eq!(masked("postgres://ada:p@ss:w@db/chat?x=a@b"), "postgres://ada:***@db/chat?x=a@b");
         for cut in ["s3c#ret", "s3c/ret", "s3c?ret", "12#34", "a:b#c"] {
@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_found_is_told_as_it_was_written() {
+    fn found_value_is_shown_as_written() {
         assert_eq!(describe(&Value::from(5)), "5");
         assert_eq!(describe(&Value::from(-5)), "-5");
         assert_eq!(describe(&Value::from(vec!["a", "b"])), r#"["a", "b"]"#);
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_accepted_is_told_with_its_range() {
+    fn accepted_values_are_described_with_range() {
         let rule = Rule::Within("a time", Duration::from_millis(100), Duration::from_secs(600), "\"30s\"");
         assert_eq!(rule.words(), "a time from 100ms to 10min, such as \"30s\"");
         assert!(rule.takes(&Duration::from_secs(600)) && !rule.takes(&Duration::from_secs(601)));

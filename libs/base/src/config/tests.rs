@@ -25,12 +25,12 @@ fn problems_of(toml: &str) -> String {
 }
 
 #[test]
-fn an_empty_file_means_the_defaults() {
+fn empty_file_yields_defaults() {
     assert_eq!(load("", Vec::new()).finish().expect("nothing wrong"), NodeConfig::default());
 }
 
 #[test]
-fn a_default_is_within_its_own_range() {
+fn defaults_are_within_range() {
     for key in KEYS {
         let shown = load("", Vec::new());
         let value = key.display_json(shown.config());
@@ -47,7 +47,7 @@ fn a_default_is_within_its_own_range() {
 }
 
 #[test]
-fn times_are_written_with_their_unit_or_as_numbers_of_a_named_one() {
+fn durations_take_unit_from_value_or_key() {
     for toml in [
         "[edge]\nheartbeat = \"5s\"",
         "[edge]\nheartbeat = \"5000ms\"",
@@ -66,7 +66,7 @@ fn times_are_written_with_their_unit_or_as_numbers_of_a_named_one() {
 }
 
 #[test]
-fn addresses_and_origins_are_taken_as_people_write_them() {
+fn common_address_and_origin_forms_are_accepted() {
     let toml = "[listen]\npublic = \"localhost:8099\"\n[edge]\norigins = [\"https://Chat.example/\"]";
     let config = load(toml, Vec::new()).finish().expect("good");
     assert_eq!(config.listen.public.to_string(), "127.0.0.1:8099");
@@ -76,7 +76,7 @@ fn addresses_and_origins_are_taken_as_people_write_them() {
 }
 
 #[test]
-fn a_wrong_value_is_told_with_its_key_its_place_what_was_found_and_what_is_accepted() {
+fn invalid_value_error_names_key_source_and_expectation() {
     for (toml, parts) in [
         ("[edge]\nheartbeat = 5", ["`edge.heartbeat` is 5", "a time from 100ms to 10min, such as \"30s\""]),
         ("[edge]\nheartbeat_ms = 1", ["`edge.heartbeat_ms` is 1,", "from 100ms to 10min"]),
@@ -99,7 +99,7 @@ fn a_wrong_value_is_told_with_its_key_its_place_what_was_found_and_what_is_accep
 }
 
 #[test]
-fn an_unknown_key_is_told_with_the_nearest_known_one() {
+fn unknown_key_suggests_nearest_key() {
     for (toml, nearest) in [
         ("[edge]\nheartbeat_mss = 5", "`edge.heartbeat_ms`"),
         ("[edge]\nheartbeats = \"5s\"", "`edge.heartbeat`"),
@@ -113,13 +113,13 @@ fn an_unknown_key_is_told_with_the_nearest_known_one() {
 }
 
 #[test]
-fn all_that_is_wrong_is_told_at_once() {
+fn all_errors_are_reported_together() {
     let sentence = problems_of("[edge]\nheartbeat = 5\n[auth]\naccess_ttl = \"1 day\"\n");
     assert!(sentence.contains("edge.heartbeat") && sentence.contains("auth.access_ttl"), "{sentence}");
 }
 
 #[test]
-fn a_key_under_both_its_names_is_told() {
+fn key_set_under_both_names_is_reported() {
     let sentence = problems_of("[edge]\nheartbeat = \"5s\"\nheartbeat_ms = 5000");
     assert!(sentence.contains("the same key: keep one"), "{sentence}");
     let later = vec![raw("edge.heartbeat_ms", 7_000)];
@@ -128,7 +128,7 @@ fn a_key_under_both_its_names_is_told() {
 }
 
 #[test]
-fn a_flag_goes_ahead_of_a_variable_and_that_ahead_of_the_file() {
+fn flag_overrides_variable_overrides_file() {
     let loaded = load("[edge]\nheartbeat = \"5s\"\nrate_limits = false", vec![raw("edge.heartbeat", "6s")]);
     let origin = |loaded: &PartialConfig, name: &str| loaded.origin(known(name).expect("a key").0).to_string();
     assert_eq!(loaded.config().edge.heartbeat, Duration::from_secs(6));
@@ -141,7 +141,7 @@ fn a_flag_goes_ahead_of_a_variable_and_that_ahead_of_the_file() {
 }
 
 #[test]
-fn a_variable_that_is_wrong_is_named() {
+fn invalid_variable_is_named() {
     let loaded =
         PartialConfig::of(None, vec![raw("edge.heartbeat", "soon"), raw("store.url", "pg://a:secret@db/x")]);
     let sentence = loaded.finish().expect_err("wrong").to_string();
@@ -153,7 +153,7 @@ fn a_variable_that_is_wrong_is_named() {
 }
 
 #[test]
-fn a_time_without_quotes_is_told_as_it_was_written() {
+fn unquoted_duration_is_shown_as_written() {
     for (toml, parts) in [
         ("[backup]\nat = 03:00:00", ["`backup.at` is \"03:00:00\"", "such as \"03:00\""]),
         ("[edge]\nheartbeat = 2027-01-01", ["`edge.heartbeat` is \"2027-01-01\"", "such as \"30s\""]),
@@ -164,13 +164,13 @@ fn a_time_without_quotes_is_told_as_it_was_written() {
 }
 
 #[test]
-fn a_parameter_that_a_database_has_not_is_told_with_those_it_has() {
+fn unknown_database_parameter_lists_valid_ones() {
     let sentence = problems_of("[store]\nurl = \"postgres://db/chat?sslmod=require\"");
     assert!(sentence.contains("sslmod=require") && sentence.contains("no parameters but sslmode"), "{sentence}");
 }
 
 #[test]
-fn providers_and_a_domain_are_read_from_variables_in_either_spelling() {
+fn provider_and_domain_variables_accept_both_spellings() {
     let given = [
         ("HUBBUB__OIDC__MY_ID__CLIENT_ID", "a"),
         ("HUBBUB_OIDC_MY_ID_CLIENT_SECRET", "b"),
@@ -191,7 +191,7 @@ fn providers_and_a_domain_are_read_from_variables_in_either_spelling() {
 }
 
 #[test]
-fn any_key_is_read_from_the_file_that_its_name_with_file_gives() {
+fn file_suffix_reads_any_key_from_file() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = |name: &str, bytes: &[u8]| {
         std::fs::write(folder.path().join(name), bytes).expect("a file");

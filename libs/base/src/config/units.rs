@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_and_sizes_are_read_as_people_write_them() {
+    fn common_duration_and_size_forms_are_parsed() {
         let ms = |text| time(text).map(|time| time.as_millis());
         for (text, wanted) in [
             ("5s", 5_000),
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_without_its_unit_and_a_unit_of_the_other_kind_are_refused() {
+    fn missing_or_wrong_unit_is_refused() {
         for text in ["", "5", "5 parsecs", "s", "-5s", "1.5h", "5s!", "18446744073709551615 days", "4 MiB"] {
             assert_eq!(time(text), None, "{text}");
         }
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_fitting_unit_is_written() {
+    fn formatting_uses_largest_fitting_unit() {
         let written = |ms| of_time(Duration::from_millis(ms));
         assert_eq!(written(900_000), "15min");
         assert_eq!(written(86_400_000), "1 day");
@@ -134,7 +134,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        fn what_is_written_is_read_back(value in any::<u64>(), unit in 0..7_usize, few in 0..10_000_u64) {
+        fn formatted_values_round_trip(value in any::<u64>(), unit in 0..7_usize, few in 0..10_000_u64) {
             let time_of = Duration::from_millis(value);
             prop_assert_eq!(time(&of_time(time_of)), Some(time_of));
             prop_assert_eq!(size(&of_size(value)), Some(value));
@@ -143,7 +143,7 @@ mod tests {
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in "\\PC*", near in "[0-9]{0,3} ?[a-zA-Z]{0,4} ?[0-9a-z]{0,4}") {
+        fn parsing_never_panics(text in "\\PC*", near in "[0-9]{0,3} ?[a-zA-Z]{0,4} ?[0-9a-z]{0,4}") {
             for text in [text, near] {
                 // Parsing never panics, and any accepted text denotes a number.
                 if let Some(bytes) = size(&text) {

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variable_sets_its_key_in_every_form_that_people_give_it() {
+    fn variables_accept_common_forms() {
         for (name, value) in [
             ("HUBBUB__EDGE__HEARTBEAT", "5s"),
             ("HUBBUB_EDGE_HEARTBEAT", "5s"),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_was_meant_to_set_a_key_and_sets_none_is_told_with_the_right_one() {
+    fn misspelt_variable_suggests_correct_name() {
         for (name, value, right) in [
             ("HUBBUB_EDGE_HEARTBEATS", "5s", "HUBBUB__EDGE__HEARTBEAT"),
             ("HUBBUB_HEARTBEAT", "5s", "HUBBUB__EDGE__HEARTBEAT"),
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn variables_of_others_are_left_alone() {
+    fn unrelated_variables_are_ignored() {
         let loaded = load(&[
             ("HUBBUB_TOKEN", "x"),
             ("HUBBUB_BACKUP_PASSPHRASE", "x"),
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_set_by_two_variables_is_told() {
+    fn key_set_by_two_variables_is_reported() {
         let loaded = load(&[("HUBBUB__EDGE__HEARTBEAT", "5s"), ("HUBBUB_EDGE_HEARTBEAT", "6s")]);
         let told = loaded.finish().expect_err("which one is meant?").to_string();
         assert!(told.contains("HUBBUB__EDGE__HEARTBEAT") && told.contains("HUBBUB_EDGE_HEARTBEAT"), "{told}");

@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_socket_is_reached_however_long_its_path_is() {
+    async fn socket_with_long_path_is_reachable() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         for depth in [0, 1, 20] {
             let names = (0..depth).map(|_| "a".repeat(60).into());

@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn what_passed_is_told_once_and_what_was_refused_is_not() {
+    fn only_allowed_requests_are_reported_once() {
         let buckets = Buckets::new(THREE, true);
         for _ in 0..5 {
             buckets.take(7, Timestamp(0), 1);
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_let_pass_fills_a_bucket_and_never_empties_it() {
+    fn remote_usage_fills_but_never_drains_bucket() {
         let buckets = Buckets::new(THREE, true);
         assert_eq!(buckets.take(7, Timestamp(0), 1).remaining, 2);
         buckets.learn(&7, 3_000, Timestamp(0));

@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_guesser_at_two_nodes_gets_as_many_guesses_as_at_one() {
+    async fn login_limit_is_shared_across_nodes() {
         let (_cache, one, two) = two_nodes();
         let mut all = 0;
         for _ in 0..10 {
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_cache_that_forgets_or_is_away_never_lets_a_node_pass_more_than_its_limit() {
+    async fn cache_failure_never_raises_local_limit() {
         let (cache, one, two) = two_nodes();
         let mut all = [0, 0];
         for turn in 0..10 {

@@ -173,7 +173,7 @@ mod tests {
     use crate::config::values::CONNECTIONS_MAX;
 
     #[test]
-    fn the_open_files_bound_the_connections() {
+    fn open_file_limit_caps_connections() {
         assert_eq!(Connections::Auto.of(Some(1_024)), 768);
         assert_eq!(Connections::Auto.of(Some(300)), 150, "half, where a reserve would leave next to nothing");
         assert_eq!(Connections::Auto.of(Some(1)), 1);
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seat_is_free_again_when_its_last_holder_has_gone() {
+    fn permit_is_released_with_last_holder() {
         let limit = ConnectionLimit::new(2);
         let one = limit.take().expect("two are free");
         let _two = limit.take().expect("one is free");

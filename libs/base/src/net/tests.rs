@@ -33,7 +33,7 @@ async fn pass(seconds: u64) {
 
 /// Google's balancer keeps a connection for 600 s, and may send a request on it just before that.
 #[tokio::test(start_paused = true)]
-async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
+async fn idle_timeout_exceeds_that_of_common_proxies() {
     let limit = ConnectionLimit::new(10);
     let mut client = served(&limit);
     assert!(ask(&mut client).await > 0);
@@ -46,7 +46,7 @@ async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_connection_without_a_whole_first_request_is_not_kept_for_that_long() {
+async fn incomplete_first_request_times_out_sooner() {
     let limit = ConnectionLimit::new(10);
     for sent in ["", "PRI * HT", "GET / HTTP/1.1\r\nHo"] {
         let mut client = served(&limit);
@@ -57,7 +57,7 @@ async fn a_connection_without_a_whole_first_request_is_not_kept_for_that_long() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn idle_connections_give_way_when_the_listener_is_nearly_full() {
+async fn idle_connections_close_when_listener_is_nearly_full() {
     let limit = ConnectionLimit::new(20);
     let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
     assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);

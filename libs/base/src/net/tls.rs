@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_used_is_said_with_its_file() {
+    fn unusable_file_is_named_in_error() {
         let (folder, other) = (TempDir::new().expect("a folder"), TempDir::new().expect("a folder"));
         assert!(Tls::open(&ListenConfig::default(), now()).expect("nothing is set").is_none());
         let (listen, _) = write(&folder, 30);
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn files_are_taken_as_windows_saves_them() {
+    fn windows_encoded_files_are_accepted() {
         let folder = TempDir::new().expect("a folder");
         let (listen, _) = write(&folder, 30);
         for file in [&listen.tls_cert, &listen.tls_key] {
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_that_ends_is_told_and_used_all_the_same() {
+    fn expiring_certificate_is_used_with_warning() {
         let folder = TempDir::new().expect("a folder");
         for (days, wanted) in [(-1, Some("has ended")), (3, Some("renew it")), (30, None)] {
             let (listen, pem) = write(&folder, days);
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn files_that_changed_are_taken_when_they_can_be_used() {
+    fn changed_files_are_reloaded_only_if_valid() {
         let folder = TempDir::new().expect("a folder");
         let (listen, _) = write(&folder, 30);
         let tls = Tls::open(&listen, now()).expect("good").expect("set");

@@ -143,7 +143,7 @@ mod tests {
     const SECOND: &str = "postgres://chat:hunter22@db-2:5432/chat";
 
     #[tokio::test]
-    async fn only_a_store_that_was_left_has_a_successor() {
+    async fn only_abandoned_store_has_successor() {
         let folder = TempDir::new().expect("a temporary folder");
         let of = async |url| successor(folder.path(), url).await.expect("nothing is damaged");
         record_use(folder.path(), EMBEDDED);

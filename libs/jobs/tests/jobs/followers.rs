@@ -79,7 +79,7 @@ impl Cluster {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_follower_misses_nothing_after_a_panic_or_a_crash() {
+async fn follower_misses_nothing_after_panic_or_crash() {
     let (cluster, reader) = Cluster::with_reader().await;
     let node = cluster.follow(&reader);
     cluster.append(&node, 1).await;
@@ -96,7 +96,7 @@ async fn a_follower_misses_nothing_after_a_panic_or_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_follower_that_wants_no_events_leaves_none_to_be_read_later() {
+async fn uninterested_follower_leaves_no_backlog() {
     let (cluster, reader) = Cluster::with_reader().await;
     reader.is_idle.store(true, Relaxed);
     let node = cluster.follow(&reader);

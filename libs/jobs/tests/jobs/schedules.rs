@@ -17,7 +17,7 @@ fn every(seconds: u64) -> impl Fn(&mut Runner, &Jobs, &Log) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_periodic_job_runs_once_in_the_cluster_while_any_node_lives() {
+async fn periodic_job_runs_once_per_cluster() {
     let cluster = Cluster::new();
     let nodes = [1, 2, 3].map(|number| cluster.start(number, every(100)));
     assert_eq!(cluster.after(550).await.len(), 5);
@@ -30,7 +30,7 @@ async fn a_periodic_job_runs_once_in_the_cluster_while_any_node_lives() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_schedule_follows_the_settings_of_a_node_that_starts() {
+async fn schedule_follows_settings_of_starting_node() {
     let cluster = Cluster::new();
     let daily = cluster.start(1, every(86_400));
     cluster.after(5).await;
@@ -44,7 +44,7 @@ async fn a_schedule_follows_the_settings_of_a_node_that_starts() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_loop_goes_on_after_a_panic_and_is_reported_only_while_it_keeps_failing() {
+async fn loop_survives_panic_and_is_reported_while_failing() {
     let cluster = Cluster::new();
     let node = cluster.start(1, |runner, _, log| {
         runner.repeat("poll", log, |log| async move {

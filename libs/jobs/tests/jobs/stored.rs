@@ -57,7 +57,7 @@ impl Node {
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_job_runs_once_however_long_it_takes_and_however_many_nodes_there_are() {
+async fn job_runs_once_for_any_duration_and_node_count() {
     let cluster = Cluster::new();
     let nodes = [1, 2, 3].map(|number| cluster.start(number, queues));
     for number in 0..30 {
@@ -70,7 +70,7 @@ async fn each_job_runs_once_however_long_it_takes_and_however_many_nodes_there_a
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_job_of_a_dead_node_runs_elsewhere_after_its_lease_and_that_of_a_stopped_one_at_once() {
+async fn job_moves_after_lease_on_crash_and_immediately_on_stop() {
     for (is_killed, earliest_s, latest_s) in [(true, 12, 17), (false, 5, 8)] {
         let cluster = Cluster::new();
         let first = cluster.start(1, queues);
@@ -89,7 +89,7 @@ async fn the_job_of_a_dead_node_runs_elsewhere_after_its_lease_and_that_of_a_sto
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_kind_that_hangs_fails_or_panics_holds_up_no_other() {
+async fn hung_or_failing_kind_blocks_no_other() {
     let cluster = Cluster::new();
     let node = cluster.start(1, queues);
     let hanging = Task::Log { number: 0, after_s: 99_999 };
@@ -105,7 +105,7 @@ async fn a_kind_that_hangs_fails_or_panics_holds_up_no_other() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_job_is_retried_with_growing_pauses_then_given_up_and_an_operator_can_revive_it() {
+async fn failing_job_backs_off_gives_up_and_can_be_revived() {
     let cluster = Cluster::new();
     let node = cluster.start(1, queues);
     node.enqueue(&Task::Fail).await;
@@ -123,7 +123,7 @@ async fn a_job_is_retried_with_growing_pauses_then_given_up_and_an_operator_can_
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_cancelled_job_stops_running() {
+async fn cancelled_job_stops_running() {
     let cluster = Cluster::new();
     let node = cluster.start(1, queues);
     node.enqueue(&Task::Log { number: 1, after_s: 10 }).await;
@@ -135,7 +135,7 @@ async fn a_cancelled_job_stops_running() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_request_gets_the_result_of_the_first_attempt_and_a_runner_finishes_what_that_leaves() {
+async fn request_runs_first_attempt_and_runner_finishes_rest() {
     let cluster = Cluster::new();
     let node = cluster.start(1, queues);
     let job = || node.jobs.leased_job(&Other(4));

@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn one_address_that_names_others_in_vain_is_told_and_a_forger_among_many_is_not() {
+    fn untrusted_proxy_is_reported_but_lone_forger_is_not() {
         let other = |last| IpAddr::from([192, 0, 2, last]);
         let shared_address = |trusted| Some(SharedAddress { address: PROXY, trusted });
         assert_eq!(seen(&[]), None);

@@ -32,7 +32,7 @@ async fn behind(proxies: &Proxies, bytes: &[u8]) -> Option<(IpAddr, Vec<u8>)> {
 }
 
 #[tokio::test]
-async fn a_trusted_proxy_introduces_its_client_and_nobody_else_does() {
+async fn proxy_header_counts_only_from_trusted_proxy() {
     let client = IpAddr::from([192, 0, 2, 7]);
     let (text, request) = (&b"PROXY TCP4 192.0.2.7 10.0.0.1 4711 80\r\n"[..], &b"GET / HTTP/1.1\r\n\r\n"[..]);
     let binary = &b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c\xc0\0\x02\x07\x0a\0\0\x01\x12\x67\0\x50"[..];
@@ -58,7 +58,7 @@ async fn a_trusted_proxy_introduces_its_client_and_nobody_else_does() {
 }
 
 #[test]
-fn headers_of_a_request_count_when_a_trusted_proxy_sent_it() {
+fn forwarding_headers_count_only_from_trusted_proxy() {
     let proxies = believing("10.0.0.0/8");
     let from = |address: [u8; 4]| Remote::from(SocketAddr::from((address, 9)));
     let headers = HeaderMap::from_iter([

@@ -52,7 +52,7 @@ fn bytes(count: usize) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn what_the_socket_does_not_take_waits_within_a_bound_and_nothing_is_lost() {
+async fn blocked_writes_are_bounded_and_lossless() {
     let (stream, mut client) = pair().await;
     stream.options().set_send_buffer_size(8 * 1024).expect("a smaller buffer");
     let all = bytes(4_000_000);
@@ -88,7 +88,7 @@ async fn what_the_socket_does_not_take_waits_within_a_bound_and_nothing_is_lost(
 }
 
 #[tokio::test]
-async fn what_comes_is_read_to_the_end_and_a_goodbye_is_one() {
+async fn clean_shutdown_reads_as_eof() {
     let (stream, mut client) = pair().await;
     let all = bytes(100_000);
     let writing = async {
@@ -116,7 +116,7 @@ async fn what_comes_is_read_to_the_end_and_a_goodbye_is_one() {
 }
 
 #[tokio::test]
-async fn what_came_before_the_stream_was_taken_over_is_read_without_a_word_more() {
+async fn data_buffered_before_takeover_is_readable() {
     let (mut shaken, mut client) = shaken().await;
     let all = bytes(10_000);
     client.write_all(&all).await.expect("open");

@@ -24,7 +24,7 @@ fn at(address: &str) -> Forwarded {
 }
 
 #[test]
-fn the_client_is_the_last_that_is_not_trusted() {
+fn client_is_last_untrusted_address() {
     for (way, client) in [
         ("192.0.2.7", at("192.0.2.7")),
         ("6.6.6.6, 192.0.2.7", at("192.0.2.7")),
@@ -42,7 +42,7 @@ fn the_client_is_the_last_that_is_not_trusted() {
 }
 
 #[test]
-fn an_address_is_read_in_every_form_and_nothing_else_is_one() {
+fn only_valid_address_forms_are_parsed() {
     for form in ["192.0.2.7:4711", "192.0.2.7:_port", " 192.0.2.7 ", "[::ffff:192.0.2.7]", "[::ffff:192.0.2.7]:80"]
     {
         assert_eq!(told(&[("x-forwarded-for", form)]), at("192.0.2.7"), "{form}");
@@ -57,7 +57,7 @@ fn an_address_is_read_in_every_form_and_nothing_else_is_one() {
 }
 
 #[test]
-fn the_standard_header_is_read_as_it_is_written() {
+fn standard_forwarded_header_is_parsed() {
     for (way, client) in [
         ("for=192.0.2.7", at("192.0.2.7")),
         ("For=\"192.0.2.7:4711\";proto=https;by=10.0.0.1", at("192.0.2.7")),
@@ -73,7 +73,7 @@ fn the_standard_header_is_read_as_it_is_written() {
 }
 
 #[test]
-fn a_quote_that_a_client_left_open_does_not_hide_what_a_proxy_wrote() {
+fn unclosed_quote_cannot_hide_proxy_entry() {
     for begun in ["for=6.6.6.6;x=\"", "for=\"6.6.6.6", "for=6.6.6.6;x=\"\\", "\"", "for=6.6.6.6;x=\\"] {
         for written in ["for=192.0.2.7", "for=\"[2001:db8:2::7]:80\"", "for=192.0.2.7;host=\"chat.example\""] {
             let way = format!("{begun}, {written}");
@@ -89,7 +89,7 @@ fn a_quote_that_a_client_left_open_does_not_hide_what_a_proxy_wrote() {
 
 /// A proxy that writes one header passes on the other as its client wrote it.
 #[test]
-fn two_headers_that_differ_name_nobody() {
+fn conflicting_headers_yield_no_client() {
     assert_eq!(told(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "for=6.6.6.6")]), Forwarded::Contradiction);
     assert_eq!(told(&[("x-forwarded-for", "6.6.6.6"), ("forwarded", "for=192.0.2.7")]), Forwarded::Contradiction);
     assert_eq!(told(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "nonsense")]), Forwarded::Contradiction);
@@ -100,7 +100,7 @@ fn two_headers_that_differ_name_nobody() {
 }
 
 #[test]
-fn a_hundred_entries_are_read_as_far_as_they_are_trusted() {
+fn long_chain_is_read_only_while_trusted() {
     let strangers = "6.6.6.6, ".repeat(100);
     assert_eq!(told(&[("x-forwarded-for", &format!("{strangers}192.0.2.7, 10.0.0.2"))]), at("192.0.2.7"));
     let friends = "10.0.0.2, ".repeat(100);
@@ -108,7 +108,7 @@ fn a_hundred_entries_are_read_as_far_as_they_are_trusted() {
 }
 
 #[test]
-fn the_scheme_is_told_in_either_header() {
+fn scheme_is_read_from_either_header() {
     for (name, value, secure) in [
         ("x-forwarded-proto", "https", true),
         ("x-forwarded-proto", "HTTPS, http", true),
@@ -126,7 +126,7 @@ proptest! {
 
     /// Whatever a client sends, the result is either the address that the proxy appended or no address.
     #[test]
-    fn no_client_can_say_that_it_is_somebody_else(
+    fn client_cannot_spoof_address(
         forged in "[ -~]{0,40}",
         near in "(for=|\"|6\\.6\\.6\\.6|,|;|=|\\\\|\\[|\\]|:|x| ){0,12}",
         quoted in any::<bool>(),

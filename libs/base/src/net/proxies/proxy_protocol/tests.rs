@@ -25,7 +25,7 @@ async fn read_all(bytes: &[u8]) -> (Result<DeclaredClient, &'static str>, usize)
 }
 
 #[tokio::test]
-async fn both_versions_tell_the_client_and_nothing_behind_them_is_read() {
+async fn both_versions_yield_client_without_consuming_payload() {
     for source in ["192.0.2.7:4711", "[2001:db8:2::7]:4711"] {
         for encrypted in [true, false] {
             let bytes = [header(source, encrypted), b"GET / HTTP/1.1".to_vec()].concat();
@@ -46,7 +46,7 @@ async fn both_versions_tell_the_client_and_nothing_behind_them_is_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_header_that_is_cut_off_or_malformed_is_told_as_that() {
+async fn truncated_or_malformed_header_is_reported() {
     let whole = header("192.0.2.7:4711", true);
     for length in 0..whole.len() {
         assert_eq!(read_all(&whole[..length]).await.0, Err("breaks off"), "{length} bytes");
@@ -67,7 +67,7 @@ async fn a_header_that_is_cut_off_or_malformed_is_told_as_that() {
 }
 
 #[test]
-fn no_other_protocol_begins_as_a_header_does() {
+fn other_protocols_are_not_mistaken_for_header() {
     let requests =
         [&b"GET / HTTP/1.1"[..], b"POST / HTTP/1.1", b"PRI * HTTP/2.0\r\n\r\n", b"\r\nGET /", b"\x16\x03\x01"];
     for request in requests {
@@ -82,7 +82,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn spoilt_headers_are_read_or_refused(at in 0..60_usize, byte: u8, noise in prop::collection::vec(any::<u8>(), 0..80)) {
+    fn corrupted_headers_never_panic(at in 0..60_usize, byte: u8, noise in prop::collection::vec(any::<u8>(), 0..80)) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
         let mut spoilt = header("[2001:db8:2::7]:4711", true);
         let at = at % spoilt.len();
