@@ -41,7 +41,7 @@ use crate::{
 };
 
 /// Timeout from connecting to the node's answer; the node allows the client the same time to identify.
-const BEGIN_WITHIN: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum frames accepted before the first answer; these are pushes to the account's devices.
 const EARLY_MAX: usize = 256;
 /// Fraction of the heartbeat interval after which a heartbeat is sent, so that a late timer does not miss the
@@ -84,7 +84,7 @@ pub(crate) struct Connection<'a> {
 impl<'a> Connection<'a> {
     /// Connects, and begins or resumes the session.
     pub(crate) async fn begin(task: &'a mut Task, token: String) -> Result<Self, SocketError> {
-        timeout(BEGIN_WITHIN, Self::begin_unhurried(task, token)).await.unwrap_or(Err(SocketError::Silent))
+        timeout(HANDSHAKE_TIMEOUT, Self::begin_unhurried(task, token)).await.unwrap_or(Err(SocketError::Silent))
     }
 
     async fn begin_unhurried(task: &'a mut Task, token: String) -> Result<Self, SocketError> {
@@ -225,7 +225,7 @@ impl<'a> Connection<'a> {
             // If the old token expires, the node closes the connection and a token is requested again.
             Ok(Job::Token(_)) => Vec::new(),
             Err(error) => {
-                tracing::error!(%error, "a task of the client's has panicked");
+                tracing::error!(%error, "a client task panicked");
                 return Err(SocketError::Unreadable);
             }
         };

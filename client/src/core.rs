@@ -49,7 +49,7 @@ pub(crate) use self::healing::Fetched;
 pub(crate) const IN_FLIGHT_MAX: usize = limits::IN_FLIGHT_MAX - 2;
 
 /// Retry delay after a transient refusal that specifies none.
-const AGAIN_AFTER: Duration = Duration::from_millis(500);
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// An action for the owner of the socket to carry out.
 #[derive(Debug, Clone, PartialEq)]

@@ -15,7 +15,7 @@ pub enum RequestError {
     #[error("no answer came in time")]
     Late,
     /// The client has ended: the node refused it for good with this close code, or, with 1006, its task is gone.
-    #[error("{}", last_word(*.0))]
+    #[error("{}", fatal_close_reason(*.0))]
     Ended(u16),
     /// No access token is available.
     #[error("no access token could be had: {0}")]
@@ -26,7 +26,7 @@ pub enum RequestError {
 }
 
 /// Describes a fatal close code.
-fn last_word(code: u16) -> String {
+fn fatal_close_reason(code: u16) -> String {
     let known = [
         (CloseCode::TokenRefused, "the access token is not valid, or its session has been ended"),
         (CloseCode::TokenExpired, "the access token has expired"),

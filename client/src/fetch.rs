@@ -52,7 +52,7 @@ pub(crate) async fn page(source: &dyn Backfill, tokens: &dyn TokenSource, room: 
         }
         Err(RestError::Refused(refusal)) => Err(RequestError::Refused(refusal)),
         Err(error) => {
-            tracing::debug!(%error, room.id = %room, "could not fetch what is missing");
+            tracing::debug!(%error, room.id = %room, "could not fetch missing events");
             Err(RequestError::Disconnected)
         }
     }

@@ -17,9 +17,9 @@ use serde_json::value::RawValue;
 use crate::{address, trust};
 
 /// Timeout of a call: enough for a page of a large log from a busy disk, with a margin.
-const CALL_WITHIN: Duration = Duration::from_secs(15);
+const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 /// Timeout for connecting.
-const CONNECT_WITHIN: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -77,7 +77,7 @@ impl Rest {
     /// An anonymous client for the node at `base`, such as `http://127.0.0.1:8080` or `127.0.0.1:8080`.
     #[must_use]
     pub fn new(base: &str) -> Self {
-        let http = trust::http().timeout(CALL_WITHIN).connect_timeout(CONNECT_WITHIN).build();
+        let http = trust::http().timeout(CALL_TIMEOUT).connect_timeout(CONNECT_TIMEOUT).build();
         // Building fails only if TLS cannot be set up, which `trust::http` has taken care of.
         Self { http: http.unwrap_or_default(), base: address::url(base), token: None }
     }

@@ -76,7 +76,7 @@ impl Task {
             },
             Err(error) => (false, error),
         };
-        tracing::debug!(%error, "the connection is over");
+        tracing::debug!(%error, "connection closed");
         match after_close(&error) {
             AfterClose::Resume => {}
             AfterClose::Identify => self.core.forget_session(),

@@ -16,7 +16,7 @@ use crate::{
 
 /// A token is renewed when less than this is left, or a third of its life if that is shorter: two heartbeats of 30 s,
 /// so that the one in use is replaced by `reauth` before it ends.
-const LEFT_MIN: Duration = Duration::from_secs(60);
+const RENEWAL_MARGIN: Duration = Duration::from_secs(60);
 
 /// Where access tokens come from.
 #[async_trait]
@@ -71,7 +71,7 @@ impl fmt::Debug for State {
 impl State {
     fn new(signed_in: SignedIn) -> Self {
         let life = Duration::from_secs(signed_in.expires_in);
-        Self { signed_in, renew_at: Instant::now() + life - LEFT_MIN.min(life / 3) }
+        Self { signed_in, renew_at: Instant::now() + life - RENEWAL_MARGIN.min(life / 3) }
     }
 }
 

@@ -20,10 +20,10 @@ use crate::rest::{Rest, RestError};
 const FAILURES_MAX: u64 = 5;
 
 /// The time for one part: 8 MiB at 15 kB a second.
-const PART_WITHIN: Duration = Duration::from_secs(600);
+const PART_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// The node holds `complete` for up to 20 s.
-const COMPLETE_WITHIN: Duration = Duration::from_secs(40);
+const COMPLETE_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Maximum calls to `complete` while the file is being checked.
 const COMPLETES_MAX: usize = 60;
@@ -60,19 +60,19 @@ impl Rest {
         self.upload_as(path, CreateFile { name, description, room, ..CreateFile::default() }, progress).await
     }
 
-    /// The same under the name in `wanted`, whose size is ignored.
+    /// The same under the name in `new_file`, whose size is ignored.
     ///
     /// # Errors
     /// [`UploadError`].
     pub async fn upload_as(
         &self,
         path: &Path,
-        wanted: CreateFile,
+        new_file: CreateFile,
         progress: impl FnMut(u64, u64),
     ) -> Result<File, UploadError> {
         let mut content = tokio::fs::File::open(path).await?;
         let size = content.metadata().await?.len();
-        let slot: UploadSlot = self.post("/v1/files", &CreateFile { size, ..wanted }).await?;
+        let slot: UploadSlot = self.post("/v1/files", &CreateFile { size, ..new_file }).await?;
         let address = format!("/v1/files/{}", slot.id);
         if let Err(error) = self.send_parts(&mut content, size, slot, progress).await {
             // Otherwise the node removes it within a day.
@@ -80,7 +80,7 @@ impl Rest {
             return Err(error);
         }
         let complete = || {
-            self.read::<File>(self.request(Method::POST, &format!("{address}/complete")).timeout(COMPLETE_WITHIN))
+            self.read::<File>(self.request(Method::POST, &format!("{address}/complete")).timeout(COMPLETE_TIMEOUT))
         };
         let mut file = complete().await?;
         for _ in 0..COMPLETES_MAX {
@@ -131,7 +131,7 @@ impl Rest {
     }
 
     async fn send_part(&self, part: &UploadPart, bytes: Vec<u8>) -> Result<(), String> {
-        let mut request = self.put_without_token(&part.upload.url).timeout(PART_WITHIN).body(bytes);
+        let mut request = self.put_without_token(&part.upload.url).timeout(PART_TIMEOUT).body(bytes);
         for (name, value) in &part.upload.headers {
             request = request.header(name, value);
         }

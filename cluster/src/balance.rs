@@ -6,7 +6,7 @@
 //!
 //! # Invariants
 //!
-//! * Nothing moves until a node has [`OVER_PERCENT`] of its fair share of the load, and at least [`COST_MIN`].
+//! * Nothing moves until a node has [`TRIGGER_PERCENT`] of its fair share of the load, and at least [`COST_MIN`].
 //! * Each exchange brings the busier of its two nodes down by at least [`GAIN_PERCENT`] of the mean, and the other
 //!   not above that. So a constant load converges, and a single hot room is not moved around.
 //! * At most [`EXCHANGES_MAX`] exchanges at a time.
@@ -22,9 +22,9 @@ use crate::plan::EligibleNode;
 pub type Cost = u32;
 
 /// Load that triggers rebalancing, in percent of a node's fair share by capacity.
-pub const OVER_PERCENT: u64 = 125;
-/// Target load of rebalancing. The gap to [`OVER_PERCENT`] prevents oscillation.
-pub const AIM_PERCENT: u64 = 110;
+pub const TRIGGER_PERCENT: u64 = 125;
+/// Target load of rebalancing. The gap to [`TRIGGER_PERCENT`] prevents oscillation.
+pub const TARGET_PERCENT: u64 = 110;
 /// Minimum improvement that justifies an exchange, in percent of the mean load.
 pub const GAIN_PERCENT: u64 = 2;
 /// Minimum load for rebalancing: a tenth of a core.
@@ -85,7 +85,7 @@ const fn is_over(relative_work: u64, mean: u64, percent: u64) -> bool {
 #[must_use]
 pub fn is_uneven(nodes: &[EligibleNode], placed: &[NodeId], costs: &BTreeMap<ShardId, Cost>) -> bool {
     extremes(&loads(nodes, placed, costs)).is_some_and(|(mean, busiest, _)| {
-        busiest.work >= COST_MIN && is_over(busiest.relative_work(), mean, OVER_PERCENT)
+        busiest.work >= COST_MIN && is_over(busiest.relative_work(), mean, TRIGGER_PERCENT)
     })
 }
 
@@ -102,7 +102,7 @@ pub fn exchanges(
     let mut moved: Vec<ShardId> = Vec::new();
     while chosen.len() < EXCHANGES_MAX {
         let Some((mean, busiest, idlest)) = extremes(&loads(nodes, &placed, costs)) else { break };
-        let goes_on = busiest.work >= COST_MIN && is_over(busiest.relative_work(), mean, AIM_PERCENT);
+        let goes_on = busiest.work >= COST_MIN && is_over(busiest.relative_work(), mean, TARGET_PERCENT);
         let may = |shard: ShardId| may_move(shard) && !moved.contains(&shard);
         let Some((heavy, light)) = goes_on.then(|| best(&placed, costs, mean, [busiest, idlest], may)).flatten()
         else {

@@ -59,7 +59,7 @@ impl Core {
     fn resumed(&mut self, rooms: &BTreeMap<RoomId, ResumedRoom>, effects: &mut Vec<Effect>) {
         for (room, ResumedRoom { head, gap, .. }) in rooms {
             let cursor = self.live.get(room).map(Track::seen);
-            self.told_head(*room, cursor, *head, *gap, effects);
+            self.record_head(*room, cursor, *head, *gap, effects);
             if !gap && !self.sparse() {
                 self.promised.insert(*room, *head);
             }
@@ -116,7 +116,7 @@ impl Core {
 
     /// Records a room's head, and whether the events after `cursor` must be fetched. Only a head before the cursor
     /// that we sent means a rewind, since live events may overtake the response.
-    pub(super) fn told_head(
+    pub(super) fn record_head(
         &mut self,
         room: RoomId,
         cursor: Option<Seq>,

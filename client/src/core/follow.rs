@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
+use super::{Core, Effect, Follow, PendingRequest, RETRY_DELAY};
 use crate::{error::RequestError, track::Track, update::Update};
 
 impl Core {
@@ -78,7 +78,7 @@ impl Core {
                     track.expect_through(subscribed.head);
                     self.heal(room, effects);
                 }
-                self.told_head(room, after, subscribed.head, subscribed.gap, effects);
+                self.record_head(room, after, subscribed.head, subscribed.gap, effects);
             }
         }
     }
@@ -90,13 +90,13 @@ impl Core {
                 effects.push(Effect::Notify(Update::Unfollowed { room: follow.room, refusal }));
             }
             RequestError::Refused(refusal) => {
-                let pause = refusal.retry_after_ms.map_or(AGAIN_AFTER, Duration::from_millis);
+                let pause = refusal.retry_after_ms.map_or(RETRY_DELAY, Duration::from_millis);
                 self.later.push(follow);
                 effects.push(Effect::Again(pause));
             }
             _ => {
                 self.later.push(follow);
-                effects.push(Effect::Again(AGAIN_AFTER));
+                effects.push(Effect::Again(RETRY_DELAY));
             }
         }
     }

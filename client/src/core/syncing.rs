@@ -9,7 +9,7 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
+use super::{Core, Effect, Follow, PendingRequest, RETRY_DELAY};
 use crate::{error::RequestError, update::Update};
 
 impl Core {
@@ -32,7 +32,7 @@ impl Core {
     pub(super) fn synced(&mut self, answer: Result<Value, RequestError>, effects: &mut Vec<Effect>) {
         let Some(synced) = answer.ok().and_then(|ok| serde_json::from_value::<Synced>(ok).ok()) else {
             self.syncing.is_refused = true;
-            return effects.push(Effect::Again(AGAIN_AFTER));
+            return effects.push(Effect::Again(RETRY_DELAY));
         };
         Arc::make_mut(&mut self.syncing.lists).apply_answer(synced.clone());
         effects

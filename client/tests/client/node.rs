@@ -25,7 +25,7 @@ use tokio::{net::TcpListener, task::JoinHandle, time::timeout};
 pub(crate) use self::state::{Faults, Out, State};
 
 /// Timeout for anything that a test expects.
-pub(crate) const SOON: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 /// Waits between connections, short for tests.
 const BACKOFF: Backoff = Backoff {
     first: Duration::from_millis(10),
@@ -70,7 +70,7 @@ impl Node {
 
     /// A configuration whose holes are filled from this node's logs, without HTTP.
     pub(crate) fn config(&self, format: Format) -> Config {
-        let backfill = Arc::new(Shelf(self.clone()));
+        let backfill = Arc::new(DirectBackfill(self.clone()));
         Config { format, backoff: BACKOFF, backfill: Some(backfill), ..Config::new(&self.url, "token") }
     }
 
@@ -89,16 +89,16 @@ impl Node {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
         };
-        timeout(SOON, waiting).await.unwrap_or_else(|_| panic!("never came: {what}"));
+        timeout(TIMEOUT, waiting).await.unwrap_or_else(|_| panic!("timed out waiting for {what}"));
     }
 }
 
 /// Backfills directly from the node's logs, with injected failures.
 #[derive(Debug)]
-struct Shelf(Node);
+struct DirectBackfill(Node);
 
 #[async_trait]
-impl Backfill for Shelf {
+impl Backfill for DirectBackfill {
     async fn events(&self, _: &str, room: RoomId, after: Seq, limit: usize) -> Result<EventPage, RestError> {
         self.0.state().page(room, after, limit)
     }
@@ -118,7 +118,7 @@ pub(crate) async fn read_to(updates: &mut Updates, heads: &BTreeMap<RoomId, Seq>
             }
         }
     };
-    if timeout(SOON, reading).await.is_err() {
+    if timeout(TIMEOUT, reading).await.is_err() {
         panic!("never got to {heads:?}: {ledger:?}");
     }
     ledger
@@ -147,5 +147,5 @@ pub(crate) async fn next<T>(updates: &mut Updates, what: &str, wanted: impl Fn(U
             }
         }
     };
-    timeout(SOON, waiting).await.unwrap_or_else(|_| panic!("never came: {what}"))
+    timeout(TIMEOUT, waiting).await.unwrap_or_else(|_| panic!("timed out waiting for {what}"))
 }

@@ -17,7 +17,7 @@ use hubbub_protocol::{
 };
 use uuid::Uuid;
 
-use crate::node::{Faults, Node, SOON, assert_whole, next, read_to};
+use crate::node::{Faults, Node, TIMEOUT, assert_whole, next, read_to};
 
 const ROOM: RoomId = RoomId::from_raw(1);
 
@@ -39,7 +39,7 @@ async fn silent_node_triggers_reconnect_without_loss() {
 /// Waits until so many requests of a kind have come over one connection. With heartbeats this short, a machine that is busy
 /// for a moment ends one now and then.
 async fn over_one_connection(node: &Node, op: &str, times: usize) {
-    let until = Instant::now() + SOON;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let connections = node.state().connections;
         let before = node.state().count(op);

@@ -144,8 +144,8 @@ impl JoinEndpoint {
             let port = incoming.remote_address().port();
             match tokio::time::timeout(HANDSHAKE_TIMEOUT, endpoint.serve(incoming)).await {
                 Ok(Ok(())) => {}
-                Ok(Err(fault)) => tracing::info!(port, "turned a joiner away: {fault}"),
-                Err(_) => tracing::info!(port, "turned a joiner away: it took longer than {HANDSHAKE_TIMEOUT:?}"),
+                Ok(Err(fault)) => tracing::info!(port, "refused a joining node: {fault}"),
+                Err(_) => tracing::info!(port, "refused a joining node: it took longer than {HANDSHAKE_TIMEOUT:?}"),
             }
             drop(permit);
         });

@@ -21,7 +21,7 @@ use crate::{
 
 /// How often a certificate's age is checked, and how soon a renewal that failed is tried again. A machine that
 /// wakes up with an expired certificate stays out for this long.
-pub const LOOK_EVERY: Duration = Duration::from_secs(10);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Saves a certificate for the next start of the node.
 type SaveCertificate = Box<dyn Fn(&CertificateDer<'static>) -> io::Result<()> + Send + Sync>;
@@ -36,8 +36,8 @@ pub struct Renewal {
     pub key: NodeKey,
     /// Saves a new certificate. Blocks.
     pub keep: SaveCertificate,
-    /// See [`LOOK_EVERY`].
-    pub look_every: Duration,
+    /// See [`POLL_INTERVAL`].
+    pub poll_interval: Duration,
 }
 
 impl fmt::Debug for Renewal {
@@ -83,7 +83,7 @@ impl Renewal {
                     }
                 }
             }
-            tokio::time::sleep(self.look_every).await;
+            tokio::time::sleep(self.poll_interval).await;
         }
     }
 

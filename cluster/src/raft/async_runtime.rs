@@ -8,7 +8,7 @@ use std::time::Duration;
 use openraft::{AsyncRuntime, OptionalSend, TokioRuntime};
 
 /// How long a reply is awaited. A peer that is silent for longer counts as unreachable anyway.
-pub(super) const REPLY_WITHIN: Duration = Duration::from_secs(1);
+pub(super) const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default, PartialEq, Eq)]
 #[allow(unreachable_pub, reason = "it is a part of `Types`")]
@@ -27,7 +27,7 @@ impl AsyncRuntime for Runtime {
     type OneshotReceiverError = tokio::sync::oneshot::error::RecvError;
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Self::Timeout<R, F> {
-        TokioRuntime::timeout(duration.max(REPLY_WITHIN), future)
+        TokioRuntime::timeout(duration.max(REPLY_TIMEOUT), future)
     }
 
     fn timeout_at<R, F: Future<Output = R> + OptionalSend>(at: Self::Instant, future: F) -> Self::Timeout<R, F> {

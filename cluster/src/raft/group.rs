@@ -18,7 +18,7 @@ pub(super) const TIMING: Timing = Timing {
     snapshot_every_entries: 40,
     kept_entries: 5,
 };
-pub(super) const PATIENCE: Duration = Duration::from_secs(40);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(40);
 
 pub(super) struct Group {
     pub(super) network: Network,
@@ -33,7 +33,7 @@ pub(super) fn peer(node: NodeId) -> Peer {
 }
 
 pub(super) async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
-    let seen = tokio::time::timeout(PATIENCE, async {
+    let seen = tokio::time::timeout(TIMEOUT, async {
         loop {
             if let Some(seen) = look().await {
                 return seen;

@@ -9,7 +9,7 @@ use hubbub_protocol::ids::NodeId;
 
 use super::{
     ChangeError, ProposeError, RaftListener as _, ReadError, StartError,
-    group::{Group, PATIENCE, TIMING, peer, until},
+    group::{Group, TIMEOUT, TIMING, peer, until},
     network::RETRY_AFTER,
     snapshot,
     types::Vote,
@@ -165,7 +165,7 @@ async fn deleted_snapshot_prevents_start() {
     let moved = NodeId(9);
     std::fs::rename(group.path(FOUNDER), group.path(moved)).expect("a directory");
     std::fs::remove_file(group.path(moved).join("raft.snapshot")).expect("there");
-    let refused = group.try_start(moved, 0).await.expect_err("its facts are gone");
+    let refused = group.try_start(moved, 0).await.expect_err("its snapshot is gone");
     assert!(matches!(refused, StartError::SnapshotMissing { .. }), "{refused}");
     assert!(refused.to_string().contains("join again"));
 }
@@ -248,7 +248,7 @@ async fn stopped_raft_is_reported_and_retried_with_backoff() {
     let (node, path) = (Arc::clone(&group.nodes[&dead]), group.path(dead));
     kills::kill_after(&path, 0);
     assert_eq!(group.write(set(0, "two are enough")).await, Answer::Done);
-    let why = tokio::time::timeout(PATIENCE, node.ended()).await.expect("its disk has failed");
+    let why = tokio::time::timeout(TIMEOUT, node.ended()).await.expect("its disk has failed");
     assert_eq!(why, "the Raft journal cannot be written: this process was killed");
     assert_eq!((node.leader_info().leader, node.leader_changed().await), (None, false));
 

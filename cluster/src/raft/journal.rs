@@ -97,7 +97,7 @@ impl Journal {
             return Err(JournalError::Damaged { path: path.to_owned(), at: end });
         }
         if end < bytes.len() {
-            tracing::warn!(bytes = bytes.len() - end, "cut an interrupted write off the Raft journal");
+            tracing::warn!(bytes = bytes.len() - end, "truncated an interrupted write in the Raft journal");
             file.set_len(u64::try_from(end).unwrap_or(u64::MAX)).map_err(failed)?;
             file.sync_all().map_err(failed)?;
         }

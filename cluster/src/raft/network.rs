@@ -14,7 +14,7 @@ use openraft::{
 };
 
 use super::{
-    async_runtime::REPLY_WITHIN,
+    async_runtime::REPLY_TIMEOUT,
     types::{Peer, Types, Vote},
     wire::{Message, PART_BYTES_MAX, RaftWire, Reply, SnapshotPart, WireError},
 };
@@ -62,7 +62,7 @@ impl PeerNetwork {
     async fn call(&self, message: &Message, within: Duration) -> Result<Reply, CallError> {
         let bytes = message.to_bytes().map_err(|error| Unreachable::new(&error))?;
         let called = self.wire.call(self.to, &self.peer, message.urgency(), bytes);
-        let answered = tokio::time::timeout(within.max(REPLY_WITHIN), called).await;
+        let answered = tokio::time::timeout(within.max(REPLY_TIMEOUT), called).await;
         match answered.unwrap_or(Err(WireError::NoAnswer)) {
             Ok(reply) => Ok(Reply::from_bytes(&reply).map_err(|error| Unreachable::new(&error))?),
             Err(error @ WireError::Unreachable) => Err(Unreachable::new(&error).into()),

@@ -33,9 +33,9 @@ use crate::{
 };
 
 /// Timeout of a change of the voters: joint consensus takes two entries, and a learner has to catch up.
-const CHANGE_WITHIN: Duration = Duration::from_secs(30);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout of a quorum check.
-const CONFIRM_WITHIN: Duration = Duration::from_secs(2);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// What a node needs to take part.
 pub struct Start {
@@ -150,7 +150,7 @@ impl RaftNode {
     /// # Errors
     /// [`ReadError`]: local reads may be stale.
     pub async fn confirm(&self) -> Result<(), ReadError> {
-        match tokio::time::timeout(CONFIRM_WITHIN, self.raft.ensure_linearizable()).await {
+        match tokio::time::timeout(CONFIRM_TIMEOUT, self.raft.ensure_linearizable()).await {
             Ok(Ok(_)) => Ok(()),
             Err(_) | Ok(Err(RaftError::APIError(CheckIsLeaderError::QuorumNotEnough(_)))) => {
                 Err(ReadError::NoQuorum)
@@ -178,7 +178,7 @@ impl RaftNode {
                 ChangeMembers::ReplaceAllVoters(voters.into_iter().map(|node| node.0).collect())
             }
         };
-        let changed = tokio::time::timeout(CHANGE_WITHIN, self.raft.change_membership(members, true)).await;
+        let changed = tokio::time::timeout(CHANGE_TIMEOUT, self.raft.change_membership(members, true)).await;
         match changed {
             Err(_) => Err(ChangeError::Unknown),
             Ok(Ok(_)) => Ok(()),
@@ -302,7 +302,7 @@ impl RaftNode {
     /// Ends Raft here. Everything acknowledged is on disk already.
     pub async fn shut_down(&self) {
         if let Err(error) = self.raft.shutdown().await {
-            tracing::warn!(%error, "Raft did not end cleanly");
+            tracing::warn!(%error, "Raft did not shut down cleanly");
         }
     }
 }

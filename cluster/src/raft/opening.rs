@@ -32,7 +32,7 @@ pub(super) fn open(directory: &Path) -> Result<(LogStore, StateMachine), StartEr
     let log = LogStore::open(directory)?;
     let machine = match StateMachine::open(directory) {
         Err(SnapshotError::Damaged { path }) if log.purged().is_some() && log.is_empty() => {
-            tracing::warn!("a Raft snapshot was written half: the leader sends it again");
+            tracing::warn!("the Raft snapshot is incomplete: the leader sends it again");
             disk::remove(&path).map_err(|source| SnapshotError::Io { path, source })?;
             StateMachine::open(directory)?
         }

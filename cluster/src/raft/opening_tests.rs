@@ -162,7 +162,7 @@ async fn entry_after_log_gap_prevents_start() {
     let entry = Entry::<Types> { log_id: log_id(NEWEST + 1), payload: EntryPayload::Blank };
     log.blocking_append([entry]).await.expect("appended");
     drop(log);
-    let refused = open(folder.path()).expect_err("what it confirmed is on no snapshot");
+    let refused = open(folder.path()).expect_err("acknowledged entries are missing from the snapshot");
     assert!(matches!(refused, StartError::SnapshotMissing { purged: NEWEST }), "{refused}");
 }
 

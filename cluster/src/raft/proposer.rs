@@ -20,7 +20,7 @@ const WAITING_MAX: usize = 1_024;
 /// Maximum requests of one entry.
 const BATCH_MAX: usize = 256;
 /// How long an entry may take to reach a majority: twice the time of an election.
-const COMMIT_WITHIN: Duration = Duration::from_secs(5);
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a request has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -135,7 +135,7 @@ async fn commit(raft: &openraft::Raft<Types>, batch: Vec<QueuedRequest>) {
 }
 
 async fn write(raft: &openraft::Raft<Types>, batch: Batch) -> Result<Answers, ProposeError> {
-    match tokio::time::timeout(COMMIT_WITHIN, raft.client_write(batch)).await {
+    match tokio::time::timeout(COMMIT_TIMEOUT, raft.client_write(batch)).await {
         Err(_) => Err(ProposeError::Unknown),
         Ok(Ok(response)) => Ok(response.data),
         Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward)))) => {

@@ -75,7 +75,7 @@ impl RaftListener for Listener {
         let message = Message::from_bytes(&message).ok()?;
         // A vote names its node, which must be the sender.
         if message.sender() != Some(from.0) {
-            tracing::warn!(node.id = %from, "node {from} spoke to Raft under another number");
+            tracing::warn!(node.id = %from, "node {from} sent a Raft message under another node's id");
             return None;
         }
         self.answer(message).await.to_bytes().ok()

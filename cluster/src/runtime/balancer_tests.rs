@@ -8,7 +8,7 @@ use crate::{
         Command,
         samples::{self, apply},
     },
-    runtime::cost_reports::{CostReports, FRESH},
+    runtime::cost_reports::{CostReports, REPORT_AGE_MAX},
 };
 
 /// Two nodes that each own four of the eight shards, with no moves pending.
@@ -64,5 +64,5 @@ fn only_fresh_cost_reports_from_owners_count() {
     assert_eq!(reports.costs(&control, now), BTreeMap::new());
     reports.0.lock().insert(owner, (now, vec![(shard, 9)]));
     assert_eq!(reports.costs(&control, now), BTreeMap::from([(shard, 9)]));
-    assert_eq!(reports.costs(&control, now + FRESH), BTreeMap::new());
+    assert_eq!(reports.costs(&control, now + REPORT_AGE_MAX), BTreeMap::new());
 }

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::{balance::Cost, control::Control};
 
 /// Maximum age of a report; nodes report their shard costs with every heartbeat.
-pub(super) const FRESH: Duration = Duration::from_secs(10);
+pub(super) const REPORT_AGE_MAX: Duration = Duration::from_secs(10);
 
 /// The last report of a node, and when it came.
 type CostReport = (Instant, Vec<(ShardId, Cost)>);
@@ -23,7 +23,7 @@ impl CostReports {
     pub(super) fn costs(&self, control: &Control, now: Instant) -> BTreeMap<ShardId, Cost> {
         let mut reports = self.0.lock();
         reports.retain(|node, (at, _)| {
-            control.members.contains_key(node) && now.saturating_duration_since(*at) < FRESH
+            control.members.contains_key(node) && now.saturating_duration_since(*at) < REPORT_AGE_MAX
         });
         let of_owner = |node: NodeId, shard: ShardId| control.shard(shard).is_some_and(|place| place.owner == node);
         let costs = reports

@@ -9,7 +9,7 @@ use super::{core::Core, epochs::Offer};
 use crate::control::{Command, EpochRenewal, shard::MOVES_MAX};
 
 /// Retry interval for a renewal: a proposal takes a few milliseconds, and its reply may be lost.
-const ASK_AGAIN: std::time::Duration = std::time::Duration::from_millis(500);
+const RETRY_INTERVAL: std::time::Duration = std::time::Duration::from_millis(500);
 
 impl Core {
     fn offer(&self, shard: ShardId, stored: Epoch) -> Offer {
@@ -31,7 +31,7 @@ impl Core {
                     self.epochs.asked.notify_one();
                 }
             }
-            let until = deadline.min(Instant::now() + ASK_AGAIN);
+            let until = deadline.min(Instant::now() + RETRY_INTERVAL);
             drop(tokio::time::timeout_at(until, versions.changed()).await);
             if Instant::now() >= deadline {
                 return None;
@@ -53,7 +53,7 @@ impl Core {
                 }
                 self.shared_map.expect_renewals(&shards);
                 if let Err(error) = self.propose(Command::Renew { node: self.me, shards }).await {
-                    tracing::warn!(%error, "no fresh epochs could be had; whoever waits asks again");
+                    tracing::warn!(%error, "epoch renewal failed; waiting requests will retry");
                 }
             }
         }

@@ -24,13 +24,13 @@ use super::{
 };
 
 /// How long a peer may take for one part of the map.
-const PART_WITHIN: Duration = Duration::from_secs(2);
+const PART_TIMEOUT: Duration = Duration::from_secs(2);
 /// Parts of a whole map: 65,536 shards make 8, 10,000 members 79, and 100,000 removed nodes 7.
 const PARTS_MAX: usize = 128;
 /// How often names of peers without a link are looked up again.
-const RESOLVE_EVERY: Duration = Duration::from_secs(5);
+const RESOLVE_INTERVAL: Duration = Duration::from_secs(5);
 /// Timeout of one DNS lookup.
-const RESOLVE_WITHIN: Duration = Duration::from_secs(3);
+const RESOLVE_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Core {
     /// Updates the map from this node's own Raft state machine.
@@ -67,7 +67,7 @@ impl Core {
         while deltas.len() < PARTS_MAX {
             let wanted = Envelope::pack(from, &MapRequest { from, at }).ok()?;
             let delta: MapDelta =
-                self.transport.request(peer, CONTROL, wanted, PART_WITHIN).await.ok()?.open().ok()?;
+                self.transport.request(peer, CONTROL, wanted, PART_TIMEOUT).await.ok()?.open().ok()?;
             let next = delta.next;
             deltas.push(delta);
             match next {
@@ -129,7 +129,7 @@ impl Core {
             }
             known.clone_from(&wanted);
             self.track_peers();
-            let changed = tokio::time::timeout(RESOLVE_EVERY, versions.changed()).await;
+            let changed = tokio::time::timeout(RESOLVE_INTERVAL, versions.changed()).await;
             if matches!(changed, Ok(Err(_))) {
                 return;
             }
@@ -142,10 +142,10 @@ impl Core {
 async fn resolve(addresses: &[String]) -> Vec<SocketAddr> {
     let mut found: Vec<SocketAddr> = addresses.iter().filter_map(|address| address.parse().ok()).collect();
     for address in addresses.iter().filter(|address| address.parse::<SocketAddr>().is_err()) {
-        match tokio::time::timeout(RESOLVE_WITHIN, tokio::net::lookup_host(address)).await {
+        match tokio::time::timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(address)).await {
             Ok(Ok(sockets)) => found.extend(sockets.filter(|socket| !found.contains(socket)).collect::<Vec<_>>()),
-            Ok(Err(error)) => tracing::debug!(%address, %error, "an address of a peer cannot be looked up"),
-            Err(_) => tracing::debug!(%address, "looking up an address of a peer takes too long"),
+            Ok(Err(error)) => tracing::debug!(%address, %error, "cannot resolve a peer's address"),
+            Err(_) => tracing::debug!(%address, "resolving a peer's address timed out"),
         }
     }
     found

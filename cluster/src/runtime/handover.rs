@@ -61,7 +61,7 @@ impl Core {
                     break;
                 }
                 if let Err(error) = self.propose(Command::FinishMoves { shards }).await {
-                    tracing::warn!(%error, "a handover could not be finished: the leader will");
+                    tracing::warn!(%error, "cannot finish a handover; leaving it to the leader");
                 }
             }
         }

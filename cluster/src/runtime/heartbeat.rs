@@ -17,12 +17,12 @@ use super::{
 use crate::control::{Answer, Command, MemberState, Refusal};
 
 /// Timeout of a heartbeat: four rounds of confirming. A later reply would extend the lease by little.
-const ANSWER_WITHIN: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Heartbeats in flight: four at the usual rate, and three times as many that report changes, so that those to a dead
 /// leader do not hold up the first to the next one.
 const HEARTBEATS_MAX: usize = 16;
 /// Pause before registering again.
-const REGISTER_AGAIN: Duration = Duration::from_millis(200);
+const REGISTER_RETRY_DELAY: Duration = Duration::from_millis(200);
 
 impl Core {
     /// Registers this start of the process. Before that this node gets no epochs.
@@ -46,19 +46,19 @@ impl Core {
                 }
                 Ok(Answer::Refused(refusal @ Refusal::NotBootstrapped)) => {
                     // The first node sends heartbeats while it creates its cluster.
-                    tracing::debug!(%refusal, "this start is not registered yet");
+                    tracing::debug!(%refusal, "this incarnation is not registered yet");
                 }
                 Ok(Answer::Refused(refusal)) => {
-                    tracing::error!(node.id = %self.me, %refusal, "the cluster does not take this node back");
+                    tracing::error!(node.id = %self.me, %refusal, "the cluster refused this node's registration");
                 }
                 Ok(_) => {
                     self.superseded.store(false, Ordering::Relaxed);
                     self.heartbeat_now.notify_one();
                     return;
                 }
-                Err(error) => tracing::debug!(%error, "this start is not registered yet"),
+                Err(error) => tracing::debug!(%error, "this incarnation is not registered yet"),
             }
-            tokio::time::sleep(REGISTER_AGAIN).await;
+            tokio::time::sleep(REGISTER_RETRY_DELAY).await;
         }
     }
 
@@ -68,8 +68,8 @@ impl Core {
         let next = tokio::task::spawn_blocking(move || incarnation::next(&directory, known + 1)).await;
         match next {
             Ok(Ok(next)) => self.incarnation.store(next, Ordering::Relaxed),
-            Ok(Err(error)) => tracing::error!(%error, "the number of this start cannot be written"),
-            Err(error) => tracing::error!(%error, "writing the number of this start panicked"),
+            Ok(Err(error)) => tracing::error!(%error, "cannot write the incarnation number"),
+            Err(error) => tracing::error!(%error, "writing the incarnation number panicked"),
         }
     }
 
@@ -122,7 +122,9 @@ impl Core {
             self.handle_heartbeat(self.me, heartbeat).await
         } else {
             let Ok(envelope) = Envelope::pack(self.shared_map.version(), &heartbeat) else { return };
-            let Ok(answer) = self.transport.request(leader, CONTROL, envelope, ANSWER_WITHIN).await else { return };
+            let Ok(answer) = self.transport.request(leader, CONTROL, envelope, RESPONSE_TIMEOUT).await else {
+                return;
+            };
             let Ok(answer) = answer.open::<HeartbeatReply>() else { return };
             answer
         };
@@ -137,11 +139,11 @@ impl Core {
             HeartbeatReply::NotLeader(leader_info) => self.learn_leader(leader_info),
             HeartbeatReply::OtherIncarnation { incarnation: known } if known > incarnation => {
                 if !self.superseded.swap(true, Ordering::Relaxed) {
-                    tracing::error!(node.id = %self.me, "another process runs under the number of this node: end one");
+                    tracing::error!(node.id = %self.me, "another process uses this node's id: stop one of them");
                 }
             }
             HeartbeatReply::OtherIncarnation { .. } | HeartbeatReply::NotAMember => {
-                tracing::debug!("the leader does not know this start yet");
+                tracing::debug!("the leader does not know this incarnation yet");
             }
         }
     }
@@ -155,7 +157,7 @@ impl Core {
             tokio::time::sleep(every).await;
             let now = Instant::now();
             if now - last > every + self.timing.peer_silent / 2 {
-                tracing::warn!(slept_ms = (now - last).as_millis(), "this process was stopped for a while");
+                tracing::warn!(slept_ms = (now - last).as_millis(), "this process was suspended");
                 self.reachability.reset_silence();
             }
             last = now;

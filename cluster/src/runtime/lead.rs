@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Longest time between two plans; a change of the map is followed by one at once.
-const PLAN_EVERY: Duration = Duration::from_secs(1);
+const PLAN_INTERVAL: Duration = Duration::from_secs(1);
 /// A new learner changes no majority, so the pause after it is shorter by this factor.
 const LEARNERS_PER_REST: u32 = 5;
 
@@ -45,7 +45,7 @@ impl Core {
         loop {
             while !self.is_leader() {
                 // A node that steps down and finds no successor leads again without a change in Raft.
-                if tokio::time::timeout(PLAN_EVERY, self.raft.leader_changed()).await == Ok(false) {
+                if tokio::time::timeout(PLAN_INTERVAL, self.raft.leader_changed()).await == Ok(false) {
                     return;
                 }
             }
@@ -68,7 +68,7 @@ impl Core {
                 self.tick(&mut leadership).await;
                 tokio::time::sleep(self.timing.tick).await;
             }
-            tracing::info!(node.id = %self.me, "this node leads no more");
+            tracing::info!(node.id = %self.me, "this node is no longer the leader");
         }
     }
 
@@ -92,7 +92,7 @@ impl Core {
         for StateChange { node, incarnation, state, why } in self.state_changes(&Map::of(control), now) {
             match self.propose(Command::SetState { node, incarnation, state }).await {
                 Ok(Answer::Done) => tracing::info!(node.id = %node, "node {node} is {state:?}: {why}"),
-                outcome => tracing::debug!(node.id = %node, ?outcome, "node {node} is not made {state:?}"),
+                outcome => tracing::debug!(node.id = %node, ?outcome, "cannot mark node {node} as {state:?}"),
             }
         }
     }
@@ -110,7 +110,7 @@ impl Core {
             self.try_propose("moves that took too long", Command::FinishMoves { shards: shards.to_vec() }).await;
         }
         let due = leadership.planned.is_none_or(|(version, at)| {
-            version != control.map_version || now.saturating_duration_since(at) >= PLAN_EVERY
+            version != control.map_version || now.saturating_duration_since(at) >= PLAN_INTERVAL
         });
         if !due {
             return;
@@ -129,7 +129,7 @@ impl Core {
             let costs = self.shard_costs(&control, now);
             let moves = leadership.balancer.choose(&control, &costs, &self.timing, now);
             if !moves.is_empty() {
-                tracing::info!(?moves, "shards change places for what they cost");
+                tracing::info!(?moves, "rebalancing shards by load");
                 self.try_propose("exchanges", Command::BeginMoves { moves }).await;
             }
         }
@@ -165,7 +165,7 @@ impl Core {
             None => autopilot::next_change(&candidates, voters, learners, self.timing.voters_max, rested),
         };
         if let Some(change) = change {
-            tracing::info!(?change, "changing who takes part in Raft");
+            tracing::info!(?change, "changing Raft membership");
             let is_learner = matches!(change, Change::AddLearner { .. });
             leadership.rest = if is_learner { self.timing.rest / LEARNERS_PER_REST } else { self.timing.rest };
             let raft = self.raft.clone();

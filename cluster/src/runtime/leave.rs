@@ -19,11 +19,11 @@ use super::{StopReason, core::Core, propose::ProposeFailure};
 use crate::control::{Answer, Command, Member, MemberState, Refusal, ShardMove};
 
 /// How often a condition is checked while the map does not change.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Longest wait for another leader after our last heartbeat: twice the longest election measured (ADR 0010).
-const SUCCESSION_WITHIN: Duration = Duration::from_secs(5);
+const SUCCESSION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest wait for our map to show a drain that the leader has accepted.
-const MAP_WITHIN: Duration = Duration::from_secs(10);
+const MAP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Why an operator's request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -60,7 +60,7 @@ impl Core {
             if Instant::now() >= deadline || self.stop.is_cancelled() {
                 return false;
             }
-            drop(tokio::time::timeout(LOOK_EVERY, versions.changed()).await);
+            drop(tokio::time::timeout(POLL_INTERVAL, versions.changed()).await);
         }
         true
     }
@@ -124,10 +124,10 @@ impl Core {
     async fn finish_removal(self: Arc<Self>, node: NodeId) {
         let is_leaving =
             |core: &Self| core.shared_map.read(|map| map.members.get(&node).is_some_and(|member| member.leaving));
-        self.until(Instant::now() + MAP_WITHIN, is_leaving).await;
+        self.until(Instant::now() + MAP_TIMEOUT, is_leaving).await;
         while is_leaving(&self) {
             let removable = |core: &Self| core.quorum_survives_without(node) && core.owns_nothing(node);
-            if !self.until(Instant::now() + LOOK_EVERY, removable).await {
+            if !self.until(Instant::now() + POLL_INTERVAL, removable).await {
                 continue;
             }
             match self.propose(Command::Remove { node }).await.map_err(Into::into).and_then(accepted) {
@@ -137,7 +137,7 @@ impl Core {
                 }
                 Err(error) => tracing::debug!(node.id = %node, %error, "a node is not removed yet"),
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         self.removals.lock().remove(&node);
     }
@@ -180,7 +180,7 @@ impl Core {
             return Ok(());
         }
         let drained = self.hand_over(deadline).await;
-        let succession = deadline.saturating_duration_since(Instant::now()).min(SUCCESSION_WITHIN);
+        let succession = deadline.saturating_duration_since(Instant::now()).min(SUCCESSION_TIMEOUT);
         if self.others_are_up() && self.is_leader() && self.group().voters.len() > 1 {
             self.hand_over_leadership(Instant::now() + succession).await;
         }
@@ -206,7 +206,7 @@ impl Core {
         let core = self.clone();
         self.spawn(async move {
             if core.is_leader() && core.quorum_survives_without(core.me) {
-                core.hand_over_leadership(Instant::now() + SUCCESSION_WITHIN).await;
+                core.hand_over_leadership(Instant::now() + SUCCESSION_TIMEOUT).await;
                 core.raft.resume_heartbeats();
                 core.stepped_down.store(false, Ordering::Relaxed);
             }
@@ -220,7 +220,7 @@ impl Core {
         self.stepped_down.store(true, Ordering::Relaxed);
         self.raft.stop_heartbeats();
         while Instant::now() < deadline && self.raft.leader_info().term == term {
-            if tokio::time::timeout(LOOK_EVERY, self.raft.leader_changed()).await == Ok(false) {
+            if tokio::time::timeout(POLL_INTERVAL, self.raft.leader_changed()).await == Ok(false) {
                 return;
             }
         }

@@ -110,11 +110,11 @@ impl Liveness {
         let last =
             heard.max(self.first_seen.get(&node).map(|(_, at)| *at)).map_or(self.since, |at| at.max(self.since));
         if view.now.saturating_duration_since(last) >= view.timing.silent {
-            return Some("no heartbeat came for long");
+            return Some("its heartbeats timed out");
         }
         let (peers, reported) = self.reports(node, view);
         let early = peers > 0 && reported >= peers.min(2) && (view.silence)(node) >= view.timing.silent_early;
-        early.then_some("it is silent and its peers miss it too")
+        early.then_some("neither the leader nor its peers can reach it")
     }
 
     /// Whether it can serve: its storage works, and it and most of its peers hear each other.
@@ -169,7 +169,7 @@ impl Liveness {
         let unhealthy = since(health.and_then(|health| health.unhealthy_since))
             .is_some_and(|unhealthy| unhealthy >= view.timing.unhealthy);
         if member.state == MemberState::Down {
-            return self.fresh(node, member, view).map(|_| (MemberState::Joining, "it is heard again"));
+            return self.fresh(node, member, view).map(|_| (MemberState::Joining, "its heartbeats have resumed"));
         }
         if node != view.me
             && let Some(why) = self.is_down(node, view)
@@ -181,7 +181,7 @@ impl Liveness {
             MemberState::Joining if healthy(view.timing.settle) => Some((MemberState::Up, "it serves")),
             MemberState::Up if unhealthy => Some((MemberState::Draining, "its storage or its links fail")),
             MemberState::Draining if !member.leaving && healthy(view.timing.stable) => {
-                Some((MemberState::Up, "it is well again"))
+                Some((MemberState::Up, "it is healthy again"))
             }
             MemberState::Joining | MemberState::Up | MemberState::Draining | MemberState::Down => None,
         }

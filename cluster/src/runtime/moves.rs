@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// Concurrent moves over all nodes: 2 % of the shards, and at least this many.
-const UNDER_WAY_MIN: usize = 8;
+const CONCURRENT_MIN: usize = 8;
 
 /// The leader's record of moves. A new leader starts without one, and at worst moves a shard again too soon.
 #[derive(Debug)]
@@ -51,32 +51,32 @@ impl Moves {
         for place in control.shards.iter().filter(|place| place.state != ShardState::Stable) {
             *under_way.entry(place.owner).or_default() += 1;
         }
-        let (mut all, all_max) = (under_way.values().sum::<usize>(), UNDER_WAY_MIN.max(control.shards.len() / 50));
+        let (mut all, all_max) = (under_way.values().sum::<usize>(), CONCURRENT_MIN.max(control.shards.len() / 50));
         let mut chosen = Vec::new();
         // Balancing skips shards that moved recently or are already moving.
-        let stays = |wanted: &&ShardMove| self.moved.contains_key(&wanted.shard) || self.is_moving(wanted);
-        let balance: Vec<&ShardMove> = plan.balance.iter().filter(|wanted| !stays(wanted)).collect();
-        for wanted in plan.drains.iter().chain(balance) {
+        let stays = |planned: &&ShardMove| self.moved.contains_key(&planned.shard) || self.is_moving(planned);
+        let balance: Vec<&ShardMove> = plan.balance.iter().filter(|planned| !stays(planned)).collect();
+        for planned in plan.drains.iter().chain(balance) {
             if all >= all_max || self.tokens < 1.0 {
                 break;
             }
-            let Some(owner) = control.shard(wanted.shard).map(|place| place.owner) else { continue };
+            let Some(owner) = control.shard(planned.shard).map(|place| place.owner) else { continue };
             let of_owner = under_way.entry(owner).or_default();
             if *of_owner < timing.moves_per_owner {
                 *of_owner += 1;
                 all += 1;
                 self.tokens -= 1.0;
-                chosen.push(*wanted);
+                chosen.push(*planned);
             }
         }
-        for wanted in &chosen {
-            self.moved.insert(wanted.shard, now);
+        for planned in &chosen {
+            self.moved.insert(planned.shard, now);
         }
         chosen
     }
 
-    fn is_moving(&self, wanted: &ShardMove) -> bool {
-        self.begun.contains_key(&(wanted.shard, wanted.epoch))
+    fn is_moving(&self, planned: &ShardMove) -> bool {
+        self.begun.contains_key(&(planned.shard, planned.epoch))
     }
 
     /// Refills the token bucket, which holds the moves of one second.

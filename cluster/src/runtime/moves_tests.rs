@@ -19,7 +19,7 @@ fn two_nodes() -> Control {
     control
 }
 
-fn wanted(shards: u32) -> Vec<ShardMove> {
+fn planned(shards: u32) -> Vec<ShardMove> {
     (0..shards).map(|shard| samples::to(shard, 1, 12)).collect()
 }
 
@@ -27,21 +27,21 @@ fn wanted(shards: u32) -> Vec<ShardMove> {
 fn moves_respect_rate_and_owner_limit_with_drains_first() {
     let (control, start) = (two_nodes(), Instant::now());
     let timing = RuntimeTiming { moves_per_owner: 3, ..RuntimeTiming::default() };
-    let plan = Plan { orphans: Vec::new(), drains: wanted(1), balance: wanted(8).split_off(1) };
+    let plan = Plan { orphans: Vec::new(), drains: planned(1), balance: planned(8).split_off(1) };
     let mut moves = Moves::new(start);
     assert!(moves.choose(&plan, &control, &timing, start).is_empty(), "a leader begins slowly");
     let at = start + Duration::from_millis(40);
-    assert_eq!(moves.choose(&plan, &control, &timing, at), wanted(2), "two in 40 ms at 50 a second");
+    assert_eq!(moves.choose(&plan, &control, &timing, at), planned(2), "two in 40 ms at 50 a second");
     let at = start + Duration::from_secs(9);
-    assert_eq!(moves.choose(&Plan { drains: wanted(8), ..Plan::default() }, &control, &timing, at), wanted(3));
+    assert_eq!(moves.choose(&Plan { drains: planned(8), ..Plan::default() }, &control, &timing, at), planned(3));
 }
 
 #[test]
 fn active_moves_count_against_limit_and_moved_shards_cool_down() {
     let (mut control, start) = (two_nodes(), Instant::now());
     let timing = RuntimeTiming::default();
-    apply(&mut control, 14, Command::BeginMoves { moves: wanted(7) });
-    let plan = Plan { balance: wanted(8).split_off(7), ..Plan::default() };
+    apply(&mut control, 14, Command::BeginMoves { moves: planned(7) });
+    let plan = Plan { balance: planned(8).split_off(7), ..Plan::default() };
     let (mut moves, at) = (Moves::new(start), start + Duration::from_secs(1));
     assert_eq!(moves.choose(&plan, &control, &timing, at), plan.balance);
     assert!(moves.choose(&plan, &control, &timing, at + Duration::from_secs(14)).is_empty());
@@ -54,7 +54,7 @@ fn active_moves_count_against_limit_and_moved_shards_cool_down() {
 fn move_is_overdue_after_timeout_or_node_loss() {
     let (mut control, start) = (two_nodes(), Instant::now());
     let (within, mut moves) = (Duration::from_secs(5), Moves::new(start));
-    apply(&mut control, 14, Command::BeginMoves { moves: wanted(1) });
+    apply(&mut control, 14, Command::BeginMoves { moves: planned(1) });
     assert!(moves.overdue(&control, within, start).is_empty());
     assert!(moves.overdue(&control, within, start + Duration::from_millis(4_999)).is_empty());
     assert_eq!(moves.overdue(&control, within, start + within), [(ShardId(0), Epoch(1))]);

@@ -23,9 +23,9 @@ use crate::{
 };
 
 /// Pause between two attempts: a third of Raft's heartbeat interval.
-const AGAIN_AFTER: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Timeout of one attempt: a dead leader does not answer, and the next one must be found in time.
-const ATTEMPT_WITHIN: Duration = Duration::from_millis(1_500);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 pub(super) const CONTROL: Stream = Stream { class: Class::Control, number: 0 };
 
@@ -85,7 +85,7 @@ impl Core {
                 ProposeReply::Busy | ProposeReply::Stopped => {}
             }
             tokio::select! {
-                () = tokio::time::sleep(AGAIN_AFTER) => {}
+                () = tokio::time::sleep(RETRY_DELAY) => {}
                 () = self.stop.cancelled() => return Err(ProposeFailure::Stopped),
             }
         }
@@ -96,7 +96,7 @@ impl Core {
         let Ok(envelope) = Envelope::pack(self.shared_map.version(), &Propose { request: request.clone() }) else {
             return ProposeReply::TooLarge;
         };
-        let within = ATTEMPT_WITHIN.min(deadline.saturating_duration_since(Instant::now()));
+        let within = ATTEMPT_TIMEOUT.min(deadline.saturating_duration_since(Instant::now()));
         let answer = tokio::select! {
             answer = self.transport.request(leader, CONTROL, envelope, within) => answer,
             () = self.another_leader(leader) => return ProposeReply::Unknown,
@@ -113,7 +113,7 @@ impl Core {
     /// Returns when a node other than `leader` becomes the leader, since `leader` may be dead.
     async fn another_leader(&self, leader: NodeId) {
         while self.leader_info().leader.is_none_or(|leader_info| leader_info == leader) {
-            tokio::time::sleep(AGAIN_AFTER).await;
+            tokio::time::sleep(RETRY_DELAY).await;
         }
     }
 

@@ -24,7 +24,7 @@ use crate::{
 const _: () = assert!(MESSAGE_BYTES_MAX <= PEER_MESSAGE_BYTES_MAX, "what Raft says must fit a message");
 
 /// Longest wait for a reply; Raft's own deadlines are shorter, but for a part of a snapshot.
-const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Wire(pub(super) Arc<dyn Transport>);
 
@@ -40,7 +40,7 @@ const fn stream(urgency: Urgency) -> Stream {
 impl RaftWire for Wire {
     async fn call(&self, to: NodeId, _: &Peer, urgency: Urgency, message: Bytes) -> Result<Bytes, WireError> {
         let envelope = Envelope { kind: RAFT_CALL, map_version: 0, body: message };
-        match self.0.request(to, stream(urgency), envelope, ANSWER_WITHIN).await {
+        match self.0.request(to, stream(urgency), envelope, RESPONSE_TIMEOUT).await {
             Ok(reply) if reply.kind == RAFT_REPLY => Ok(reply.body),
             Ok(_) | Err(RequestError::Send(_) | RequestError::Rejected(_)) => Err(WireError::Unreachable),
             Err(RequestError::TimedOut { .. } | RequestError::Lost { .. }) => Err(WireError::NoAnswer),

@@ -17,7 +17,7 @@ use crate::{
     transport::{MemoryNetwork, MemoryTransport, Transport as _},
 };
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const RAFT: crate::raft::Timing = crate::raft::Timing {
     heartbeat_ms: 60,
     election_ms_min: 400,
@@ -33,7 +33,7 @@ struct World {
 }
 
 async fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let seen = tokio::time::timeout(PATIENCE, async {
+    let seen = tokio::time::timeout(TIMEOUT, async {
         loop {
             if let Some(seen) = look() {
                 return seen;
@@ -121,10 +121,10 @@ async fn leader_with_stopped_raft_reports_it_and_is_replaced() {
     kills::kill_after(&path, 0);
     // The answer is lost when its Raft stops.
     drop(broken.core.raft.propose(crate::control::Request { id: None, command: samples::finalize(1) }).await);
-    let why = tokio::time::timeout(PATIENCE, broken.ended()).await.expect("its disk has failed");
+    let why = tokio::time::timeout(TIMEOUT, broken.ended()).await.expect("its disk has failed");
     assert!(matches!(why, StopReason::RaftStopped(_)), "{why}");
     until("another leads, and it knows", || broken.leader().filter(|leader| *leader != me)).await;
-    broken.leave(PATIENCE).await.expect("the others take what it orders");
+    broken.leave(TIMEOUT).await.expect("the others take over its shards");
     let other = until("another leads", || world.leader()).await;
     until("the fourth votes in its place", || {
         let status = other.status();
@@ -142,12 +142,12 @@ async fn removal_is_detected_live_after_partition_and_on_restart() {
     let others: Vec<NodeId> = world.nodes.keys().copied().filter(|node| *node != leader.core.me).collect();
     let [running, cut_off, off] = others[..] else { panic!("{others:?}") };
     let removed = async |cluster: &Cluster| {
-        let stop_reason = tokio::time::timeout(PATIENCE, cluster.ended()).await.expect("it is told");
+        let stop_reason = tokio::time::timeout(TIMEOUT, cluster.ended()).await.expect("it learns of its removal");
         assert_eq!(stop_reason, StopReason::Removed(cluster.core.me));
     };
 
     let there = world.nodes[&running].0.clone();
-    leader.remove(running, PATIENCE).await.expect("the others do without it");
+    leader.remove(running, TIMEOUT).await.expect("the others keep a quorum");
     removed(&there).await;
 
     world.kill(off).await;
@@ -157,7 +157,7 @@ async fn removal_is_detected_live_after_partition_and_on_restart() {
     until("one is off", || is_down(off).then_some(())).await;
     // The two that are left of three voters.
     until("the voters are as they can be", || (!leader.status().voters_changing).then_some(())).await;
-    leader.remove(off, PATIENCE).await.expect("it is down");
+    leader.remove(off, TIMEOUT).await.expect("it is down");
     let started = world.start(off, 6).await;
     removed(&started).await;
 
@@ -166,7 +166,7 @@ async fn removal_is_detected_live_after_partition_and_on_restart() {
         world.network.cut(cut_off, node);
     }
     until("one is cut off", || is_down(cut_off).then_some(())).await;
-    leader.remove(cut_off, PATIENCE).await.expect("it is down");
+    leader.remove(cut_off, TIMEOUT).await.expect("it is down");
     let there = world.nodes[&cut_off].0.clone();
     assert!(there.core.stop_reason.borrow().is_none(), "nobody could tell it");
     world.network.heal();

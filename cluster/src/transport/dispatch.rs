@@ -89,7 +89,7 @@ impl Dispatcher {
             if let Ok(reply) = reply
                 && let Err(error) = link.enqueue(replies, Frame::reply(id, reply))
             {
-                tracing::warn!(node.id = %link.peer, %error, "an answer was dropped");
+                tracing::warn!(node.id = %link.peer, %error, "dropped a response");
             }
         });
     }

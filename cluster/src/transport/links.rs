@@ -22,7 +22,7 @@ use super::{PeerStatus, Traffic, limits::REQUEST_TIMEOUT_MAX, link::Link, stream
 type Key = (NodeId, Purpose);
 
 /// Pause before closing again: a link may have been registered while the others were closed.
-const CLOSE_AGAIN: Duration = Duration::from_millis(20);
+const CLOSE_RETRY_DELAY: Duration = Duration::from_millis(20);
 
 /// The table of links. A link is in it from before its `Up` until after its `Down`, so the next link to the same peer
 /// begins when the last has wholly ended.
@@ -122,7 +122,7 @@ impl Links {
             self.close_all();
             let mut changes = self.changes();
             let empty = changes.wait_for(|_| self.table.read().is_empty());
-            if tokio::time::timeout(CLOSE_AGAIN, empty).await.is_ok() {
+            if tokio::time::timeout(CLOSE_RETRY_DELAY, empty).await.is_ok() {
                 return;
             }
         }

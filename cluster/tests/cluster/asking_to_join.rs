@@ -174,7 +174,7 @@ async fn join_endpoint_survives_garbage() {
         assert_eq!(verdict(&answer).0, REFUSED, "{} bytes", bytes.len());
     }
     let applicant = bob();
-    join(&token, &[seed.to_string()], &applicant).await.expect("a node that means well joins all the same");
+    join(&token, &[seed.to_string()], &applicant).await.expect("a legitimate node still joins");
     assert_eq!(world.worker.heard.changes(hubbub_protocol::ids::NodeId(1)).len(), 1, "links did not notice");
 }
 
@@ -216,5 +216,5 @@ async fn idle_connections_block_joiners_only_briefly() {
         connection.close(0_u32.into(), b"");
     }
     let applicant = bob();
-    join(&token, &[seed.to_string()], &applicant).await.expect("the places are free again");
+    join(&token, &[seed.to_string()], &applicant).await.expect("the handshake permits are free again");
 }

@@ -13,7 +13,7 @@ use hubbub_protocol::{ids::NodeId, peer::PeerBus, ports::Clock, time::Timestamp}
 use parking_lot::Mutex;
 use time::OffsetDateTime;
 
-use crate::support::{PATIENCE, RecordingInbox};
+use crate::support::{RecordingInbox, TIMEOUT};
 
 /// The system clock.
 #[derive(Debug)]
@@ -146,7 +146,7 @@ impl World {
         let leader = member(NodeId(1), founder, &authority, &agreed, Some(sealing.clone()));
         let worker = member(node, worker, &authority, &agreed, None);
         worker.transport.add_peer(NodeId(1), vec![leader.address]);
-        assert!(worker.transport.wait_linked(NodeId(1), PATIENCE).await, "the members link");
+        assert!(worker.transport.wait_linked(NodeId(1), TIMEOUT).await, "the members link");
         Self { cluster, agreed, sealing, authority, leader, worker }
     }
 

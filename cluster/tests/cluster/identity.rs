@@ -2,7 +2,7 @@
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
-use crate::support::{self, PATIENCE, Pair, Quic, RecordingInbox, number};
+use crate::support::{self, Pair, Quic, RecordingInbox, TIMEOUT, number};
 use hubbub_cluster::{
     identity::{Credentials, Trust},
     transport::{QuicTransport, Transport},
@@ -33,7 +33,7 @@ fn of(world: &Quic, id: NodeId) -> Node {
 
 /// Waits for the fault that `node` reports about `peer`.
 async fn fault(node: &Node, peer: NodeId) -> String {
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     loop {
         let status = node.0.peers().into_iter().find(|status| status.node == peer).unwrap();
         if let Some(fault) = status.fault {
@@ -76,7 +76,7 @@ async fn removed_node_learns_of_removal_when_dialling() {
     let a = node(world.credentials(A), trust);
     let sentence = "this node was removed from the cluster: join it anew, with an empty data directory";
     assert_refused(&removed, &a, A, sentence).await;
-    tokio::time::timeout(PATIENCE, removed.0.removed()).await.expect("it need not ask the others");
+    tokio::time::timeout(TIMEOUT, removed.0.removed()).await.expect("it learns of its removal");
     assert_refused(&a, &removed, B, "it was removed from the cluster: join it anew, with an empty data directory")
         .await;
 }
@@ -98,7 +98,7 @@ async fn renewed_certificate_applies_from_next_handshake() {
     let (a, b) = (of(&world, A), of(&world, B));
     b.0.renew(world.credentials(B)).unwrap();
     a.0.add_peer(B, vec![b.2]);
-    assert!(a.0.wait_linked(B, PATIENCE).await, "a certificate renewed while the node runs is shown");
+    assert!(a.0.wait_linked(B, TIMEOUT).await, "a certificate renewed while the node runs is shown");
     assert!(b.0.renew(world.credentials(A)).is_err(), "another node's certificate is no renewal");
 }
 
@@ -110,7 +110,7 @@ async fn all_configured_roots_are_trusted() {
     let a = node(old.credentials(A), trust(&both));
     let c = node(new.credentials(NodeId(3)), trust(&both));
     a.0.add_peer(NodeId(3), vec![c.2]);
-    assert!(a.0.wait_linked(NodeId(3), PATIENCE).await, "one of another root");
+    assert!(a.0.wait_linked(NodeId(3), TIMEOUT).await, "one of another root");
     let e = node(new.credentials(NodeId(5)), trust(&both[1..]));
     let d = of(&old, NodeId(4));
     e.0.add_peer(NodeId(4), vec![d.2]);
@@ -128,7 +128,7 @@ async fn unresponsive_address_is_reported() {
     a.0.add_peer(B, Vec::new());
     let b = of(&world, B);
     a.0.add_peer(B, vec![silent.local_addr().unwrap(), b.2]);
-    assert!(a.0.wait_linked(B, PATIENCE).await, "the next address is tried");
+    assert!(a.0.wait_linked(B, TIMEOUT).await, "the next address is tried");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -158,6 +158,6 @@ async fn peer_port_survives_garbage() {
         }
         socket.send_to(&bytes, target).unwrap();
     }
-    assert_eq!(pair.a.request(B, CONTROL, number(6), PATIENCE).await.unwrap().body, number(6).body);
+    assert_eq!(pair.a.request(B, CONTROL, number(6), TIMEOUT).await.unwrap().body, number(6).body);
     assert_eq!(pair.heard_a.changes(B), [LinkState::Up]);
 }

@@ -153,7 +153,7 @@ async fn node_with_foreign_database_sends_no_request() {
     assert_eq!(refused(&token, seed, &bob).await, sentence);
     assert_eq!(world.members(), 2, "nobody became a member");
     let bob = Applicant { cluster: cluster_id(CLUSTER), ..bob };
-    try_join(&token, seed, &bob).await.expect("the use was not taken");
+    try_join(&token, seed, &bob).await.expect("the token is still unused");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -165,7 +165,7 @@ async fn version_mismatch_names_version_to_install() {
     let sentence = "this program speaks the cluster's formats 2 to 3, and the cluster uses 1: install the release \
                     that the cluster runs";
     assert_eq!(refused(&token, world.leader.address, &newer).await, sentence);
-    try_join(&token, world.leader.address, &applicant("bob")).await.expect("the use was not taken");
+    try_join(&token, world.leader.address, &applicant("bob")).await.expect("the token is still unused");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -248,10 +248,10 @@ async fn automatic_renewal_keeps_links() {
             tell.send_modify(|kept| kept.push(certificate.to_vec()));
             Ok(())
         }),
-        look_every: Duration::from_millis(20),
+        poll_interval: Duration::from_millis(20),
     };
     let keeping = tokio::spawn(renewal.keep_fresh(old.certificate));
-    tokio::time::timeout(support::PATIENCE, told.wait_for(|kept| !kept.is_empty())).await.unwrap().unwrap();
+    tokio::time::timeout(support::TIMEOUT, told.wait_for(|kept| !kept.is_empty())).await.unwrap().unwrap();
     tokio::time::sleep(Duration::from_millis(200)).await;
     keeping.abort();
     let kept = told.borrow().clone();
@@ -277,10 +277,10 @@ async fn leaderless_voter_replaces_invalid_certificate() {
                 tell.send_replace(validity(certificate).is_some_and(|(begin, end)| begin < now && now < end));
                 Ok(())
             }),
-            look_every: Duration::from_millis(20),
+            poll_interval: Duration::from_millis(20),
         };
         let keeping = tokio::spawn(renewal.keep_fresh(old.certificate));
-        tokio::time::timeout(support::PATIENCE, told.wait_for(|is_valid| *is_valid)).await.unwrap().unwrap();
+        tokio::time::timeout(support::TIMEOUT, told.wait_for(|is_valid| *is_valid)).await.unwrap().unwrap();
         keeping.abort();
     }
 }

@@ -29,7 +29,7 @@ use hubbub_protocol::{
 use parking_lot::Mutex;
 
 /// Longer than anything here takes on a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(30);
 /// 32 shards.
 pub(crate) const SHARD_BITS: u8 = 5;
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
@@ -123,7 +123,7 @@ pub(crate) fn member(number: u8, role: Role) -> NewMember {
 
 /// Waits until `look` returns a value; on timeout, fails with `what`.
 pub(crate) async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
-    let seen = tokio::time::timeout(PATIENCE, async {
+    let seen = tokio::time::timeout(TIMEOUT, async {
         loop {
             if let Some(seen) = look().await {
                 return seen;

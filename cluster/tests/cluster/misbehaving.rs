@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::support::{self, PATIENCE, Quic, RecordingInbox, World as _, number};
+use crate::support::{self, Quic, RecordingInbox, TIMEOUT, World as _, number};
 use hubbub_cluster::{
     identity::{ALPN_NODE, CurrentCertificate, node_name},
     transport::{Transport as _, limits::FRAME_BYTES_MAX},
@@ -73,14 +73,14 @@ impl Scene {
 
     /// The node closed the connection with `sentence`, and serves others as before.
     async fn assert_closed_with(&self, sentence: &str) {
-        let closed = tokio::time::timeout(PATIENCE, self.rogue.closed()).await.expect("it is closed");
+        let closed = tokio::time::timeout(TIMEOUT, self.rogue.closed()).await.expect("it is closed");
         let ConnectionError::ApplicationClosed(close) = closed else { panic!("{closed}") };
         assert_eq!(String::from_utf8_lossy(&close.reason), sentence);
         let heard = Arc::new(RecordingInbox::default());
         let sound = self.world.start(NodeId(2), heard);
         self.world.introduce(&self.node, &sound);
-        assert!(sound.wait_linked(A, PATIENCE).await);
-        assert_eq!(sound.request(A, CONTROL, number(1), PATIENCE).await.unwrap().body, number(1).body);
+        assert!(sound.wait_linked(A, TIMEOUT).await);
+        assert_eq!(sound.request(A, CONTROL, number(1), TIMEOUT).await.unwrap().body, number(1).body);
     }
 }
 

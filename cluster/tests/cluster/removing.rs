@@ -7,7 +7,7 @@ use hubbub_cluster::{
     runtime::OperationError,
 };
 
-use crate::members::{PATIENCE, World, until};
+use crate::members::{TIMEOUT, World, until};
 
 /// Regression test: `node remove` reported that the removal continues, but the node kept draining for ever.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -35,7 +35,7 @@ async fn removal_outlives_caller_unless_undrained() {
 async fn last_member_cannot_be_removed() {
     let world = World::of_one().await;
     world.settled(1).await;
-    let refused = world.node(FOUNDER).remove(FOUNDER, PATIENCE).await;
+    let refused = world.node(FOUNDER).remove(FOUNDER, TIMEOUT).await;
     assert_eq!(refused, Err(OperationError::Refused(Refusal::LastMember)));
     assert_eq!(world.node(FOUNDER).map().members[&FOUNDER].state, MemberState::Up);
     world.end().await;

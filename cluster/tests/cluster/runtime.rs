@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::members::{self, PATIENCE, World, until};
+use crate::members::{self, TIMEOUT, World, until};
 use hubbub_cluster::{
     control::{Answer, Command, MemberState, Refusal, Role, member::FOUNDER},
     raft::Timing,
@@ -81,12 +81,12 @@ async fn overloaded_node_swaps_expensive_shard_and_keeps_count() {
     let world = World::of(3).await;
     let busy = world.follower().await;
     let before = world.shards_of(busy, busy);
-    let dear: Vec<ShardId> = before.keys().copied().take(2).collect();
-    world.node(busy).report_costs(dear.iter().map(|shard| (*shard, 400_000)).collect());
-    let after = until("a dear shard is elsewhere", async || {
+    let expensive: Vec<ShardId> = before.keys().copied().take(2).collect();
+    world.node(busy).report_costs(expensive.iter().map(|shard| (*shard, 400_000)).collect());
+    let after = until("an expensive shard is elsewhere", async || {
         let map = world.node(busy).map();
         let now = world.shards_of(busy, busy);
-        (world.moving(&map) == 0 && dear.iter().any(|shard| !now.contains_key(shard))).then_some(now)
+        (world.moving(&map) == 0 && expensive.iter().any(|shard| !now.contains_key(shard))).then_some(now)
     })
     .await;
     assert_eq!(after.len(), before.len());
@@ -108,7 +108,7 @@ async fn move_waits_for_owner_to_release_shard() {
     actors.released.lock().clear();
     actors.told.lock().clear();
     let began = Instant::now();
-    world.node(to).move_shard(shard, to, PATIENCE).await.unwrap();
+    world.node(to).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
     assert!((Duration::from_millis(400)..world.timing.move_within).contains(&took), "it took {took:?}");
     assert_eq!(*actors.released.lock(), [shard], "asked once");
@@ -131,7 +131,7 @@ async fn unreleased_shard_moves_after_timeout() {
     let shard = *world.shards_of(to, from).keys().next().unwrap();
     world.nodes[&from].actors.release_ms.store(60_000, Ordering::Relaxed);
     let began = Instant::now();
-    world.node(from).move_shard(shard, to, PATIENCE).await.unwrap();
+    world.node(from).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
     let within = world.timing.move_within;
     assert!((within..within + SLACK).contains(&took), "it took {took:?}");
@@ -154,7 +154,7 @@ async fn restarted_node_keeps_shards_at_fresh_epochs() {
         // Asked at once, before the start is registered.
         let fresh = world.node(node).fresh_epoch(first, Epoch(0)).await;
         assert!(fresh > Some(given[&first]), "{fresh:?} after {given:?}");
-        assert!(world.node(node).ready(PATIENCE).await);
+        assert!(world.node(node).ready(TIMEOUT).await);
         let after = world.shards_of(node, node);
         assert_eq!(after.keys().collect::<Vec<_>>(), given.keys().collect::<Vec<_>>());
         assert!(after.iter().all(|(shard, epoch)| *epoch > given[shard]));
@@ -271,7 +271,7 @@ async fn workers_serve_shards_and_get_map_without_leader() {
 async fn drained_node_owns_nothing_until_undrained() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
-    world.node(leader).drain(node, PATIENCE).await.unwrap();
+    world.node(leader).drain(node, TIMEOUT).await.unwrap();
     assert!(world.shards_of(leader, node).is_empty());
     assert_eq!(world.node(leader).map().members[&node].state, MemberState::Draining);
     tokio::time::sleep(world.timing.stable * 3).await;
@@ -287,7 +287,7 @@ async fn leaving_leader_hands_over_and_rejoins() {
     let leaves = world.leader().await;
     let epochs = world.shards_of(leaves, leaves);
     world.nodes[&leaves].actors.released.lock().clear();
-    world.node(leaves).leave(PATIENCE).await.unwrap();
+    world.node(leaves).leave(TIMEOUT).await.unwrap();
     let next = until("another leads", async || {
         world.nodes.iter().find(|(node, held)| **node != leaves && held.cluster.is_leader()).map(|(node, _)| *node)
     })
@@ -307,9 +307,9 @@ async fn last_node_leaves_without_handover() {
     let world = World::of(3).await;
     let last = world.leader().await;
     for node in world.ids().into_iter().filter(|node| *node != last) {
-        world.node(node).leave(PATIENCE).await.unwrap();
+        world.node(node).leave(TIMEOUT).await.unwrap();
     }
-    assert_eq!(world.node(last).leave(PATIENCE).await, Ok(()));
+    assert_eq!(world.node(last).leave(TIMEOUT).await, Ok(()));
     world.end().await;
 }
 
@@ -317,7 +317,7 @@ async fn last_node_leaves_without_handover() {
 async fn removed_node_is_refused_and_loses_vote() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
-    world.node(leader).remove(node, PATIENCE).await.unwrap();
+    world.node(leader).remove(node, TIMEOUT).await.unwrap();
     until("its vote is gone and nobody is linked to it", async || {
         let others = world.nodes.iter().filter(|(id, _)| **id != node);
         let voteless = !world.node(leader).status().voters.contains(&node);
@@ -326,7 +326,7 @@ async fn removed_node_is_refused_and_loses_vote() {
         (voteless && !linked).then_some(())
     })
     .await;
-    let gone = world.node(leader).drain(node, PATIENCE).await;
+    let gone = world.node(leader).drain(node, TIMEOUT).await;
     assert_eq!(gone, Err(OperationError::Refused(Refusal::NoSuchNode(node))));
     world.end().await;
 }
@@ -336,7 +336,7 @@ async fn founder_can_be_removed_from_two_node_cluster() {
     let mut world = World::of_one().await;
     let second = world.join(2, Role::Voter).await;
     world.settled(1).await;
-    world.node(second).remove(FOUNDER, PATIENCE).await.unwrap();
+    world.node(second).remove(FOUNDER, TIMEOUT).await.unwrap();
     until("the second leads alone", async || {
         let status = world.node(second).status();
         (status.leader == Some(second) && status.members.len() == 1).then_some(())

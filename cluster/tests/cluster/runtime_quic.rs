@@ -14,7 +14,7 @@ use hubbub_cluster::{
 };
 use hubbub_protocol::ids::NodeId;
 
-use crate::support::{PATIENCE, Quic, World as _};
+use crate::support::{Quic, TIMEOUT, World as _};
 
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
 /// A snapshot every few entries, so that a joining node receives one.
@@ -70,7 +70,7 @@ fn member(number: u8) -> NewMember {
 }
 
 async fn until(what: &str, is: impl Fn() -> bool) {
-    let waited = tokio::time::timeout(PATIENCE, async {
+    let waited = tokio::time::timeout(TIMEOUT, async {
         while !is() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }

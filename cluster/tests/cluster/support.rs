@@ -16,7 +16,7 @@ pub(crate) use recording_inbox::{NEVER, REFUSE, Received, RecordingInbox, SLOW};
 pub(crate) use worlds::{Memory, Quic, port};
 
 /// Longer than anything here takes on a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A message that is a number.
 pub(crate) fn number(n: u32) -> Envelope {
@@ -53,8 +53,8 @@ impl<W: World> Pair<W> {
 
     async fn meet(&self) {
         self.world.introduce(&self.a, &self.b);
-        assert!(self.a.wait_linked(NodeId(2), PATIENCE).await, "a is linked: {:?}", self.a.peers());
-        assert!(self.b.wait_linked(NodeId(1), PATIENCE).await, "b is linked: {:?}", self.b.peers());
+        assert!(self.a.wait_linked(NodeId(2), TIMEOUT).await, "a is linked: {:?}", self.a.peers());
+        assert!(self.b.wait_linked(NodeId(1), TIMEOUT).await, "b is linked: {:?}", self.b.peers());
     }
 
     /// Kills node 2 and restarts it at another address.

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use crate::support::{self, Memory, PATIENCE, Pair, Quic, Received, RecordingInbox, World, number};
+use crate::support::{self, Memory, Pair, Quic, Received, RecordingInbox, TIMEOUT, World, number};
 use bytes::Bytes;
 use hubbub_cluster::transport::{MemoryNetwork, Transport, limits::class_bytes_max};
 use hubbub_protocol::{
@@ -58,12 +58,12 @@ async fn messages_arrive_once_in_stream_order<W: World>() {
 
 async fn replies_may_arrive_out_of_order<W: World>() {
     let pair = Pair::<W>::linked().await;
-    let slow = pair.a.request(B, CONTROL, Envelope { kind: support::SLOW, ..number(1) }, PATIENCE);
-    let quick = pair.a.request(B, CONTROL, number(2), PATIENCE);
+    let slow = pair.a.request(B, CONTROL, Envelope { kind: support::SLOW, ..number(1) }, TIMEOUT);
+    let quick = pair.a.request(B, CONTROL, number(2), TIMEOUT);
     assert_eq!(quick.await.unwrap().body, number(2).body, "the reply echoes the request");
     assert_eq!(slow.await.unwrap().body, number(1).body);
     assert_eq!(
-        pair.b.request(A, BULK, number(3), PATIENCE).await.unwrap().body,
+        pair.b.request(A, BULK, number(3), TIMEOUT).await.unwrap().body,
         number(3).body,
         "both ways, and in bulk"
     );
@@ -78,7 +78,7 @@ async fn timeout_is_distinct_from_rejection<W: World>() {
     assert_eq!(silent, RequestError::TimedOut { node: B, waited });
     assert!(!silent.is_safe_to_retry());
     let refused =
-        pair.a.request(B, CONTROL, Envelope { kind: support::REFUSE, ..number(1) }, PATIENCE).await.unwrap_err();
+        pair.a.request(B, CONTROL, Envelope { kind: support::REFUSE, ..number(1) }, TIMEOUT).await.unwrap_err();
     assert_eq!(refused, RequestError::Rejected(Rejection::Busy { retry_after_ms: 7 }));
     assert!(refused.is_safe_to_retry());
 }
@@ -92,7 +92,7 @@ async fn full_class_does_not_block_others<W: World>() {
     // The wire holds some too: QUIC's windows take up to 4 MiB for a stream at each end.
     let most = (class_bytes_max(Class::Deliver) + (16 << 20)) / large.body.len();
     let mut sent = 0;
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     let mut busy_in_a_row = 0;
     while busy_in_a_row < 20 && tokio::time::Instant::now() < deadline {
         match pair.a.send(B, stream, large.clone()) {
@@ -110,7 +110,7 @@ async fn full_class_does_not_block_others<W: World>() {
     let waiting = pair.a.peers()[0].waiting_bytes;
     assert!(waiting <= class_bytes_max(Class::Deliver), "{waiting} bytes wait");
 
-    let answer = pair.a.request(B, RAFT, number(5), PATIENCE).await;
+    let answer = pair.a.request(B, RAFT, number(5), TIMEOUT).await;
     assert_eq!(answer.unwrap().body, number(5).body, "another class is not held up");
     pair.heard_b.release();
     pair.heard_b.until("what was taken is there", |heard| heard.messages().count() == sent).await;
@@ -132,7 +132,7 @@ async fn message_size_limit_is_exact<W: World>() {
     let pair = Pair::<W>::linked().await;
     let of = |bytes| Envelope { kind: 1, map_version: 3, body: Bytes::from(vec![1; bytes]) };
     let bytes_max = hubbub_protocol::peer::PEER_MESSAGE_BYTES_MAX;
-    let answer = pair.a.request(B, BULK, of(bytes_max), PATIENCE).await.unwrap();
+    let answer = pair.a.request(B, BULK, of(bytes_max), TIMEOUT).await.unwrap();
     assert_eq!((answer.body.len(), answer.map_version), (bytes_max, 3));
     let refused = pair.a.send(B, BULK, of(bytes_max + 1));
     assert_eq!(refused, Err(SendError::TooLarge { bytes: bytes_max + 1, bytes_max }));
@@ -145,21 +145,21 @@ async fn unlinked_peer_is_unreachable<W: World>() {
     let nobody = NodeId(9);
     assert_eq!(pair.a.send(nobody, RAFT, number(1)), Err(SendError::Unreachable { node: nobody }));
     assert_eq!(pair.a.send_datagram(nobody, number(1)), Err(SendError::Unreachable { node: nobody }));
-    let asked = pair.a.request(nobody, RAFT, number(1), PATIENCE).await.unwrap_err();
+    let asked = pair.a.request(nobody, RAFT, number(1), TIMEOUT).await.unwrap_err();
     assert!(asked.is_safe_to_retry());
 }
 
 async fn broken_link_fails_requests_and_reconnects<W: World>() {
     let pair = Pair::<W>::linked().await;
-    let unanswered = pair.a.request(B, CONTROL, Envelope { kind: support::NEVER, ..number(1) }, PATIENCE);
+    let unanswered = pair.a.request(B, CONTROL, Envelope { kind: support::NEVER, ..number(1) }, TIMEOUT);
     pair.heard_b.until("the request has begun", |heard| heard.requests() == [1]).await;
     pair.b.remove_peer(A);
     assert_eq!(unanswered.await, Err(RequestError::Lost { node: B }));
     pair.heard_a
         .until("it comes back", |heard| heard.changes(B) == [LinkState::Up, LinkState::Down, LinkState::Up])
         .await;
-    assert!(pair.a.wait_linked(B, PATIENCE).await);
-    assert_eq!(pair.a.request(B, CONTROL, number(2), PATIENCE).await.unwrap().body, number(2).body);
+    assert!(pair.a.wait_linked(B, TIMEOUT).await);
+    assert_eq!(pair.a.request(B, CONTROL, number(2), TIMEOUT).await.unwrap().body, number(2).body);
     assert_in_bounds(&pair.heard_a.received(), B);
     assert_in_bounds(&pair.heard_b.received(), A);
 }
@@ -201,18 +201,18 @@ async fn peer_revoked_while_dialling_in_memory_is_notified() {
     b.add_peer(A, Vec::new());
     let revoking = a.clone();
     tokio::spawn(async move { revoking.revoke(B) });
-    tokio::time::timeout(PATIENCE, b.removed()).await.expect("it is told");
+    tokio::time::timeout(TIMEOUT, b.removed()).await.expect("it learns of its removal");
     assert!(a.peers().iter().all(|peer| !peer.linked));
 }
 
 async fn restarted_peer_is_relinked<W: World>() {
     let mut pair = Pair::<W>::linked().await;
     pair.restart_b().await;
-    assert!(pair.a.wait_linked(B, PATIENCE).await);
+    assert!(pair.a.wait_linked(B, TIMEOUT).await);
     pair.heard_b.until("the new run hears of a", |heard| !heard.changes(A).is_empty()).await;
     pair.heard_a.until("a sees both runs", |heard| heard.changes(B).len() >= 3).await;
-    assert!(pair.a.wait_linked(B, PATIENCE).await);
-    assert_eq!(pair.a.request(B, RAFT, number(4), PATIENCE).await.unwrap().body, number(4).body);
+    assert!(pair.a.wait_linked(B, TIMEOUT).await);
+    assert_eq!(pair.a.request(B, RAFT, number(4), TIMEOUT).await.unwrap().body, number(4).body);
     assert_in_bounds(&pair.heard_a.received(), B);
 }
 

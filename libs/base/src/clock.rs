@@ -17,7 +17,7 @@ use hubbub_storage::Store;
 
 /// The largest step that needs no confirmation. It is less than what a job's lease tolerates.
 const STEP_MS_MAX: u64 = 5_000;
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the job of a node without a database runs, with nothing to do.
 const IDLE_FOR: Duration = Duration::from_hours(24);
 
@@ -89,7 +89,7 @@ pub fn register_jobs(store: &Arc<dyn Store>, runner: &mut Runner) {
             let Some(database) = store.info().await?.clock else { return Ok(IDLE_FOR) };
             ORIGIN.accept(MachineClock.now(), database)?;
         }
-        Ok(LOOK_EVERY)
+        Ok(POLL_INTERVAL)
     });
 }
 

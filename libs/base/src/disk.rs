@@ -15,7 +15,7 @@ use rustix::fs::statvfs;
 use crate::config::{StoreConfig, units};
 
 /// How often the free space is checked for the log.
-const LOOK_EVERY: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Free space on the disk of `path`. Some file systems do not report it.
 #[must_use]
@@ -63,7 +63,7 @@ impl Disk {
                 (None, true) => tracing::info!("the disk of {} has room again", disk.path.display()),
                 _ => {}
             }
-            Ok(LOOK_EVERY)
+            Ok(POLL_INTERVAL)
         });
     }
 }

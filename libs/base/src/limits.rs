@@ -47,7 +47,7 @@ const USER: Limit = Limit { burst: 600, every_ms: 10 };
 const PAGES: Limit = Limit { burst: 300, every_ms: 50 };
 
 /// Unauthenticated requests from one address: 1,000 at once, then 100 a second. A first page makes 40.
-const STRANGERS: Limit = Limit { burst: 1_000, every_ms: 10 };
+const UNAUTHENTICATED: Limit = Limit { burst: 1_000, every_ms: 10 };
 /// New connections from one address: 500 at once, then 50 a second.
 pub const CONNECTIONS: Limit = Limit { burst: 500, every_ms: 20 };
 
@@ -109,7 +109,7 @@ impl Limits {
             login_by_address: Buckets::new(LOGIN_BY_ADDRESS, counted),
             user: Buckets::new(USER, counted),
             pages: Buckets::new(PAGES, false),
-            strangers: Buckets::new(STRANGERS, false),
+            strangers: Buckets::new(UNAUTHENTICATED, false),
         }
     }
 

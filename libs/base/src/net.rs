@@ -2,7 +2,7 @@
 //!
 //! # Failure
 //!
-//! * A client that sends no request, or only part of its first, is disconnected after [`HEAD_WITHIN`]. Between
+//! * A client that sends no request, or only part of its first, is disconnected after [`HEAD_TIMEOUT`]. Between
 //!   requests it is disconnected after the idle timeout, or sooner when its slot is needed; see [`idle`].
 //! * A connection that begins with an untrusted PROXY header is closed; see [`proxies`].
 //! * A client that is refused while still sending a body can read the response; see [`unread_bodies`].
@@ -48,7 +48,7 @@ mod stream;
 mod tls;
 pub mod unread_bodies;
 
-pub use self::idle::HEAD_WITHIN;
+pub use self::idle::HEAD_TIMEOUT;
 pub use self::{
     connection_limit::{ConnectionLimit, ConnectionPermit},
     proxies::Proxies,
@@ -59,7 +59,7 @@ pub use self::{
 /// Connections that may wait to be accepted: a reconnect storm's first second.
 const BACKLOG: u32 = 4_096;
 /// How often an HTTP/2 client is pinged.
-const ASKED_EVERY: Duration = Duration::from_secs(60);
+const PING_INTERVAL: Duration = Duration::from_secs(60);
 /// Requests that one HTTP/2 connection may make at once; a browser makes a dozen.
 const STREAMS_MAX: u32 = 100;
 /// How long to wait when no connection can be accepted.
@@ -67,7 +67,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// Connections to the operators' listener: health checks, a scraper or two, and a person.
 pub const ADMIN_CONNECTIONS_MAX: u64 = 64;
 /// An open-file limit that is enough to serve a community; each connection takes one file.
-pub const FILES_FEW: u64 = 4_096;
+pub const OPEN_FILES_MIN: u64 = 4_096;
 
 /// Listens on `address`.
 ///
@@ -107,7 +107,7 @@ pub fn raise_open_files() -> Option<u64> {
     }
     let raised = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum }).is_ok();
     let files = if raised { maximum } else { current };
-    if let Some(files) = files.filter(|files| *files < FILES_FEW) {
+    if let Some(files) = files.filter(|files| *files < OPEN_FILES_MIN) {
         tracing::warn!("this process may open {files} files, one for each connection: raise `ulimit -n`");
     }
     files
@@ -176,7 +176,7 @@ impl Client {
         if stream.set_nodelay(true).is_err() {
             return;
         }
-        let silence = if tls.is_some() { tls::HANDSHAKE_WITHIN } else { HEAD_WITHIN.min(self.idle_timeout) };
+        let silence = if tls.is_some() { tls::HANDSHAKE_TIMEOUT } else { HEAD_TIMEOUT.min(self.idle_timeout) };
         let begun = tokio::select! {
             begun = self.proxies.welcome(&mut stream, self.remote.address, silence) => begun,
             () = self.stopping.cancelled() => return,
@@ -214,7 +214,10 @@ impl Client {
         });
         let mut http = Builder::new(TokioExecutor::new());
         http.http1().timer(TokioTimer::new()).header_read_timeout(idle_timeout);
-        http.http2().timer(TokioTimer::new()).max_concurrent_streams(STREAMS_MAX).keep_alive_interval(ASKED_EVERY);
+        http.http2()
+            .timer(TokioTimer::new())
+            .max_concurrent_streams(STREAMS_MAX)
+            .keep_alive_interval(PING_INTERVAL);
         let mut connection = pin!(http.serve_connection_with_upgrades(TokioIo::new(stream), service));
         tokio::select! {
             // A client that disconnects or sends invalid HTTP is not the node's problem.

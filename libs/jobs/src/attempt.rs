@@ -20,7 +20,7 @@ use crate::{
 
 /// How long the job of a dead node waits for another node.
 const LEASE: Duration = Duration::from_secs(10);
-const RENEW_EVERY: Duration = Duration::from_secs(3);
+const RENEW_INTERVAL: Duration = Duration::from_secs(3);
 
 /// An attempt. It yields the pause until the next run if the job is periodic.
 pub(crate) type Work = BoxFuture<'static, Result<Option<Duration>, JobError>>;
@@ -106,7 +106,7 @@ impl Jobs {
     /// it.
     async fn renew_lease(&self, job: &Job) {
         loop {
-            tokio::time::sleep(RENEW_EVERY).await;
+            tokio::time::sleep(RENEW_INTERVAL).await;
             let renewed = Job { due_at: Some(later(self.now(), LEASE)), ..job.clone() };
             if matches!(self.0.store.update_job(&renewed, job.version).await, Ok(false)) {
                 return;

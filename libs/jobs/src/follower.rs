@@ -21,9 +21,9 @@ use crate::{commits::Commits, error::JobError, handle::Jobs, meter::Meter};
 /// Events read from one shard at a time, and about as many as are handled together.
 const PAGE: usize = 500;
 /// How often positions are stored when no result is. After a crash, events without a result are read again.
-const SAVE_EVERY: Duration = Duration::from_secs(30);
+const SAVE_INTERVAL: Duration = Duration::from_secs(30);
 /// How often the heads of all shards are read, to find those that have come from another node.
-const CHECK_EVERY: Duration = Duration::from_secs(5);
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// The pause after a round is four times its length within these bounds, so that a busy node works in large batches.
 /// The shortest pause grows with the number of nodes, so that a cluster runs no more rounds than a single node.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
@@ -97,7 +97,7 @@ impl Feed {
         drop(state);
         let shortest = self.jobs.0.placement.shared_pause(if is_wanted { PAUSE_MIN } else { PAUSE_MAX });
         tokio::time::sleep((began.elapsed() * 4).min(PAUSE_MAX).max(shortest)).await;
-        Ok(CHECK_EVERY)
+        Ok(CHECK_INTERVAL)
     }
 
     /// Handles every event that is committed on this node's shards. Returns whether there were any.
@@ -119,7 +119,7 @@ impl Feed {
     async fn step(&self, state: &mut State, follower: &dyn Follower) -> Result<bool, Refusal> {
         let changed = self.commits.take_shards();
         let is_known = changed.iter().all(|shard| state.positions.contains_key(shard));
-        let checked_at = state.checked_at.take().filter(|at| is_known && at.elapsed() < CHECK_EVERY);
+        let checked_at = state.checked_at.take().filter(|at| is_known && at.elapsed() < CHECK_INTERVAL);
         let heads = if checked_at.is_none() { self.check_shards(state, follower).await? } else { Vec::new() };
         state.behind.extend(changed);
         // Asked after the events are known, so that a new recipient misses none.
@@ -195,7 +195,7 @@ async fn advance(
     }
     let mut unsaved = state.unsaved.clone();
     unsaved.extend(&reached);
-    let must_store = state.saved_at.get_or_insert_with(Instant::now).elapsed() >= SAVE_EVERY;
+    let must_store = state.saved_at.get_or_insert_with(Instant::now).elapsed() >= SAVE_INTERVAL;
     if follower.handle(events, &unsaved, must_store).await? {
         (unsaved, state.saved_at) = (Positions::new(), Some(Instant::now()));
     }

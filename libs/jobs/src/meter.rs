@@ -15,7 +15,7 @@ const FAILURE_SHOWN_FOR: Duration = Duration::from_mins(15);
 /// Receivers whose last failure is kept; beyond that, the oldest failure is forgotten.
 const FAILING_RECEIVERS_MAX: usize = 64;
 /// Failures of one kind are logged at most so often.
-const LOGGED_EVERY: Duration = Duration::from_mins(1);
+const LOG_INTERVAL: Duration = Duration::from_mins(1);
 
 /// A loop reports the outcome of its items here; the runner reports everything else.
 #[derive(Debug)]
@@ -60,7 +60,7 @@ impl State {
     }
 
     fn log(&mut self, kind: &str, why: &str, is_lasting: bool) {
-        if is_lasting && self.logged_at.is_none_or(|at| at.elapsed() >= LOGGED_EVERY) {
+        if is_lasting && self.logged_at.is_none_or(|at| at.elapsed() >= LOG_INTERVAL) {
             self.logged_at = Some(Instant::now());
             tracing::warn!("the job `{kind}` has failed, and is tried again: {why}");
         } else {

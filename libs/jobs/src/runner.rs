@@ -18,14 +18,14 @@ use crate::{
 };
 
 /// How often the store is asked which kinds have due jobs, and how often for the backlogs that metrics show.
-const POLL_EVERY: Duration = Duration::from_secs(1);
-const BACKLOGS_EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const BACKLOGS_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the schedules of periodic jobs are checked.
-const SCHEDULE_EVERY: Duration = Duration::from_mins(10);
+const SCHEDULE_INTERVAL: Duration = Duration::from_mins(10);
 /// The pauses after failed rounds of a loop.
 const ROUND_BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), max: Duration::from_secs(5) };
 /// How often old rows are deleted, how many in one transaction, and the pause that lets other writers in between.
-const PRUNE_EVERY: Duration = Duration::from_mins(10);
+const PRUNE_INTERVAL: Duration = Duration::from_mins(10);
 const PRUNE_AT_ONCE: usize = 2_000;
 const PRUNE_PAUSE: Duration = Duration::from_millis(100);
 /// How long a job that was given up can be retried.
@@ -57,7 +57,7 @@ impl Runner {
         runner.prune("prune_jobs", GIVEN_UP_KEPT, |store, before, limit| store.prune_jobs(before, limit));
         runner.repeat("count_jobs", jobs, |jobs: Jobs| async move {
             jobs.read_status().await?;
-            Ok(jobs.0.placement.shared_pause(BACKLOGS_EVERY))
+            Ok(jobs.0.placement.shared_pause(BACKLOGS_INTERVAL))
         });
         runner
     }
@@ -118,7 +118,7 @@ impl Runner {
     /// Deletes the rows that are older than `kept` every ten minutes, once in the cluster.
     pub fn prune(&mut self, name: &'static str, kept: Duration, prune: Prune) {
         let service = (self.jobs.clone(), i64::try_from(kept.as_millis()).unwrap_or(i64::MAX), prune);
-        self.periodic(Periodic::new(name, PRUNE_EVERY), &service, |(jobs, kept_ms, prune)| async move {
+        self.periodic(Periodic::new(name, PRUNE_INTERVAL), &service, |(jobs, kept_ms, prune)| async move {
             let before = jobs.now().plus_ms(-kept_ms);
             while prune(&*jobs.0.store, before, PRUNE_AT_ONCE).await? >= PRUNE_AT_ONCE as u64 {
                 tokio::time::sleep(PRUNE_PAUSE).await;
@@ -210,13 +210,13 @@ impl Dispatcher {
             self.jobs.wake(&kind);
         }
         let mut scheduled_at = self.scheduled_at.lock().await;
-        if scheduled_at.is_none_or(|at| at.elapsed() >= SCHEDULE_EVERY) {
+        if scheduled_at.is_none_or(|at| at.elapsed() >= SCHEDULE_INTERVAL) {
             for worker in &self.workers {
                 worker.schedule(scheduled_at.is_none()).await?;
             }
             *scheduled_at = Some(Instant::now());
             return Ok(Duration::ZERO);
         }
-        Ok(self.jobs.0.placement.shared_pause(POLL_EVERY))
+        Ok(self.jobs.0.placement.shared_pause(POLL_INTERVAL))
     }
 }

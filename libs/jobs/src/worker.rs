@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// How long a stopping node lets its attempts finish.
-const STOP_WITHIN: Duration = Duration::from_secs(1);
+const STOP_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(crate) struct Worker {
     pub(crate) jobs: Jobs,
@@ -69,7 +69,7 @@ impl Worker {
     pub(crate) async fn attempt(self: Arc<Self>, job: Job, stopping: CancellationToken) {
         let interrupted = async {
             stopping.cancelled().await;
-            tokio::time::sleep(STOP_WITHIN).await;
+            tokio::time::sleep(STOP_TIMEOUT).await;
         };
         let work = (self.handler)(job.payload.clone());
         // A failure is stored with the job.
@@ -98,6 +98,6 @@ impl Worker {
             }
         }
         // A store that does not answer must not keep the node from stopping.
-        let _ = tokio::time::timeout(2 * STOP_WITHIN, attempts.join_all()).await;
+        let _ = tokio::time::timeout(2 * STOP_TIMEOUT, attempts.join_all()).await;
     }
 }

@@ -128,7 +128,7 @@ async fn carry(id: StreamId, mut queue: QueueReader, dispatcher: &Dispatcher, ne
         }
         while let Ok(Some(frame)) = frame::take(&mut batch) {
             if let Err(violation) = dispatcher.dispatch(id, frame).await {
-                tracing::error!(%violation, "our own link broke its rules");
+                tracing::error!(%violation, "protocol violation on an in-memory link");
                 return;
             }
         }

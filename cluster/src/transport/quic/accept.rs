@@ -31,7 +31,7 @@ use crate::join;
 const REASON_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How often the same fault is logged: a node that is refused dials again twice a second.
-const LOGGED_EVERY: Duration = Duration::from_mins(1);
+const LOG_INTERVAL: Duration = Duration::from_mins(1);
 /// Maximum faults remembered; beyond that, all count as new again.
 const LOGGED_MAX: usize = 64;
 
@@ -43,7 +43,7 @@ impl LoggedFaults {
     /// Whether `fault` should be logged at `now`, because it has not been logged recently.
     fn is_due(&self, fault: &str, now: Instant) -> bool {
         let mut logged = self.0.lock();
-        if logged.get(fault).is_some_and(|at| now.duration_since(*at) < LOGGED_EVERY) {
+        if logged.get(fault).is_some_and(|at| now.duration_since(*at) < LOG_INTERVAL) {
             return false;
         }
         if logged.len() >= LOGGED_MAX {

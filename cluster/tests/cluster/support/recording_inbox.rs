@@ -99,7 +99,7 @@ impl RecordingInbox {
 
     /// Repeats `again` until `is` returns true.
     pub(crate) async fn until_after(&self, what: &str, again: impl Fn(), is: impl Fn(&Self) -> bool) {
-        let deadline = tokio::time::Instant::now() + super::PATIENCE;
+        let deadline = tokio::time::Instant::now() + super::TIMEOUT;
         while !is(self) {
             let notes = self.received();
             let last = &notes[notes.len().saturating_sub(10)..];

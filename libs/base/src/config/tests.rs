@@ -123,7 +123,7 @@ fn key_set_under_both_names_is_reported() {
     let sentence = problems_of("[edge]\nheartbeat = \"5s\"\nheartbeat_ms = 5000");
     assert!(sentence.contains("the same key: keep one"), "{sentence}");
     let later = vec![raw("edge.heartbeat_ms", 7_000)];
-    let config = load("[edge]\nheartbeat = \"5s\"", later).finish().expect("one goes ahead of the other");
+    let config = load("[edge]\nheartbeat = \"5s\"", later).finish().expect("one source takes precedence");
     assert_eq!(config.edge.heartbeat, Duration::from_secs(7));
 }
 

@@ -15,7 +15,7 @@ use super::{
 };
 
 /// The interval between rounds, and so the delay before a burst across several nodes is detected.
-const ROUND_EVERY: Duration = Duration::from_millis(100);
+const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 /// Cache calls per round for one kind of bucket, enough for 4,096 buckets. The rest wait for the next round.
 const CALLS_MAX: usize = 8;
 
@@ -75,7 +75,7 @@ async fn count<K: BucketKey>(buckets: &Buckets<K>, cache: &dyn HintCache, now: &
 /// Runs one round, and returns the pause before the next.
 pub async fn share_counts(limits: &Limits, clock: &dyn Clock) -> Duration {
     limits.round(|| clock.now()).await;
-    ROUND_EVERY
+    ROUND_INTERVAL
 }
 
 #[cfg(test)]

@@ -37,7 +37,7 @@ use crate::{
 /// The most refusals in progress at once.
 const REFUSALS_MAX: usize = 64;
 /// How long a client that is refused may take to send its request and read the answer.
-const REFUSED_WITHIN: Duration = Duration::from_secs(2);
+const REFUSAL_TIMEOUT: Duration = Duration::from_secs(2);
 /// When a refused client may retry, in milliseconds: users leave over minutes, not seconds.
 const RETRY_AFTER_MS: u64 = 5_000;
 
@@ -138,7 +138,7 @@ impl ConnectionLimit {
             let message = format!("this node has {} connections and takes no more: try again later", self.max);
             tokio::spawn(async move {
                 // Errors and timeouts are ignored: the client may be gone or slow.
-                let _ = tokio::time::timeout(REFUSED_WITHIN, send_refusal(stream, &message)).await;
+                let _ = tokio::time::timeout(REFUSAL_TIMEOUT, send_refusal(stream, &message)).await;
                 drop(turn);
             });
         }

@@ -11,8 +11,8 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use super::ConnectionLimit;
 
-/// How often a connection that has been idle for [`HEAD_WITHIN`] checks whether its slot is needed.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+/// How often a connection that has been idle for [`HEAD_TIMEOUT`] checks whether its slot is needed.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// When the last request on a connection began.
 #[derive(Debug, Default)]
@@ -35,15 +35,15 @@ impl Activity {
 
     /// Returns when the connection must be closed. Call it right after the connection opens.
     pub(super) async fn unwanted(&self, limit: &ConnectionLimit) -> Unwanted {
-        sleep(HEAD_WITHIN).await;
+        sleep(HEAD_TIMEOUT).await;
         loop {
             let Some(last) = *self.0.lock() else { return Unwanted::NeverUsed };
-            if last.elapsed() < HEAD_WITHIN {
-                sleep_until(last + HEAD_WITHIN).await;
+            if last.elapsed() < HEAD_TIMEOUT {
+                sleep_until(last + HEAD_TIMEOUT).await;
             } else if limit.is_nearly_full() {
                 return Unwanted::PlaceNeeded;
             } else {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
         }
     }
@@ -51,4 +51,4 @@ impl Activity {
 
 /// How long a client may take to send its first request, and may be idle on a nearly full listener. It is also the
 /// idle timeout of the operators' listener, which has few slots.
-pub const HEAD_WITHIN: Duration = Duration::from_secs(75);
+pub const HEAD_TIMEOUT: Duration = Duration::from_secs(75);

@@ -40,7 +40,7 @@ use crate::config::Networks;
 pub use self::{forwarded::is_forwarded, recent_requests::SharedAddress};
 
 /// The minimum interval between warnings that anyone can trigger, which could otherwise fill the disk.
-const WARN_EVERY: Duration = Duration::from_secs(60);
+const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The other end of a connection, as far as it is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -146,7 +146,7 @@ impl Proxies {
     /// Logs a warning that anyone can trigger, at a limited rate.
     fn warn_rarely(&self, what: &str) {
         let mut warned = self.warned.lock();
-        if warned.is_none_or(|last| last.elapsed() >= WARN_EVERY) {
+        if warned.is_none_or(|last| last.elapsed() >= WARN_INTERVAL) {
             *warned = Some(Instant::now());
             tracing::warn!("{what}");
         } else {

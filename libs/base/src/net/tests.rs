@@ -50,7 +50,7 @@ async fn incomplete_first_request_times_out_sooner() {
     let limit = ConnectionLimit::new(10);
     for sent in ["", "PRI * HT", "GET / HTTP/1.1\r\nHo"] {
         let mut client = served(&limit);
-        client.write_all(sent.as_bytes()).await.expect("it is listened to");
+        client.write_all(sent.as_bytes()).await.expect("the socket is listening");
         pass(76).await;
         assert_eq!(limit.in_use(), 0, "{sent:?}");
     }
@@ -61,7 +61,7 @@ async fn idle_connections_close_when_listener_is_nearly_full() {
     let limit = ConnectionLimit::new(20);
     let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
     assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);
-    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("it is listened to");
+    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("the socket is listening");
     pass(200).await;
     assert!(ask(&mut busy).await > 0);
     let _others: Vec<_> = std::iter::from_fn(|| limit.take()).collect();

@@ -1,6 +1,6 @@
 //! TLS on the public listener: the certificate, the handshake, and certificate reloading without a restart.
 //!
-//! Certificate and key are PEM files (`listen.tls_cert`, `listen.tls_key`), checked every [`LOOK_EVERY`]. When
+//! Certificate and key are PEM files (`listen.tls_cert`, `listen.tls_key`), checked every [`POLL_INTERVAL`]. When
 //! either has changed and the two match, new handshakes use the new certificate; established connections keep the
 //! old one.
 //!
@@ -10,7 +10,7 @@
 //!
 //! * At startup, unusable files stop the node with a one-sentence error. Later they are logged, and the previous
 //!   certificate stays in use.
-//! * A client that does not finish its handshake within [`HANDSHAKE_WITHIN`] is disconnected. One that does not
+//! * A client that does not finish its handshake within [`HANDSHAKE_TIMEOUT`] is disconnected. One that does not
 //!   speak TLS is disconnected at its first bytes.
 
 use std::{
@@ -37,13 +37,13 @@ use tokio_util::sync::CancellationToken;
 use crate::{config::ListenConfig, failure::Failure};
 
 /// How often the files are checked for changes.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a handshake may take, including the time spent queued.
-pub(super) const HANDSHAKE_WITHIN: Duration = Duration::from_secs(10);
+pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Concurrent handshakes: about 30 KiB each, 15 MiB in total. Each takes a millisecond of CPU time.
 const HANDSHAKES_MAX: usize = 512;
 /// ALPN protocols, newest first. A browser uses the first for requests and the second for its WebSocket.
-const SPOKEN: [&[u8]; 2] = [b"h2", b"http/1.1"];
+const ALPN_PROTOCOLS: [&[u8]; 2] = [b"h2", b"http/1.1"];
 /// How long before a certificate expires the warnings start: enough to check the renewal on a working day.
 const WARN_BEFORE_MS: i64 = 7 * 24 * 3_600 * 1_000;
 /// The remedy for files that only root can read.
@@ -111,7 +111,7 @@ impl Tls {
             let config = self.current.read().as_ref()?.config.clone();
             TlsAcceptor::from(config).accept(stream).await.ok()
         };
-        timeout(HANDSHAKE_WITHIN, shaken).await.ok().flatten()
+        timeout(HANDSHAKE_TIMEOUT, shaken).await.ok().flatten()
     }
 
     /// The certificate that clients are shown now.
@@ -143,7 +143,7 @@ impl Tls {
                 *self.current.write() = Some(config);
                 tracing::info!("a new certificate is shown from now on: {}", self.certificate.display());
             }
-            Err(why) => tracing::warn!("the certificate before stays in use: {why}"),
+            Err(why) => tracing::warn!("the previous certificate stays in use: {why}"),
         }
         *self.read.lock() = changed;
     }
@@ -153,7 +153,7 @@ impl Tls {
         loop {
             tokio::select! {
                 () = stopping.cancelled() => return,
-                () = tokio::time::sleep(LOOK_EVERY) => self.reload_if_changed(clock.now()),
+                () = tokio::time::sleep(POLL_INTERVAL) => self.reload_if_changed(clock.now()),
             }
         }
     }
@@ -207,7 +207,7 @@ fn load(certificate: &Path, key: &Path, now: Timestamp) -> Result<Loaded, String
 fn configure(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> Result<Loaded, rustls::Error> {
     let certificate = chain.first().cloned();
     let mut config = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key)?;
-    config.alpn_protocols = SPOKEN.map(<[u8]>::to_vec).to_vec();
+    config.alpn_protocols = ALPN_PROTOCOLS.map(<[u8]>::to_vec).to_vec();
     // Session tickets make reconnecting cheap without server-side state, which matters because all clients
     // reconnect after a node dies.
     config.ticketer = Ticketer::new()?;

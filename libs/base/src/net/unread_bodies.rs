@@ -1,7 +1,7 @@
 //! Request bodies that are answered before they were read to their end.
 //!
 //! Closing a connection with unread data resets it, and the client may lose the response. So the rest of a refused
-//! body is read and discarded, within [`BYTES_MAX`], [`SILENT_MAX`] and [`READ_WITHIN`], before the connection
+//! body is read and discarded, within [`BYTES_MAX`], [`IDLE_TIMEOUT`] and [`READ_TIMEOUT`], before the connection
 //! closes.
 //!
 //! HTTP/2 resets only the stream. But some clients (curl 7.88) treat a reset during an upload as a failure, and
@@ -29,9 +29,9 @@ use tokio::time::{Instant, timeout, timeout_at};
 /// Maximum bytes that are discarded: a film that was chosen instead of a picture.
 const BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// Idle timeout while discarding: a client that has seen the response may stop sending.
-const SILENT_MAX: Duration = Duration::from_secs(5);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Total time for discarding, the same as for a request.
-const READ_WITHIN: Duration = Duration::from_secs(30);
+const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// A remainder up to this size is drained so that the connection can be reused.
 const SHORT: u64 = 256 * 1024;
 
@@ -61,10 +61,10 @@ async fn answer(request: Request, next: Next) -> Response {
 }
 
 async fn discard(mut rest: Body) {
-    let (until, mut bytes) = (Instant::now() + READ_WITHIN, 0);
+    let (until, mut bytes) = (Instant::now() + READ_TIMEOUT, 0);
     while bytes < BYTES_MAX {
         let next = std::future::poll_fn(|context| Pin::new(&mut rest).poll_frame(context));
-        match timeout_at(until, timeout(SILENT_MAX, next)).await {
+        match timeout_at(until, timeout(IDLE_TIMEOUT, next)).await {
             Ok(Ok(Some(Ok(frame)))) => bytes += frame.data_ref().map_or(0, Bytes::len) as u64,
             // It is at its end, or the client has gone or takes too long.
             _ => return,

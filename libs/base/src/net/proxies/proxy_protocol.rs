@@ -5,7 +5,7 @@
 //!
 //! # Failure
 //!
-//! A header that is cut off, malformed or takes longer than [`HEADER_WITHIN`] yields an error message for the log.
+//! A header that is cut off, malformed or takes longer than [`HEADER_TIMEOUT`] yields an error message for the log.
 
 use std::{io, net::SocketAddr, time::Duration};
 
@@ -18,7 +18,7 @@ use tokio::{
 };
 
 /// Timeout for the complete header. Proxies send it in one piece.
-const HEADER_WITHIN: Duration = Duration::from_secs(5);
+const HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to wait for more when the first bytes could be of a header or of a request.
 const PAUSE: Duration = Duration::from_millis(10);
 /// The signature of version 2.
@@ -66,10 +66,10 @@ impl FirstBytes {
 pub(super) async fn peek_header(stream: &TcpStream, silence: Duration) -> Option<FirstBytes> {
     let mut bytes = [0; BINARY.len()];
     let mut came = timeout(silence, stream.peek(&mut bytes)).await.ok()?.ok()?;
-    let until = Instant::now() + HEADER_WITHIN;
+    let until = Instant::now() + HEADER_TIMEOUT;
     while came > 0 {
         match FirstBytes::of(&bytes[..came]) {
-            FirstBytes::Unclear if Instant::now() < until && !is_at_its_end(stream) => {
+            FirstBytes::Unclear if Instant::now() < until && !is_at_eof(stream) => {
                 sleep(PAUSE).await;
                 came = stream.peek(&mut bytes).await.ok()?;
             }
@@ -82,7 +82,7 @@ pub(super) async fn peek_header(stream: &TcpStream, silence: Duration) -> Option
 }
 
 /// Whether the peer has closed its sending side.
-fn is_at_its_end(stream: &TcpStream) -> bool {
+fn is_at_eof(stream: &TcpStream) -> bool {
     let ready = stream.ready(Interest::READABLE).now_or_never();
     ready.is_some_and(|ready| ready.is_ok_and(|ready| ready.is_read_closed()))
 }
@@ -92,7 +92,7 @@ fn is_at_its_end(stream: &TcpStream) -> bool {
 /// # Errors
 /// What is wrong with it, in words that follow "a header that".
 pub(super) async fn read(stream: &mut (impl AsyncRead + Unpin)) -> Result<DeclaredClient, &'static str> {
-    let bytes = match timeout(HEADER_WITHIN, whole(stream)).await {
+    let bytes = match timeout(HEADER_TIMEOUT, whole(stream)).await {
         Ok(Ok(bytes)) => bytes,
         Ok(Err(_)) => return Err("breaks off"),
         Err(_) => return Err("does not come to its end"),

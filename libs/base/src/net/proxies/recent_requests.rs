@@ -5,9 +5,9 @@ use std::{collections::VecDeque, net::IpAddr};
 /// Requests that are remembered: 20 bytes each.
 const REMEMBERED: usize = 256;
 /// Requests with an untrusted client address before `doctor` reports it: opening one page makes more.
-const IN_VAIN_FEW: usize = 3;
+const UNTRUSTED_MIN: usize = 3;
 /// Requests of a trusted proxy without a client address before `doctor` reports it: an operator's own are fewer.
-const UNNAMED_FEW: usize = 50;
+const UNDECLARED_MIN: usize = 50;
 
 /// How a request identified its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,8 +48,8 @@ impl RecentRequests {
         let of = |address: IpAddr| self.0.iter().filter(move |(from, _)| *from == address);
         let (address, _) = self.0.iter().find(|(from, _)| of(*from).count() * 10 >= self.0.len() * 9)?;
         let count = |wanted: ClientSource| of(*address).filter(|(_, said)| *said == wanted).count();
-        let in_vain = count(ClientSource::Untrusted) >= IN_VAIN_FEW;
-        let unnamed = count(ClientSource::Undeclared) >= UNNAMED_FEW && count(ClientSource::Client) == 0;
+        let in_vain = count(ClientSource::Untrusted) >= UNTRUSTED_MIN;
+        let unnamed = count(ClientSource::Undeclared) >= UNDECLARED_MIN && count(ClientSource::Client) == 0;
         (in_vain || unnamed).then_some(SharedAddress { address: *address, trusted: !in_vain })
     }
 }
