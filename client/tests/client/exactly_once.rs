@@ -84,7 +84,16 @@ async fn mid_stream_disconnect_loses_nothing() {
 
 #[tokio::test]
 async fn combined_faults_lose_nothing() {
-    for seed in 0..12 {
+    survives_combined_faults(0..2).await;
+}
+
+#[tokio::test]
+async fn heavy_combined_faults_lose_nothing_over_many_seeds() {
+    survives_combined_faults(2..12).await;
+}
+
+async fn survives_combined_faults(seeds: std::ops::Range<u64>) {
+    for seed in seeds {
         let faults = Faults {
             seed,
             drop: 0.05,

@@ -66,7 +66,8 @@ async fn deadline_stops_retries_and_draft_can_be_resent() {
     let begun = Instant::now();
     let error = client.send_draft(&draft, Duration::from_millis(400)).await.expect_err("busy");
     assert!(matches!(error, RequestError::Refused(refusal) if refusal.code == ErrorCode::Busy));
-    assert!(begun.elapsed() < Duration::from_secs(2));
+    // Without the deadline, the 100 refusals would take over a minute.
+    assert!(begun.elapsed() < Duration::from_secs(15));
     node.state().send_answers.clear();
     let sent = client.send_draft(&draft, Duration::from_secs(5)).await.expect("sent");
     assert_eq!((sent.seq, node.state().head(ROOM)), (Seq(1), 1));

@@ -95,6 +95,6 @@ async fn unavailable_token_is_requested_again() {
 
     let node = Node::start(Faults::default()).await;
     let config = Config { token: Arc::new(Slow::default()), ..node.config(Format::Json) };
-    let connected = tokio::time::timeout(Duration::from_secs(5), Client::connect(config)).await;
+    let connected = tokio::time::timeout(TIMEOUT, Client::connect(config)).await;
     assert!(connected.expect("in time").is_ok());
 }

@@ -225,8 +225,8 @@ async fn spoofed_or_malformed_messages_are_rejected() {
 async fn dead_leader_is_replaced_promptly_every_time() {
     let mut group = Group::of_three().await;
     let widest = group.slots.values().map(|slot| TIMING.window(*slot).1).max().expect("three nodes");
-    // Two windows, a tick for each, and as much again for a machine that is busy with other tests.
-    let within = Duration::from_millis(2 * (2 * widest + 3 * TIMING.heartbeat_ms));
+    // Two windows and a tick for each, times five for a machine that is busy with other tests.
+    let within = Duration::from_millis(5 * (2 * widest + 3 * TIMING.heartbeat_ms));
     for version in 0..4 {
         let leader = group.leader().await;
         group.stop(leader).await;

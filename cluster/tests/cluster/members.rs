@@ -207,7 +207,12 @@ impl World {
 
     /// `size` members eligible to vote, all up, each with its share of the shards.
     pub(crate) async fn of(size: u8) -> Self {
-        let mut world = Self::of_one().await;
+        Self::of_with(size, RuntimeTiming::for_tests()).await
+    }
+
+    /// Like [`World::of`], with custom timing.
+    pub(crate) async fn of_with(size: u8, timing: RuntimeTiming) -> Self {
+        let mut world = Self::of_one_with(timing, RAFT).await;
         for number in 2..=size {
             world.join(number, Role::Voter).await;
         }

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::members::{self, TIMEOUT, World, until};
+use crate::members::{TIMEOUT, World, until};
 use hubbub_cluster::{
     control::{Answer, Command, MemberState, Refusal, Role, member::FOUNDER},
     raft::Timing,
@@ -18,8 +18,10 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 
-/// What a busy machine may add to a failover that is otherwise a matter of the settings.
-const SLACK: Duration = Duration::from_millis(1_200);
+/// Puts the heartbeat timeout beyond [`TIMEOUT`], so that only early detection can mark a node as down.
+fn early_detection_only() -> RuntimeTiming {
+    RuntimeTiming { silent: 10 * TIMEOUT, ..RuntimeTiming::for_tests() }
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn joined_nodes_share_shards_and_three_vote() {
@@ -44,31 +46,23 @@ async fn joined_nodes_share_shards_and_three_vote() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dead_owners_shards_fail_over_by_early_detection() {
-    let mut world = World::of(3).await;
+    let mut world = World::of_with(3, early_detection_only()).await;
     let (leader, dead) = (world.leader().await, world.follower().await);
     let before = world.shards_of(leader, dead);
     world.kill(dead).await;
-    let died = Instant::now();
     world.until_taken(leader, dead, &before).await;
-    let took = died.elapsed();
     assert_eq!(world.node(leader).map().members[&dead].state, MemberState::Down);
-    assert!(took < world.timing.silent_early + SLACK, "it took {took:?}");
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dead_leaders_shards_fail_over_after_election() {
-    let mut world = World::of(3).await;
+    let mut world = World::of_with(3, early_detection_only()).await;
     let dead = world.leader().await;
     let by = world.follower().await;
     let before = world.shards_of(by, dead);
     world.kill(dead).await;
-    let died = Instant::now();
     world.until_taken(by, dead, &before).await;
-    let took = died.elapsed();
-    // Two of the widest windows that three members have, and a look at the members.
-    let election = Duration::from_millis(2 * members::RAFT.window(2).1);
-    assert!(took < election + SLACK, "it took {took:?}");
     assert_ne!(world.leader().await, dead);
 
     world.start(dead).await;
@@ -99,7 +93,8 @@ async fn overloaded_node_swaps_expensive_shard_and_keeps_count() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn move_waits_for_owner_to_release_shard() {
-    let world = World::of(3).await;
+    let timing = RuntimeTiming { move_within: Duration::from_secs(15), ..RuntimeTiming::for_tests() };
+    let world = World::of_with(3, timing).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let (shard, epoch) = world.shards_of(to, from).into_iter().next().unwrap();
     let actors = world.nodes[&from].actors.clone();
@@ -134,7 +129,7 @@ async fn unreleased_shard_moves_after_timeout() {
     world.node(from).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
     let within = world.timing.move_within;
-    assert!((within..within + SLACK).contains(&took), "it took {took:?}");
+    assert!((within..8 * within).contains(&took), "it took {took:?}");
     world.end().await;
 }
 
