@@ -3,7 +3,6 @@
 pub mod autopilot;
 pub mod balance;
 pub mod control;
-pub mod disk;
 pub mod identity;
 pub mod join;
 pub mod plan;

@@ -1,70 +1,14 @@
-//! When a certificate begins and ends, read out of its DER: RFC 5280, section 4.1.
+//! The validity period of a certificate.
 
 use rustls::pki_types::CertificateDer;
-use time::{Date, Month, OffsetDateTime, PrimitiveDateTime, Time};
+use time::OffsetDateTime;
 
-const INTEGER: u8 = 0x02;
-const UTC_TIME: u8 = 0x17;
-const GENERALIZED_TIME: u8 = 0x18;
-const SEQUENCE: u8 = 0x30;
-/// The version of a certificate: context tag 0.
-const VERSION: u8 = 0xa0;
-
-/// The begin and the end of `certificate`; `None` for bytes that are none.
+/// The `notBefore` and `notAfter` times of `certificate`; `None` if it cannot be parsed.
 #[must_use]
 pub fn validity(certificate: &CertificateDer<'_>) -> Option<(OffsetDateTime, OffsetDateTime)> {
-    let (_, outer, _) = element(certificate, SEQUENCE)?;
-    let (_, mut rest, _) = element(outer, SEQUENCE)?;
-    if rest.first() == Some(&VERSION) {
-        (_, _, rest) = element(rest, VERSION)?;
-    }
-    // Number, algorithm of the signature, issuer: in this order, before the validity.
-    for tag in [INTEGER, SEQUENCE, SEQUENCE] {
-        (_, _, rest) = element(rest, tag)?;
-    }
-    let (_, times, _) = element(rest, SEQUENCE)?;
-    let (begin, rest) = moment(times)?;
-    let (end, _) = moment(rest)?;
-    Some((begin, end))
-}
-
-/// Takes one element with `tag`: the tag, its content, and what follows it.
-fn element(bytes: &[u8], tag: u8) -> Option<(u8, &[u8], &[u8])> {
-    let (&found, rest) = bytes.split_first()?;
-    let (&short, rest) = rest.split_first()?;
-    let (length, rest) = if short < 0x80 {
-        (usize::from(short), rest)
-    } else {
-        let (long, rest) = rest.split_at_checked(usize::from(short & 0x7f))?;
-        if long.len() > 4 {
-            return None;
-        }
-        (long.iter().fold(0, |length, byte| length << 8 | usize::from(*byte)), rest)
-    };
-    let (content, rest) = rest.split_at_checked(length)?;
-    (found == tag).then_some((found, content, rest))
-}
-
-fn moment(bytes: &[u8]) -> Option<(OffsetDateTime, &[u8])> {
-    let tag = *bytes.first()?;
-    let (_, content, rest) = element(bytes, tag)?;
-    let text = std::str::from_utf8(content).ok()?.strip_suffix('Z')?;
-    let (year, text) = match tag {
-        UTC_TIME => {
-            let (year, text) = text.split_at_checked(2)?;
-            let year: i32 = year.parse().ok()?;
-            (if year < 50 { 2_000 + year } else { 1_900 + year }, text)
-        }
-        GENERALIZED_TIME => {
-            let (year, text) = text.split_at_checked(4)?;
-            (year.parse().ok()?, text)
-        }
-        _ => return None,
-    };
-    let part = |at: usize| text.get(at..at + 2)?.parse::<u8>().ok();
-    let date = Date::from_calendar_date(year, Month::try_from(part(0)?).ok()?, part(2)?).ok()?;
-    let time = Time::from_hms(part(4)?, part(6)?, part(8)?).ok()?;
-    Some((PrimitiveDateTime::new(date, time).assume_utc(), rest))
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    let period = parsed.validity();
+    Some((period.not_before.to_datetime(), period.not_after.to_datetime()))
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use hubbub_disk::kills;
 use hubbub_protocol::ids::NodeId;
 
 use super::{
@@ -18,7 +19,6 @@ use super::{
 use crate::{
     autopilot::Change,
     control::{Answer, Command, Refusal, Request, Role, Token, TokenId, member::FOUNDER, samples},
-    disk::kills,
 };
 
 fn set(version: u64, value: &str) -> Command {

@@ -16,7 +16,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use crate::disk;
+use hubbub_disk as disk;
 
 const MAGIC: &[u8; 8] = b"HUBRAFT1";
 const FILE_HEAD_BYTES: usize = 16;

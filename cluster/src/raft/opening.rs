@@ -12,13 +12,14 @@
 
 use std::path::Path;
 
+use hubbub_disk as disk;
+
 use super::{
     StartError,
     log_store::LogStore,
     machine::StateMachine,
     snapshot::{self, SnapshotError},
 };
-use crate::disk;
 
 /// The temporary file that earlier releases used for both the journal and the snapshot.
 const SHARED: &str = "raft.new";

@@ -1,5 +1,6 @@
 //! Tests of recovery from a kill at every write step, and from the leftovers of earlier releases.
 
+use hubbub_disk::kills;
 use hubbub_protocol::ids::NodeId;
 use openraft::{
     Entry, EntryPayload, RaftSnapshotBuilder as _,
@@ -9,7 +10,6 @@ use openraft::{
 use super::{super::*, *};
 use crate::{
     control::{Answer, Command, Control, wire},
-    disk::kills,
     raft::{
         group::{Group, until},
         snapshot::{SnapshotFile, SnapshotMeta, StoredSnapshot},

@@ -12,13 +12,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use hubbub_disk as disk;
 use hubbub_protocol::codec::{self, CodecError};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::types::{LogId, Peer};
-use crate::{control::wire::CONTROL_BYTES_MAX, disk};
+use crate::control::wire::CONTROL_BYTES_MAX;
 
 const MAGIC: &[u8; 8] = b"HUBSNAP1";
 const FORMAT: u8 = 1;

@@ -2,7 +2,7 @@
 
 use std::{io, path::Path};
 
-use crate::disk;
+use hubbub_disk as disk;
 
 const FILE: &str = "incarnation";
 

@@ -6,13 +6,13 @@ use std::{
     time::Duration,
 };
 
+use hubbub_disk::kills;
 use hubbub_protocol::ids::NodeId;
 
 use super::*;
 use crate::{
     autopilot::Change,
     control::{Answer, Command, MemberState, Token, member::FOUNDER, samples},
-    disk::kills,
     runtime::{Bootstrap, Cluster, RuntimeInbox, RuntimeTiming, Start},
     transport::{MemoryNetwork, MemoryTransport, Transport as _},
 };

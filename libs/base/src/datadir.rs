@@ -11,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 
 use self::access::FORMAT_FILE;
 use crate::failure::Failure;

@@ -21,7 +21,6 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use hubbub_cluster::identity::validity;
 use hubbub_protocol::{ports::Clock, time::Timestamp};
 use hubbub_textfile as textfile;
 use parking_lot::{Mutex, RwLock};
@@ -217,7 +216,8 @@ fn configure(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -
 
 /// A warning if the certificate has expired, expires soon or is not yet valid.
 fn age(certificate: &CertificateDer<'_>, now: Timestamp) -> Option<String> {
-    let (begin, end) = validity(certificate)?;
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    let (begin, end) = (parsed.validity().not_before.to_datetime(), parsed.validity().not_after.to_datetime());
     let ms = |time: time::OffsetDateTime| time.unix_timestamp().saturating_mul(1_000);
     if now.0 >= ms(end) {
         return Some(format!("the certificate has ended at {end}: clients refuse it until it is renewed"));

@@ -13,7 +13,7 @@
 
 use std::{fs, path::Path, str::FromStr};
 
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_storage::{PostgresUrl, SqliteStore};
 use serde::{Deserialize, Serialize};
 

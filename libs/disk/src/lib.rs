@@ -3,8 +3,8 @@
 //! After a power cut a reader finds either the old or the new content. Files are private to their owner. [`step`]
 //! is called before each change to a file or directory, so that tests can simulate a kill at that point.
 
-#[cfg(test)]
-pub(crate) mod kills;
+#[cfg(feature = "testing")]
+pub mod kills;
 
 use std::{
     ffi::OsStr,
@@ -15,14 +15,13 @@ use std::{
 };
 
 /// Marks the start of a change to a file or its directory. Does nothing outside tests.
-#[cfg(not(test))]
-#[expect(clippy::unnecessary_wraps, reason = "in tests it fails")]
-pub(crate) const fn step(_path: &Path) -> io::Result<()> {
+#[cfg(not(feature = "testing"))]
+pub const fn step(_path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-#[cfg(test)]
-pub(crate) use kills::step;
+#[cfg(feature = "testing")]
+pub use kills::step;
 
 /// The temporary file for replacing `path`. It keeps the extension, so that no two files share one.
 #[must_use]
