@@ -66,7 +66,7 @@ pub(super) async fn serve(links: &Links, connection: &Connection, link: &Arc<Lin
         }
     };
     registration.serve(work).await;
-    connection.close(CLOSE_OVER.into(), b"link closed");
+    connection.close(CLOSE_OVER.into(), b"the link is over");
 }
 
 /// Writes what is queued for the stream `id`, until the connection closes.
