@@ -119,7 +119,7 @@ impl Attachment {
     }
 }
 
-/// How far a file has come.
+/// The processing state of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum FileState {

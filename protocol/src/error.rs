@@ -116,7 +116,7 @@ impl fmt::Display for ErrorCode {
     }
 }
 
-/// A documented "no": an answer to the caller, not a failure of the server's.
+/// A documented error response, as opposed to a server failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, utoipa::ToSchema)]
 #[error("{code}: {message}")]
 pub struct Refusal {

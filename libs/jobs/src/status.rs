@@ -35,7 +35,7 @@ pub struct KindStatus {
     pub given_up_total: u64,
 }
 
-/// Where a stored job stands.
+/// The state of a stored job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
@@ -59,7 +59,7 @@ pub struct JobInfo {
     pub id: EntryId,
     /// Its kind.
     pub kind: String,
-    /// Where it stands.
+    /// Its state.
     pub state: JobState,
     /// Whether it runs at intervals. Such a job cannot be cancelled.
     pub periodic: bool,

@@ -121,10 +121,10 @@ pub struct Refresh {
     pub refresh_token: Option<String>,
 }
 
-/// What signing in gives.
+/// The result of signing in.
 #[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct SignedIn {
-    /// Who one is.
+    /// The signed-in account.
     pub user: User,
     /// A JWT for `Authorization: Bearer` and `identify`.
     pub access_token: String,
@@ -188,7 +188,7 @@ pub struct UpdateMe {
     /// A new password; `current_password` must come with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,
-    /// The password so far.
+    /// The current password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current_password: Option<String>,
     /// Whether one's other sessions go on after the password is changed; they end otherwise.
@@ -196,15 +196,15 @@ pub struct UpdateMe {
     pub keep_sessions: bool,
 }
 
-/// `POST /v1/auth/password`: replaces a password by its name and the one so far, which may be good once.
+/// `POST /v1/auth/password`: replaces a password, given the account's name and its current or one-time password.
 #[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReplacePassword {
     /// The account's name.
     pub name: String,
-    /// The password so far, or the one-time password that an operator handed over.
+    /// The current password, or the one-time password that an operator handed over.
     pub password: String,
-    /// At least 10 characters, and another.
+    /// At least 10 characters, and different from the current one.
     pub new_password: String,
     /// A one-time code or a recovery code, if the account has a second factor.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -87,7 +87,7 @@ pub struct File {
     pub media_type: String,
     /// Its size in bytes.
     pub size: u64,
-    /// How far it has come.
+    /// Its processing state.
     pub state: FileState,
     /// Why it is rejected or delayed, in one sentence.
     pub reason: Option<String>,

@@ -95,7 +95,7 @@ pub struct UpdateWebhook {
     pub paused: bool,
 }
 
-/// How far a delivery is.
+/// The state of a delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum DeliveryState {
@@ -120,7 +120,7 @@ pub struct WebhookDelivery {
     pub event: String,
     /// When it happened.
     pub created_at: Timestamp,
-    /// How far it is.
+    /// Its state.
     pub state: DeliveryState,
     /// Attempts so far.
     pub attempts: u32,

@@ -71,7 +71,7 @@ pub struct Edit {
 pub struct Sent {
     /// The message's place.
     pub seq: Seq,
-    /// When it was taken in.
+    /// When it was received.
     pub ts: Timestamp,
     /// Set when the key had been used before.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -82,7 +82,7 @@ pub struct Sent {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(untagged)]
 pub enum Changed {
-    /// The event that tells of it.
+    /// The event that records the change.
     Event {
         /// Its place.
         event_seq: Seq,

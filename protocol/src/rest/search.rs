@@ -33,7 +33,7 @@ pub struct SearchQuestion {
     pub sort: Option<String>,
     /// How many, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
-    /// Where to go on: `next` of the page before, which was an answer to the same question.
+    /// Where to continue: `next` from the previous page of the same search.
     pub cursor: Option<String>,
     /// Whether matches are counted by room and author.
     pub counts: Option<bool>,
@@ -48,7 +48,7 @@ pub struct SearchAnswer {
     pub items: Vec<SearchHit>,
     /// How many match; 10,000 stands for so many or more.
     pub total: u64,
-    /// Whether all messages were searched that there were when it was asked.
+    /// Whether all messages that existed at the time of the request were searched.
     pub complete: bool,
     /// For each shard with newer messages than were searched, how far it was: the time of the newest one.
     pub indexed_through: BTreeMap<String, Timestamp>,
@@ -62,12 +62,12 @@ pub struct SearchAnswer {
     pub counts: Option<SearchCounts>,
     /// Words that no message has, and what was searched for instead.
     pub corrections: Vec<Correction>,
-    /// What was not understood as it was probably meant; absent when there is nothing.
+    /// Warnings about input that may have been misinterpreted; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hints: Vec<SearchHint>,
 }
 
-/// Something about a search that was carried out all the same.
+/// A warning about a search that was still carried out.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct SearchHint {
     /// The field of the question that it is about: `zone` or `q`.
@@ -183,7 +183,7 @@ pub struct SuggestQuestion {
     pub limit: Option<i64>,
 }
 
-/// What may stand where somebody types.
+/// Completions for the text at the cursor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Suggestions {
     /// The characters that a suggestion replaces: the first, and the one after the last.
@@ -193,10 +193,10 @@ pub struct Suggestions {
     pub items: Vec<Suggestion>,
 }
 
-/// Something that may stand there.
+/// One completion.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Suggestion {
-    /// What is put in.
+    /// The text to insert.
     pub text: String,
     /// What it is.
     pub kind: SuggestionKind,

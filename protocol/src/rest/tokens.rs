@@ -7,7 +7,7 @@ use crate::{ids::DeviceId, rest::User, time::Timestamp};
 /// A token that was made for a program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct Token {
-    /// Its id, which opens nothing.
+    /// Its id, which is not a secret.
     pub id: DeviceId,
     /// What it is called.
     pub name: String,
@@ -35,9 +35,9 @@ pub struct NewToken {
 /// A token that was made just now.
 #[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct MadeToken {
-    /// What the list will tell of it.
+    /// The token as it appears in the list.
     #[serde(flatten)]
     pub token: Token,
-    /// For `Authorization: Bearer` and `identify`; it is told once.
+    /// For `Authorization: Bearer` and `identify`; it is shown only once.
     pub access_token: String,
 }
