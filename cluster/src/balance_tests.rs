@@ -64,7 +64,7 @@ proptest! {
     }
 
     #[test]
-    fn exchanges_are_bounded_distinct_and_respect_cooldown((nodes, placed, costs) in any_cluster(), rests in any::<u32>()) {
+    fn exchanges_respect_limit_and_cooldown((nodes, placed, costs) in any_cluster(), rests in any::<u32>()) {
         let may = |shard: ShardId| rests & (1 << (shard.0 % 32)) == 0;
         let chosen = exchanges(&nodes, &placed, &costs, may);
         prop_assert!(chosen.len() <= EXCHANGES_MAX);
