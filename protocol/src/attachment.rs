@@ -119,7 +119,7 @@ impl Attachment {
     }
 }
 
-/// How far a file has come.
+/// The processing state of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum FileState {
@@ -186,7 +186,7 @@ mod tests {
     use crate::event::MessageContent;
 
     #[test]
-    fn a_message_keeps_the_details_of_its_files() {
+    fn message_keeps_file_details() {
         let files = json!([
             {"id": "0AXS751X00W7C", "name": "tide.png", "type": "image/png", "size": 2048, "width": 64, "height": 48},
             {"id": "0AXS751X00W7D", "name": "notes.txt", "type": "text/plain", "size": 12},

@@ -1,7 +1,7 @@
-//! The form of what nodes keep in the Raft log and send each other: one version byte, then bincode.
+//! The encoding of the Raft log and of peer messages: one version byte, then bincode.
 //!
 //! This is the only file that names the library. Its layout (little endian, integers of fixed width) can be read by
-//! other libraries too, so changing the library does not change what stands on disk.
+//! other libraries too, so changing the library does not change the stored format.
 //!
 //! # Invariants
 //!
@@ -20,7 +20,7 @@ pub enum CodecError {
     /// There is no version byte.
     #[error("no bytes to read")]
     Empty,
-    /// Written by a release that knows more, or damaged.
+    /// Written by a newer release, or damaged.
     #[error("format version {found} cannot be read, this release reads {known}")]
     Version {
         /// The version in the bytes.
@@ -77,11 +77,10 @@ pub fn decode_header<const LIMIT: usize, T: DeserializeOwned>(
     Ok((value, bytes.slice(end..)))
 }
 
-/// Reads a value, writes it, and reads that again: what tests and fuzzing demand of every type that nodes send.
-/// `None` when the bytes are no such value.
+/// Decodes a value and checks that it round-trips, for tests and fuzzing. `None` if the bytes do not decode.
 ///
 /// # Panics
-/// When what was read cannot be written, or is written in another way once it was read back.
+/// If the value does not round-trip.
 #[must_use]
 pub fn probe<const LIMIT: usize, T: Serialize + DeserializeOwned>(version: u8, bytes: &[u8]) -> Option<T> {
     let value = decode::<LIMIT, T>(version, bytes).ok()?;
@@ -112,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_reads_back_and_nothing_else_does() {
+    fn value_round_trips_and_invalid_bytes_are_refused() {
         let value = (7_u32, String::from("ada"), Some(9_u64));
         let bytes = encode::<64>(1, &value).expect("small");
         assert_eq!(bytes.len(), 1 + 4 + 8 + 3 + 1 + 8);
@@ -128,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_length_beyond_the_limit_is_refused_before_memory_is_taken() {
+    fn oversized_length_is_refused_before_allocation() {
         let mut bytes = vec![1];
         bytes.extend(u64::MAX.to_le_bytes());
         assert!(matches!(decode::<64, Vec<u8>>(1, &bytes), Err(CodecError::Decode(_))));
@@ -153,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bytes_of_a_value_are_those_that_older_nodes_wrote() {
+    fn encoding_matches_golden_bytes() {
         let bytes = |value: &Sample| encode::<LIMIT>(1, value).expect("small");
         assert_eq!(bytes(&Sample::Nothing), [1, 0, 0, 0, 0]);
         assert_eq!(bytes(&Sample::Pair(0x0102, Some(3))), [1, 1, 0, 0, 0, 2, 1, 1, 3, 0, 0, 0, 0, 0, 0, 0]);
@@ -164,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_leaves_its_body_untouched() {
+    fn header_leaves_body_untouched() {
         let frame = Bytes::from([encode::<LIMIT>(1, &named()).expect("small"), b"body".to_vec()].concat());
         let (header, body) = decode_header::<LIMIT, Sample>(1, &frame).expect("as written");
         assert_eq!((header, &body[..]), (named(), &b"body"[..]));
@@ -186,13 +185,13 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, cases: 2_000, ..ProptestConfig::default() })]
 
         #[test]
-        fn every_value_is_read_back_as_it_was(value in samples()) {
+        fn any_value_round_trips(value in samples()) {
             let bytes = encode::<LIMIT>(1, &value).expect("small");
             prop_assert_eq!(decode::<LIMIT, Sample>(1, &bytes).expect("as written"), value);
         }
 
         #[test]
-        fn a_flipped_or_cut_value_is_refused_or_is_another_value(
+        fn corrupted_value_never_decodes_as_original(
             value in samples(), at in any::<usize>(), with in any::<u8>(), cut in any::<bool>(),
         ) {
             let mut bytes = encode::<LIMIT>(1, &value).expect("small");

@@ -1,6 +1,6 @@
 //! The documented errors: codes of answers, and codes with which a connection is closed.
 //!
-//! Each [`ErrorCode`] has a section in `docs/errors.md`; a test holds the two together.
+//! Each [`ErrorCode`] has a section in `docs/errors.md`; a test keeps the two in sync.
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ macro_rules! codes {
             /// Every code the server gives.
             pub const ALL: &'static [Self] = &[$(Self::$name),*];
 
-            /// The code as it stands on the wire.
+            /// The code's name on the wire.
             #[must_use]
             pub const fn as_str(self) -> &'static str {
                 match self {
@@ -116,7 +116,7 @@ impl fmt::Display for ErrorCode {
     }
 }
 
-/// A documented "no": an answer to the caller, not a failure of the server's.
+/// A documented error response, as opposed to a server failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, utoipa::ToSchema)]
 #[error("{code}: {message}")]
 pub struct Refusal {
@@ -145,7 +145,7 @@ pub struct Refusal {
 }
 
 impl Refusal {
-    /// A refusal with `code`, said to a person as `message`.
+    /// A refusal with `code` and a human-readable `message`.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
         let (message, retryable) = (message.into(), code.retryable());
         Self { code, message, retryable, retry_after_ms: None, field: None, at: None, trace_id: None }
@@ -164,7 +164,7 @@ impl Refusal {
         Self::new(ErrorCode::NotFound, format!("there is no such {what}"))
     }
 
-    /// `forbidden`, naming the right that is missing.
+    /// `forbidden`, naming the missing permission.
     #[must_use]
     pub fn forbidden(right: &str) -> Self {
         Self::new(ErrorCode::Forbidden, format!("this needs the right to {right}"))
@@ -182,7 +182,7 @@ impl Refusal {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[repr(u16)]
 pub enum CloseCode {
-    /// The client said goodbye first.
+    /// The client closed the connection.
     Normal = 1000,
     /// The WebSocket protocol itself was broken.
     Protocol = 1002,
@@ -204,7 +204,7 @@ pub enum CloseCode {
     HeartbeatMissed = 4009,
     /// Signed out elsewhere.
     SignedOut = 4010,
-    /// A newer connection took up the session.
+    /// A newer connection took over the session.
     TakenUp = 4011,
     /// The server is going away: resume after the time told by `reconnect`.
     GoingAway = 4012,
@@ -243,7 +243,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_has_the_documented_shape() {
+    fn refusal_has_documented_shape() {
         let refusal = Refusal::new(ErrorCode::RateLimited, "slow down").after_ms(1200);
         let json = serde_json::to_string(&refusal).expect("plain data");
         let wanted = r#"{"code":"rate_limited","message":"slow down","retryable":true,"retry_after_ms":1200}"#;
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_from_a_later_version_is_read_as_unknown() {
+    fn newer_error_code_reads_as_unknown() {
         let code: ErrorCode = serde_json::from_str("\"brand_new\"").expect("any text");
         assert_eq!(code, ErrorCode::Unknown);
     }

@@ -1,4 +1,4 @@
-//! Following rooms: once, until told otherwise, and no more at a time than the node answers.
+//! Subscribes to rooms, within the limit of requests in flight.
 
 use std::time::Duration;
 
@@ -8,11 +8,11 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
+use super::{Core, Effect, Follow, PendingRequest, RETRY_DELAY};
 use crate::{error::RequestError, track::Track, update::Update};
 
 impl Core {
-    /// Sends what the queue holds, as far as there is room.
+    /// Sends queued subscriptions while there is capacity.
     pub(super) fn pump(&mut self, effects: &mut Vec<Effect>) {
         while self.has_capacity()
             && let Some(follow) = self.queue.pop_front()
@@ -26,7 +26,7 @@ impl Core {
         }
     }
 
-    /// Asks again for what was refused for now.
+    /// Retries requests that were refused temporarily.
     pub(crate) fn again(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
         if self.syncing.is_refused {
@@ -73,12 +73,12 @@ impl Core {
                 let sparse = self.sparse();
                 let begin = || Track::after(after.unwrap_or(subscribed.head), sparse);
                 let track = self.live.entry(room).or_insert_with(begin);
-                // The node sends only what is new, or beyond `after`, though we may stand further back.
+                // The node sends only new events or those after `after`, but our cursor may be further back.
                 if after.is_none_or(|after| after > track.seen()) {
                     track.expect_through(subscribed.head);
                     self.heal(room, effects);
                 }
-                self.told_head(room, after, subscribed.head, subscribed.gap, effects);
+                self.record_head(room, after, subscribed.head, subscribed.gap, effects);
             }
         }
     }
@@ -90,13 +90,13 @@ impl Core {
                 effects.push(Effect::Notify(Update::Unfollowed { room: follow.room, refusal }));
             }
             RequestError::Refused(refusal) => {
-                let pause = refusal.retry_after_ms.map_or(AGAIN_AFTER, Duration::from_millis);
+                let pause = refusal.retry_after_ms.map_or(RETRY_DELAY, Duration::from_millis);
                 self.later.push(follow);
                 effects.push(Effect::Again(pause));
             }
             _ => {
                 self.later.push(follow);
-                effects.push(Effect::Again(AGAIN_AFTER));
+                effects.push(Effect::Again(RETRY_DELAY));
             }
         }
     }

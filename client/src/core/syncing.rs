@@ -9,11 +9,11 @@ use hubbub_protocol::{
 };
 use serde_json::Value;
 
-use super::{AGAIN_AFTER, Core, Effect, Follow, PendingRequest};
+use super::{Core, Effect, Follow, PendingRequest, RETRY_DELAY};
 use crate::{error::RequestError, update::Update};
 
 impl Core {
-    /// Tells a new connection what the one before was told.
+    /// Restores the sync state on a new connection.
     pub(super) fn sync(&mut self, effects: &mut Vec<Effect>) {
         let hidden = self.syncing.is_hidden;
         self.syncing.is_refused = false;
@@ -32,7 +32,7 @@ impl Core {
     pub(super) fn synced(&mut self, answer: Result<Value, RequestError>, effects: &mut Vec<Effect>) {
         let Some(synced) = answer.ok().and_then(|ok| serde_json::from_value::<Synced>(ok).ok()) else {
             self.syncing.is_refused = true;
-            return effects.push(Effect::Again(AGAIN_AFTER));
+            return effects.push(Effect::Again(RETRY_DELAY));
         };
         Arc::make_mut(&mut self.syncing.lists).apply_answer(synced.clone());
         effects
@@ -44,7 +44,8 @@ impl Core {
         match push {
             Push::Sync(synced) => {
                 Arc::make_mut(&mut self.syncing.lists).apply(synced.clone());
-                // The node has ended these subscriptions. Asking again tells the application so, or mends them.
+                // The node has ended these subscriptions. Resubscribing either restores them or reports the
+                // refusal.
                 let removed = synced.lists.iter().flat_map(|list| &list.removed);
                 let followed = removed.filter(|room| self.live.contains_key(room));
                 self.queue.extend(followed.map(|&room| Follow {

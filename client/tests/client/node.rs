@@ -1,5 +1,4 @@
-//! A node in a few hundred lines: it keeps logs and sessions, speaks the contract in both formats, and breaks its
-//! promises as often as a test asks it to.
+//! A mock node: it keeps logs and sessions, speaks the protocol in both formats, and injects faults on demand.
 
 mod http;
 mod line;
@@ -25,8 +24,8 @@ use tokio::{net::TcpListener, task::JoinHandle, time::timeout};
 
 pub(crate) use self::state::{Faults, Out, State};
 
-/// How long a test waits for what has to come.
-pub(crate) const SOON: Duration = Duration::from_secs(20);
+/// Timeout for anything that a test expects.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 /// Waits between connections, short for tests.
 const BACKOFF: Backoff = Backoff {
     first: Duration::from_millis(10),
@@ -71,7 +70,7 @@ impl Node {
 
     /// A configuration whose holes are filled from this node's logs, without HTTP.
     pub(crate) fn config(&self, format: Format) -> Config {
-        let backfill = Arc::new(Shelf(self.clone()));
+        let backfill = Arc::new(DirectBackfill(self.clone()));
         Config { format, backoff: BACKOFF, backfill: Some(backfill), ..Config::new(&self.url, "token") }
     }
 
@@ -83,29 +82,29 @@ impl Node {
         &self.url
     }
 
-    /// Waits until `reached` says so of the state.
+    /// Waits until the state satisfies `reached`.
     pub(crate) async fn until(&self, what: &str, reached: impl Fn(&State) -> bool) {
         let waiting = async {
             while !reached(&self.state()) {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
         };
-        timeout(SOON, waiting).await.unwrap_or_else(|_| panic!("never came: {what}"));
+        timeout(TIMEOUT, waiting).await.unwrap_or_else(|_| panic!("timed out waiting for {what}"));
     }
 }
 
-/// The node's logs, read at once; as often as faults say it fails.
+/// Backfills directly from the node's logs, with injected failures.
 #[derive(Debug)]
-struct Shelf(Node);
+struct DirectBackfill(Node);
 
 #[async_trait]
-impl Backfill for Shelf {
+impl Backfill for DirectBackfill {
     async fn events(&self, _: &str, room: RoomId, after: Seq, limit: usize) -> Result<EventPage, RestError> {
         self.0.state().page(room, after, limit)
     }
 }
 
-/// Reads updates into a ledger until it stands at `heads`; panics when that takes too long.
+/// Reads updates into a ledger until it reaches `heads`; panics when that takes too long.
 pub(crate) async fn read_to(updates: &mut Updates, heads: &BTreeMap<RoomId, Seq>) -> Ledger {
     let mut ledger = Ledger::default();
     let reading = async {
@@ -119,7 +118,7 @@ pub(crate) async fn read_to(updates: &mut Updates, heads: &BTreeMap<RoomId, Seq>
             }
         }
     };
-    if timeout(SOON, reading).await.is_err() {
+    if timeout(TIMEOUT, reading).await.is_err() {
         panic!("never got to {heads:?}: {ledger:?}");
     }
     ledger
@@ -138,7 +137,7 @@ pub(crate) fn assert_whole(ledger: &Ledger, node: &Node) {
     }
 }
 
-/// The next update that `wanted` reads something from.
+/// The first value that `wanted` extracts from the next updates.
 pub(crate) async fn next<T>(updates: &mut Updates, what: &str, wanted: impl Fn(Update) -> Option<T>) -> T {
     let waiting = async {
         loop {
@@ -148,5 +147,5 @@ pub(crate) async fn next<T>(updates: &mut Updates, what: &str, wanted: impl Fn(U
             }
         }
     };
-    timeout(SOON, waiting).await.unwrap_or_else(|_| panic!("never came: {what}"))
+    timeout(TIMEOUT, waiting).await.unwrap_or_else(|_| panic!("timed out waiting for {what}"))
 }

@@ -1,4 +1,4 @@
-//! A node that says nothing is left, one that is there hears from the client, and tokens stay fresh meanwhile.
+//! Heartbeats, detection of a silent node, and token renewal.
 
 use std::{
     sync::{
@@ -17,12 +17,12 @@ use hubbub_protocol::{
 };
 use uuid::Uuid;
 
-use crate::node::{Faults, Node, SOON, assert_whole, next, read_to};
+use crate::node::{Faults, Node, TIMEOUT, assert_whole, next, read_to};
 
 const ROOM: RoomId = RoomId::from_raw(1);
 
 #[tokio::test]
-async fn a_node_that_falls_silent_is_left_and_what_it_kept_back_is_had() {
+async fn silent_node_triggers_reconnect_without_loss() {
     let node = Node::start(Faults { heartbeat_ms: 100, ..Faults::default() }).await;
     let (client, mut updates) = node.client(Format::Json).await;
     client.subscribe(ROOM, Some(Seq(0)), Mode::Live).await.expect("a room");
@@ -39,7 +39,7 @@ async fn a_node_that_falls_silent_is_left_and_what_it_kept_back_is_had() {
 /// Waits until so many requests of a kind have come over one connection. With heartbeats this short, a machine that is busy
 /// for a moment ends one now and then.
 async fn over_one_connection(node: &Node, op: &str, times: usize) {
-    let until = Instant::now() + SOON;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let connections = node.state().connections;
         let before = node.state().count(op);
@@ -52,13 +52,13 @@ async fn over_one_connection(node: &Node, op: &str, times: usize) {
 }
 
 #[tokio::test]
-async fn an_idle_client_beats_and_stays_connected() {
+async fn idle_client_sends_heartbeats_and_stays_connected() {
     let node = Node::start(Faults { heartbeat_ms: 60, ..Faults::default() }).await;
     let (_client, _updates) = node.client(Format::MessagePack).await;
     over_one_connection(&node, "heartbeat", 5).await;
 }
 
-/// Another token each time.
+/// Returns a new token each time.
 #[derive(Debug, Default)]
 struct Counting(AtomicU32);
 
@@ -70,7 +70,7 @@ impl TokenSource for Counting {
 }
 
 #[tokio::test]
-async fn a_fresh_token_is_handed_in_before_the_old_one_ends() {
+async fn token_is_refreshed_before_expiry() {
     let node = Node::start(Faults { heartbeat_ms: 60, ..Faults::default() }).await;
     let config = Config { token: Arc::new(Counting::default()), ..node.config(Format::Json) };
     let (_client, _updates) = Client::connect(config).await.expect("the node is there");
@@ -78,8 +78,8 @@ async fn a_fresh_token_is_handed_in_before_the_old_one_ends() {
 }
 
 #[tokio::test]
-async fn without_a_token_the_client_waits_and_asks_again() {
-    /// None at first.
+async fn unavailable_token_is_requested_again() {
+    /// Fails to provide a token at first.
     #[derive(Debug, Default)]
     struct Slow(AtomicU32);
 
@@ -95,6 +95,6 @@ async fn without_a_token_the_client_waits_and_asks_again() {
 
     let node = Node::start(Faults::default()).await;
     let config = Config { token: Arc::new(Slow::default()), ..node.config(Format::Json) };
-    let connected = tokio::time::timeout(Duration::from_secs(5), Client::connect(config)).await;
+    let connected = tokio::time::timeout(TIMEOUT, Client::connect(config)).await;
     assert!(connected.expect("in time").is_ok());
 }

@@ -7,7 +7,7 @@ use hubbub_protocol::ids::NodeId;
 /// Longest cluster id: a DNS label has 63 characters, and a name of two labels stays readable below half of that.
 const CLUSTER_ID_CHARS_MAX: usize = 32;
 
-/// Names a cluster, for ever: 1 to 32 lower-case letters and digits.
+/// A cluster's permanent id: 1 to 32 lower-case letters and digits.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterId(String);
 
@@ -38,13 +38,13 @@ pub fn node_name(cluster: &ClusterId, node: NodeId) -> String {
     format!("n{node}.{cluster}.hubbub")
 }
 
-/// The node that `name` names in `cluster`, if it is the one form of that name.
+/// Parses a canonical node name of `cluster`.
 pub(super) fn node_of(cluster: &ClusterId, name: &str) -> Option<NodeId> {
     let id = name.strip_prefix('n')?.split('.').next()?.parse().ok().map(NodeId)?;
     (node_name(cluster, id) == name).then_some(id)
 }
 
-/// The number in `name`, a node's name in whatever cluster.
+/// The node id in a node name of any cluster.
 #[must_use]
 pub fn node_number(name: &str) -> Option<NodeId> {
     let (_, rest) = name.split_once('.')?;
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_means_one_node_of_one_cluster() {
+    fn node_name_identifies_node_and_cluster() {
         let cluster: ClusterId = "abc1".parse().expect("plain");
         assert_eq!(node_name(&cluster, NodeId(7)), "n7.abc1.hubbub");
         assert_eq!(node_of(&cluster, "n7.abc1.hubbub"), Some(NodeId(7)));
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_id_is_plain() {
+    fn cluster_id_rejects_invalid_text() {
         for text in ["", "Abc", "a.b", "a-b", "é", &"a".repeat(33)] {
             assert_eq!(text.parse::<ClusterId>(), Err(InvalidClusterId), "{text}");
         }

@@ -1,7 +1,7 @@
 //! openraft's network over a [`RaftWire`].
 //!
-//! openraft retries at once after any error but [`Unreachable`]. So every error that comes at once is reported as that, and
-//! only a timeout, which has taken its time, as another.
+//! openraft retries immediately after any error but [`Unreachable`]. To avoid a busy loop, every error except a
+//! timeout is reported as unreachable.
 
 use std::{future::Future, sync::Arc, time::Duration};
 
@@ -14,7 +14,7 @@ use openraft::{
 };
 
 use super::{
-    async_runtime::REPLY_WITHIN,
+    async_runtime::REPLY_TIMEOUT,
     types::{Peer, Types, Vote},
     wire::{Message, PART_BYTES_MAX, RaftWire, Reply, SnapshotPart, WireError},
 };
@@ -49,7 +49,7 @@ type CallError = RPCError<u64, Peer, RaftError<u64>>;
 enum BadReply {
     #[error("Raft has ended on the node, until it starts again")]
     Ended,
-    /// A mistake in the peer, or in this node.
+    /// A bug in the peer, or in this node.
     #[error("the answer does not fit the question")]
     Unexpected,
 }
@@ -62,7 +62,7 @@ impl PeerNetwork {
     async fn call(&self, message: &Message, within: Duration) -> Result<Reply, CallError> {
         let bytes = message.to_bytes().map_err(|error| Unreachable::new(&error))?;
         let called = self.wire.call(self.to, &self.peer, message.urgency(), bytes);
-        let answered = tokio::time::timeout(within.max(REPLY_WITHIN), called).await;
+        let answered = tokio::time::timeout(within.max(REPLY_TIMEOUT), called).await;
         match answered.unwrap_or(Err(WireError::NoAnswer)) {
             Ok(reply) => Ok(Reply::from_bytes(&reply).map_err(|error| Unreachable::new(&error))?),
             Err(error @ WireError::Unreachable) => Err(Unreachable::new(&error).into()),

@@ -12,15 +12,16 @@
 
 use std::path::Path;
 
+use hubbub_disk as disk;
+
 use super::{
     StartError,
     log_store::LogStore,
     machine::StateMachine,
     snapshot::{self, SnapshotError},
 };
-use crate::disk;
 
-/// Where earlier releases wrote what was to become the journal or the snapshot.
+/// The temporary file that earlier releases used for both the journal and the snapshot.
 const SHARED: &str = "raft.new";
 
 /// Opens what is in `directory`. Blocks on the disk.
@@ -32,7 +33,7 @@ pub(super) fn open(directory: &Path) -> Result<(LogStore, StateMachine), StartEr
     let log = LogStore::open(directory)?;
     let machine = match StateMachine::open(directory) {
         Err(SnapshotError::Damaged { path }) if log.purged().is_some() && log.is_empty() => {
-            tracing::warn!("a Raft snapshot was written half: the leader sends it again");
+            tracing::warn!("the Raft snapshot is incomplete: the leader sends it again");
             disk::remove(&path).map_err(|source| SnapshotError::Io { path, source })?;
             StateMachine::open(directory)?
         }
@@ -49,7 +50,7 @@ pub(super) fn open(directory: &Path) -> Result<(LogStore, StateMachine), StartEr
     Ok((log.wait_for_snapshots(last_included), machine))
 }
 
-/// Takes the snapshot in `raft.new` if it is whole and newer than the one in place; then that file is gone.
+/// Adopts the snapshot in `raft.new` if it is complete and newer than the current one; otherwise deletes the file.
 fn take_leftover(directory: &Path) -> Result<(), SnapshotError> {
     let (leftover, place) = (directory.join(SHARED), snapshot::path_in(directory));
     if !leftover.exists() {

@@ -1,5 +1,6 @@
-//! Kills at every step of what is written, and what earlier releases left behind.
+//! Tests of recovery from a kill at every write step, and from the leftovers of earlier releases.
 
+use hubbub_disk::kills;
 use hubbub_protocol::ids::NodeId;
 use openraft::{
     Entry, EntryPayload, RaftSnapshotBuilder as _,
@@ -9,7 +10,6 @@ use openraft::{
 use super::{super::*, *};
 use crate::{
     control::{Answer, Command, Control, wire},
-    disk::kills,
     raft::{
         group::{Group, until},
         snapshot::{SnapshotFile, SnapshotMeta, StoredSnapshot},
@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// Where the snapshot stands that the leader sends.
+/// The index of the snapshot that the leader sends.
 const NEWEST: u64 = 50;
 
 fn log_id(index: u64) -> LogId {
@@ -63,14 +63,14 @@ async fn install_newest(directory: &Path) {
     let (meta, control) = snapshot_at(NEWEST);
     let mut builder = machine.clone();
     let making = async move { drop(builder.build_snapshot().await) };
-    // Whoever writes snapshots is gone after a failure.
+    // Drop the snapshot writer, as a real failure does.
     let installing = async move { drop(machine.install_snapshot(&meta, Box::new(control)).await) };
     let purging = async move { drop(log.purge(log_id(NEWEST)).await) };
     tokio::join!(making, installing, purging);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_kill_at_any_step_of_taking_a_snapshot_leaves_a_node_that_starts() {
+async fn node_starts_after_kill_at_any_snapshot_install_step() {
     let folder = tempfile::tempdir().expect("a directory");
     let (before, here) = (folder.path().join("before"), folder.path().join("here"));
     std::fs::create_dir(&before).expect("made");
@@ -94,7 +94,7 @@ async fn a_kill_at_any_step_of_taking_a_snapshot_leaves_a_node_that_starts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_snapshot_taken_while_the_log_is_purged_and_another_is_made_is_whole_and_the_newest() {
+async fn snapshot_install_survives_concurrent_purge_and_build() {
     let folder = tempfile::tempdir().expect("a directory");
     let (before, here) = (folder.path().join("before"), folder.path().join("here"));
     std::fs::create_dir(&before).expect("made");
@@ -110,13 +110,13 @@ async fn a_snapshot_taken_while_the_log_is_purged_and_another_is_made_is_whole_a
 /// A log purged up to 50 over the snapshot at 2, as earlier releases could leave it.
 async fn gap(directory: &Path) {
     far_behind(directory).await;
-    // Without its snapshot the log purges what it is told to.
+    // Without a snapshot to wait for, the log purges immediately.
     let mut log = LogStore::open(directory).expect("good");
     log.purge(log_id(NEWEST)).await.expect("purged");
 }
 
 #[tokio::test]
-async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
+async fn interrupted_writes_of_earlier_releases_are_recovered() {
     let folder = tempfile::tempdir().expect("a directory");
     let whole = folder.path().join("whole");
     std::fs::create_dir(&whole).expect("made");
@@ -124,7 +124,7 @@ async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
     let newest = std::fs::read(snapshot::path_in(&whole)).expect("there");
     let torn = &newest[..newest.len() / 2];
     let there = |index| Some(log_id(index));
-    // What is in `raft.new`, what is in the snapshot's place instead of the one at 2, and where the node begins.
+    // The content of `raft.new`, what replaces the snapshot at 2, and the expected applied index.
     for (case, (leftover, place, applied)) in [
         (Some(&newest[..]), None, there(NEWEST)),
         (Some(&newest[..]), Some(torn), there(NEWEST)),
@@ -155,14 +155,14 @@ async fn what_earlier_releases_left_half_way_is_finished_or_begun_anew() {
 }
 
 #[tokio::test]
-async fn an_entry_after_a_gap_was_confirmed_to_somebody_so_the_node_is_refused() {
+async fn entry_after_log_gap_prevents_start() {
     let folder = tempfile::tempdir().expect("a directory");
     gap(folder.path()).await;
     let mut log = LogStore::open(folder.path()).expect("good");
     let entry = Entry::<Types> { log_id: log_id(NEWEST + 1), payload: EntryPayload::Blank };
     log.blocking_append([entry]).await.expect("appended");
     drop(log);
-    let refused = open(folder.path()).expect_err("what it confirmed is on no snapshot");
+    let refused = open(folder.path()).expect_err("acknowledged entries are missing from the snapshot");
     assert!(matches!(refused, StartError::SnapshotMissing { purged: NEWEST }), "{refused}");
 }
 
@@ -171,7 +171,7 @@ fn set(version: u64) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_follower_far_behind_is_killed_at_every_step_and_has_everything_in_the_end() {
+async fn lagging_follower_catches_up_after_kill_at_any_step() {
     let mut group = Group::of_three().await;
     let leader = group.leader().await;
     let behind: NodeId = group.nodes.keys().copied().find(|node| *node != leader).expect("two follow");

@@ -17,10 +17,10 @@ use crate::control::{
 
 /// Length of the queue. Beyond it a caller gets [`ProposeError::Busy`]; 1,024 requests of usual size are 1 MiB.
 const WAITING_MAX: usize = 1_024;
-/// Most requests of one entry.
+/// Maximum requests of one entry.
 const BATCH_MAX: usize = 256;
 /// How long an entry may take to reach a majority: twice the time of an election.
-const COMMIT_WITHIN: Duration = Duration::from_secs(5);
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Why a request has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -29,7 +29,7 @@ pub enum ProposeError {
     /// the request may be in the log.
     #[error("this node does not lead the cluster")]
     NotLeader {
-        /// Who does, as far as this node knows, and how to reach it.
+        /// The leader, as far as this node knows, and how to reach it.
         leader: Option<(NodeId, Peer)>,
     },
     /// No majority has answered in time. It may still be carried out; a repeat under the same id is safe.
@@ -135,7 +135,7 @@ async fn commit(raft: &openraft::Raft<Types>, batch: Vec<QueuedRequest>) {
 }
 
 async fn write(raft: &openraft::Raft<Types>, batch: Batch) -> Result<Answers, ProposeError> {
-    match tokio::time::timeout(COMMIT_WITHIN, raft.client_write(batch)).await {
+    match tokio::time::timeout(COMMIT_TIMEOUT, raft.client_write(batch)).await {
         Err(_) => Err(ProposeError::Unknown),
         Ok(Ok(response)) => Ok(response.data),
         Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward)))) => {

@@ -12,13 +12,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use hubbub_disk as disk;
 use hubbub_protocol::codec::{self, CodecError};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::types::{LogId, Peer};
-use crate::{control::wire::CONTROL_BYTES_MAX, disk};
+use crate::control::wire::CONTROL_BYTES_MAX;
 
 const MAGIC: &[u8; 8] = b"HUBSNAP1";
 const FORMAT: u8 = 1;
@@ -31,23 +32,14 @@ pub(super) type SnapshotMeta = openraft::SnapshotMeta<u64, Peer>;
 /// Why there is no snapshot to start from.
 #[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
-    /// The operating system said so.
     #[error("{} cannot be read or written", path.display())]
-    Io {
-        /// The file.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
-    /// Its sum is wrong, or it is another kind of file.
+    Io { path: PathBuf, source: io::Error },
+    /// Its checksum is wrong, or it is another kind of file.
     #[error(
         "{} is damaged: remove this node and let it join again with an empty data directory",
         path.display()
     )]
-    Damaged {
-        /// The file.
-        path: PathBuf,
-    },
+    Damaged { path: PathBuf },
     /// Written by another release, or too large.
     #[error("the Raft snapshot has a form that this release does not know")]
     Form(#[source] CodecError),
@@ -126,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_snapshot_reads_back_and_one_that_was_cut_or_flipped_anywhere_is_refused() {
+    fn snapshot_round_trips_and_corruption_is_refused() {
         let directory = tempfile::tempdir().expect("a directory");
         assert!(load(directory.path()).expect("nothing is wrong").is_none());
         let (file, _) = SnapshotFile::open(directory.path()).expect("nothing is there");

@@ -8,7 +8,7 @@ use crate::{
         Command,
         samples::{self, apply},
     },
-    runtime::cost_reports::{CostReports, FRESH},
+    runtime::cost_reports::{CostReports, REPORT_AGE_MAX},
 };
 
 /// Two nodes that each own four of the eight shards, with no moves pending.
@@ -36,7 +36,7 @@ fn uneven(control: &Control) -> BTreeMap<ShardId, Cost> {
 }
 
 #[test]
-fn an_imbalance_must_last_before_anything_moves_and_again_after_each_time() {
+fn imbalance_must_persist_before_each_exchange() {
     let (control, start) = (two_nodes(), Instant::now());
     let (costs, timing) = (uneven(&control), RuntimeTiming::default());
     let mut balancer = Balancer::default();
@@ -55,7 +55,7 @@ fn an_imbalance_must_last_before_anything_moves_and_again_after_each_time() {
 }
 
 #[test]
-fn only_what_an_owner_said_lately_of_its_own_shards_counts() {
+fn only_fresh_cost_reports_from_owners_count() {
     let (control, now) = (two_nodes(), Instant::now());
     let (shard, owner) = (ShardId(0), control.shards[0].owner);
     let other = control.members.keys().copied().find(|node| *node != owner).expect("there are two");
@@ -64,5 +64,5 @@ fn only_what_an_owner_said_lately_of_its_own_shards_counts() {
     assert_eq!(reports.costs(&control, now), BTreeMap::new());
     reports.0.lock().insert(owner, (now, vec![(shard, 9)]));
     assert_eq!(reports.costs(&control, now), BTreeMap::from([(shard, 9)]));
-    assert_eq!(reports.costs(&control, now + FRESH), BTreeMap::new());
+    assert_eq!(reports.costs(&control, now + REPORT_AGE_MAX), BTreeMap::new());
 }

@@ -6,18 +6,18 @@ use std::{
     time::Duration,
 };
 
+use hubbub_disk::kills;
 use hubbub_protocol::ids::NodeId;
 
 use super::*;
 use crate::{
     autopilot::Change,
     control::{Answer, Command, MemberState, Token, member::FOUNDER, samples},
-    disk::kills,
     runtime::{Bootstrap, Cluster, RuntimeInbox, RuntimeTiming, Start},
     transport::{MemoryNetwork, MemoryTransport, Transport as _},
 };
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const RAFT: crate::raft::Timing = crate::raft::Timing {
     heartbeat_ms: 60,
     election_ms_min: 400,
@@ -33,7 +33,7 @@ struct World {
 }
 
 async fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let seen = tokio::time::timeout(PATIENCE, async {
+    let seen = tokio::time::timeout(TIMEOUT, async {
         loop {
             if let Some(seen) = look() {
                 return seen;
@@ -114,17 +114,17 @@ impl World {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_whose_raft_has_ended_says_so_hands_over_and_loses_its_vote() {
+async fn leader_with_stopped_raft_reports_it_and_is_replaced() {
     let world = World::of(4).await;
     let broken = until("somebody leads", || world.leader()).await;
     let (me, path) = (broken.core.me, world.path(broken.core.me));
     kills::kill_after(&path, 0);
     // The answer is lost when its Raft stops.
     drop(broken.core.raft.propose(crate::control::Request { id: None, command: samples::finalize(1) }).await);
-    let why = tokio::time::timeout(PATIENCE, broken.ended()).await.expect("its disk has failed");
+    let why = tokio::time::timeout(TIMEOUT, broken.ended()).await.expect("its disk has failed");
     assert!(matches!(why, StopReason::RaftStopped(_)), "{why}");
     until("another leads, and it knows", || broken.leader().filter(|leader| *leader != me)).await;
-    broken.leave(PATIENCE).await.expect("the others take what it orders");
+    broken.leave(TIMEOUT).await.expect("the others take over its shards");
     let other = until("another leads", || world.leader()).await;
     until("the fourth votes in its place", || {
         let status = other.status();
@@ -136,18 +136,18 @@ async fn a_leader_whose_raft_has_ended_says_so_hands_over_and_loses_its_vote() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it_starts_again() {
+async fn removal_is_detected_live_after_partition_and_on_restart() {
     let mut world = World::of(4).await;
     let leader = until("somebody leads", || world.leader()).await;
     let others: Vec<NodeId> = world.nodes.keys().copied().filter(|node| *node != leader.core.me).collect();
     let [running, cut_off, off] = others[..] else { panic!("{others:?}") };
     let removed = async |cluster: &Cluster| {
-        let stop_reason = tokio::time::timeout(PATIENCE, cluster.ended()).await.expect("it is told");
+        let stop_reason = tokio::time::timeout(TIMEOUT, cluster.ended()).await.expect("it learns of its removal");
         assert_eq!(stop_reason, StopReason::Removed(cluster.core.me));
     };
 
     let there = world.nodes[&running].0.clone();
-    leader.remove(running, PATIENCE).await.expect("the others do without it");
+    leader.remove(running, TIMEOUT).await.expect("the others keep a quorum");
     removed(&there).await;
 
     world.kill(off).await;
@@ -157,7 +157,7 @@ async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it
     until("one is off", || is_down(off).then_some(())).await;
     // The two that are left of three voters.
     until("the voters are as they can be", || (!leader.status().voters_changing).then_some(())).await;
-    leader.remove(off, PATIENCE).await.expect("it is down");
+    leader.remove(off, TIMEOUT).await.expect("it is down");
     let started = world.start(off, 6).await;
     removed(&started).await;
 
@@ -166,7 +166,7 @@ async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it
         world.network.cut(cut_off, node);
     }
     until("one is cut off", || is_down(cut_off).then_some(())).await;
-    leader.remove(cut_off, PATIENCE).await.expect("it is down");
+    leader.remove(cut_off, TIMEOUT).await.expect("it is down");
     let there = world.nodes[&cut_off].0.clone();
     assert!(there.core.stop_reason.borrow().is_none(), "nobody could tell it");
     world.network.heal();
@@ -177,7 +177,7 @@ async fn a_removed_member_is_told_while_it_runs_after_it_was_cut_off_and_when_it
 /// Regression test: a leader that died between the two entries of a change left the cluster permanently needing a
 /// majority of the old voters too.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_next_leader_finishes_a_change_of_the_voters() {
+async fn next_leader_finishes_voter_change() {
     let mut world = World::of(3).await;
     let old = until("somebody leads", || world.leader()).await;
     let me = old.core.me;

@@ -1,4 +1,4 @@
-//! What strangers may send to the join port: garbage, replayed proofs, half a handshake, too much.
+//! Bad input on the join port: garbage, replayed proofs, incomplete handshakes and oversized requests.
 
 use std::{
     net::SocketAddr,
@@ -25,7 +25,7 @@ use sha2::{Digest as _, Sha256};
 const HOUR: Duration = Duration::from_hours(1);
 const BYTES: usize = 1 << 20;
 
-/// Believes anybody: a stranger does not care.
+/// Accepts any server certificate.
 #[derive(Debug)]
 struct Anybody;
 
@@ -87,7 +87,7 @@ async fn dial(seed: SocketAddr, alpn: &[u8], marked: bool) -> Result<(Endpoint, 
     connection.map(|connection| (endpoint, connection)).map_err(|error| error.to_string())
 }
 
-/// Sends `bytes` on a fresh stream; the answer, to its end.
+/// Sends `bytes` on a new stream, and returns the whole response.
 async fn say(connection: &Connection, bytes: &[u8]) -> Result<Vec<u8>, String> {
     let (mut says, mut hears) = connection.open_bi().await.map_err(|error| error.to_string())?;
     // A peer that stops reading says why in its answer.
@@ -132,7 +132,7 @@ fn join_request(token: &JoinToken, name: &str, channel: &[u8; 32]) -> Vec<u8> {
     codec::encode::<BYTES>(1, &(application, proof.as_ref().to_vec())).unwrap()
 }
 
-/// What the first bytes of an answer say: version, then whether it is a welcome (0) or a refusal (1) and which.
+/// Reads the tags after the version byte: welcome (0) or refusal (1), and the kind of refusal.
 fn verdict(answer: &[u8]) -> (u32, u32) {
     let number = |at: usize| u32::from_le_bytes(answer[at..at + 4].try_into().unwrap());
     (number(1), number(5))
@@ -143,7 +143,7 @@ const REFUSED: u32 = 1;
 const TOKEN: u32 = 0;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_proof_is_good_on_its_own_connection_and_on_no_other() {
+async fn proof_is_bound_to_its_connection() {
     let world = World::new().await;
     let token = world.leader.join_service.create_token(Role::Voter, 9, HOUR).await.unwrap();
     let (_first, seen) = dial(world.leader.address, b"hubbub-join/1", true).await.unwrap();
@@ -159,7 +159,7 @@ async fn a_proof_is_good_on_its_own_connection_and_on_no_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn garbage_on_the_join_port_harms_nobody() {
+async fn join_endpoint_survives_garbage() {
     let world = World::new().await;
     let seed = world.leader.address;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
@@ -174,12 +174,12 @@ async fn garbage_on_the_join_port_harms_nobody() {
         assert_eq!(verdict(&answer).0, REFUSED, "{} bytes", bytes.len());
     }
     let applicant = bob();
-    join(&token, &[seed.to_string()], &applicant).await.expect("a node that means well joins all the same");
+    join(&token, &[seed.to_string()], &applicant).await.expect("a legitimate node still joins");
     assert_eq!(world.worker.heard.changes(hubbub_protocol::ids::NodeId(1)).len(), 1, "links did not notice");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_mark_of_a_joiner_opens_no_way_to_the_nodes_protocols() {
+async fn joiner_mark_grants_no_access_to_peer_protocols() {
     let world = World::new().await;
     let seed = world.leader.address;
     for (alpn, marked) in [
@@ -192,14 +192,14 @@ async fn the_mark_of_a_joiner_opens_no_way_to_the_nodes_protocols() {
         let refused = dial(seed, alpn, marked).await.expect_err("another protocol");
         assert!(refused.contains("120"), "no common protocol: {refused}");
     }
-    // Without a certificate the nodes' protocol ends as soon as it is looked for.
+    // The peer protocol closes the connection once it finds that there is no client certificate.
     if let Ok((_endpoint, connection)) = dial(seed, b"hubbub-node/1", false).await {
         say(&connection, b"hello").await.expect_err("a node must show a certificate");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strangers_who_say_nothing_do_not_keep_joiners_out_for_long() {
+async fn idle_connections_block_joiners_only_briefly() {
     let world = World::new().await;
     let seed = world.leader.address;
     let token = world.leader.join_service.create_token(Role::Worker, 1, HOUR).await.unwrap();
@@ -216,5 +216,5 @@ async fn strangers_who_say_nothing_do_not_keep_joiners_out_for_long() {
         connection.close(0_u32.into(), b"");
     }
     let applicant = bob();
-    join(&token, &[seed.to_string()], &applicant).await.expect("the places are free again");
+    join(&token, &[seed.to_string()], &applicant).await.expect("the handshake permits are free again");
 }

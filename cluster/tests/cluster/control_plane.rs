@@ -13,9 +13,9 @@ use hubbub_protocol::{ids::NodeId, peer::PeerBus, ports::Clock, time::Timestamp}
 use parking_lot::Mutex;
 use time::OffsetDateTime;
 
-use crate::support::{PATIENCE, RecordingInbox};
+use crate::support::{RecordingInbox, TIMEOUT};
 
-/// The time as it is.
+/// The system clock.
 #[derive(Debug)]
 struct Now;
 
@@ -47,7 +47,7 @@ impl Agreed {
     }
 }
 
-/// One node's view of it.
+/// One node's view of the shared state.
 #[derive(Debug)]
 struct Seat(Arc<Agreed>);
 
@@ -81,7 +81,6 @@ impl ControlPlane for Seat {
     }
 }
 
-/// A member.
 pub(crate) struct Member {
     pub(crate) node: NodeId,
     pub(crate) key: NodeKey,
@@ -94,7 +93,6 @@ pub(crate) struct Member {
 /// The number of every cluster made here.
 pub(crate) const CLUSTER: u128 = 77;
 
-/// The cluster.
 pub(crate) struct World {
     pub(crate) cluster: u128,
     pub(crate) agreed: Arc<Agreed>,
@@ -148,7 +146,7 @@ impl World {
         let leader = member(NodeId(1), founder, &authority, &agreed, Some(sealing.clone()));
         let worker = member(node, worker, &authority, &agreed, None);
         worker.transport.add_peer(NodeId(1), vec![leader.address]);
-        assert!(worker.transport.wait_linked(NodeId(1), PATIENCE).await, "the members link");
+        assert!(worker.transport.wait_linked(NodeId(1), TIMEOUT).await, "the members link");
         Self { cluster, agreed, sealing, authority, leader, worker }
     }
 

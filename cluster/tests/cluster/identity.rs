@@ -1,8 +1,8 @@
-//! Who may link to whom: real QUIC on loopback, with peers that are not what they should be.
+//! Peer authentication, over real QUIC on loopback with invalid certificates.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
-use crate::support::{self, PATIENCE, Pair, Quic, RecordingInbox, number};
+use crate::support::{self, Pair, Quic, RecordingInbox, TIMEOUT, number};
 use hubbub_cluster::{
     identity::{Credentials, Trust},
     transport::{QuicTransport, Transport},
@@ -17,7 +17,7 @@ const A: NodeId = NodeId(1);
 const B: NodeId = NodeId(2);
 const CONTROL: Stream = Stream { class: Class::Control, number: 0 };
 
-/// A node, what it heard, and where it is.
+/// A node's transport, inbox and address.
 struct Node(QuicTransport, Arc<RecordingInbox>, SocketAddr);
 
 fn node(credentials: Credentials, trust: Arc<Trust>) -> Node {
@@ -31,9 +31,9 @@ fn of(world: &Quic, id: NodeId) -> Node {
     node(world.credentials(id), world.trust())
 }
 
-/// What `node` says of `peer`, once it says something.
+/// Waits for the fault that `node` reports about `peer`.
 async fn fault(node: &Node, peer: NodeId) -> String {
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     loop {
         let status = node.0.peers().into_iter().find(|status| status.node == peer).unwrap();
         if let Some(fault) = status.fault {
@@ -51,17 +51,17 @@ async fn assert_refused(dialler: &Node, dialled: &Node, named: NodeId, sentence:
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_of_another_cluster_is_refused_whoever_dials() {
+async fn foreign_cluster_is_refused_in_both_directions() {
     let (ours, theirs) = (Quic::of("c1"), Quic::of("c1"));
     let (a, stranger) = (of(&ours, A), of(&theirs, B));
     assert_refused(&a, &stranger, B, "it shows a certificate of another cluster").await;
-    // It believes us, and shows a certificate of its own authority.
+    // It trusts our root, but presents a certificate from its own authority.
     let spy = node(theirs.credentials(B), ours.trust());
     assert_refused(&spy, &a, A, "this node shows a certificate of another cluster").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_at_an_address_must_be_the_one_that_was_dialled() {
+async fn dialled_node_must_match_certificate() {
     let world = Quic::of("c1");
     let (a, b) = (of(&world, A), of(&world, B));
     let other = "it shows a certificate for another name: is the address that of another node?";
@@ -69,20 +69,20 @@ async fn the_node_at_an_address_must_be_the_one_that_was_dialled() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_node_that_dials_back_is_told_so() {
+async fn removed_node_learns_of_removal_when_dialling() {
     let world = Quic::of("c1");
     let (trust, removed) = (world.trust(), of(&world, B));
     trust.revoke(B);
     let a = node(world.credentials(A), trust);
     let sentence = "this node was removed from the cluster: join it anew, with an empty data directory";
     assert_refused(&removed, &a, A, sentence).await;
-    tokio::time::timeout(PATIENCE, removed.0.removed()).await.expect("it need not ask the others");
+    tokio::time::timeout(TIMEOUT, removed.0.removed()).await.expect("it learns of its removal");
     assert_refused(&a, &removed, B, "it was removed from the cluster: join it anew, with an empty data directory")
         .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_certificate_out_of_date_is_refused() {
+async fn expired_certificate_is_refused() {
     let world = Quic::of("c1");
     let then = OffsetDateTime::now_utc() - Duration::from_hours(24);
     let late = world.authority.issue_until(B, then, then + Duration::from_hours(1)).unwrap();
@@ -93,24 +93,24 @@ async fn a_certificate_out_of_date_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_renewed_certificate_holds_from_the_next_handshake() {
+async fn renewed_certificate_applies_from_next_handshake() {
     let world = Quic::of("c1");
     let (a, b) = (of(&world, A), of(&world, B));
     b.0.renew(world.credentials(B)).unwrap();
     a.0.add_peer(B, vec![b.2]);
-    assert!(a.0.wait_linked(B, PATIENCE).await, "a certificate renewed while the node runs is shown");
+    assert!(a.0.wait_linked(B, TIMEOUT).await, "a certificate renewed while the node runs is shown");
     assert!(b.0.renew(world.credentials(A)).is_err(), "another node's certificate is no renewal");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_of_the_roots_that_a_node_was_given_is_believed() {
+async fn all_configured_roots_are_trusted() {
     let (old, new) = (Quic::of("c1"), Quic::of("c1"));
     let both = [old.authority.root().clone(), new.authority.root().clone()];
     let trust = |roots| Trust::new("c1".parse().unwrap(), roots).unwrap();
     let a = node(old.credentials(A), trust(&both));
     let c = node(new.credentials(NodeId(3)), trust(&both));
     a.0.add_peer(NodeId(3), vec![c.2]);
-    assert!(a.0.wait_linked(NodeId(3), PATIENCE).await, "one of another root");
+    assert!(a.0.wait_linked(NodeId(3), TIMEOUT).await, "one of another root");
     let e = node(new.credentials(NodeId(5)), trust(&both[1..]));
     let d = of(&old, NodeId(4));
     e.0.add_peer(NodeId(4), vec![d.2]);
@@ -118,7 +118,7 @@ async fn any_of_the_roots_that_a_node_was_given_is_believed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_address_where_nothing_answers_is_named_as_such() {
+async fn unresponsive_address_is_reported() {
     let world = Quic::of("c1");
     let a = of(&world, A);
     // Bound and never read: silence, rather than a port that is closed.
@@ -128,11 +128,11 @@ async fn an_address_where_nothing_answers_is_named_as_such() {
     a.0.add_peer(B, Vec::new());
     let b = of(&world, B);
     a.0.add_peer(B, vec![silent.local_addr().unwrap(), b.2]);
-    assert!(a.0.wait_linked(B, PATIENCE).await, "the next address is tried");
+    assert!(a.0.wait_linked(B, TIMEOUT).await, "the next address is tried");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_nodes_that_dial_each_other_at_once_keep_one_link() {
+async fn simultaneous_dials_keep_one_link() {
     for _ in 0..5 {
         let pair = Pair::<Quic>::linked().await;
         tokio::time::sleep(Duration::from_millis(400)).await;
@@ -144,7 +144,7 @@ async fn two_nodes_that_dial_each_other_at_once_keep_one_link() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn garbage_on_the_port_harms_nobody() {
+async fn peer_port_survives_garbage() {
     use rand::{Rng as _, SeedableRng as _};
     let pair = Pair::<Quic>::linked().await;
     let target = pair.b.local_addr().unwrap();
@@ -158,6 +158,6 @@ async fn garbage_on_the_port_harms_nobody() {
         }
         socket.send_to(&bytes, target).unwrap();
     }
-    assert_eq!(pair.a.request(B, CONTROL, number(6), PATIENCE).await.unwrap().body, number(6).body);
+    assert_eq!(pair.a.request(B, CONTROL, number(6), TIMEOUT).await.unwrap().body, number(6).body);
     assert_eq!(pair.heard_a.changes(B), [LinkState::Up]);
 }

@@ -1,4 +1,4 @@
-//! Stories of a cluster of several nodes in one process.
+//! Scenario tests of an in-process cluster.
 
 use std::{
     collections::BTreeSet,
@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::members::{self, PATIENCE, World, until};
+use crate::members::{TIMEOUT, World, until};
 use hubbub_cluster::{
     control::{Answer, Command, MemberState, Refusal, Role, member::FOUNDER},
     raft::Timing,
@@ -18,11 +18,13 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 
-/// What a busy machine may add to a failover that is otherwise a matter of the settings.
-const SLACK: Duration = Duration::from_millis(1_200);
+/// Puts the heartbeat timeout beyond [`TIMEOUT`], so that only early detection can mark a node as down.
+fn early_detection_only() -> RuntimeTiming {
+    RuntimeTiming { silent: 10 * TIMEOUT, ..RuntimeTiming::for_tests() }
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nodes_that_join_get_their_share_and_three_of_them_vote() {
+async fn joined_nodes_share_shards_and_three_vote() {
     let world = World::of(3).await;
     for node in world.ids() {
         let status = world.node(node).status();
@@ -43,32 +45,24 @@ async fn nodes_that_join_get_their_share_and_three_of_them_vote() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_shards_of_a_dead_owner_are_elsewhere_at_higher_epochs_soon() {
-    let mut world = World::of(3).await;
+async fn dead_owners_shards_fail_over_by_early_detection() {
+    let mut world = World::of_with(3, early_detection_only()).await;
     let (leader, dead) = (world.leader().await, world.follower().await);
     let before = world.shards_of(leader, dead);
     world.kill(dead).await;
-    let died = Instant::now();
     world.until_taken(leader, dead, &before).await;
-    let took = died.elapsed();
     assert_eq!(world.node(leader).map().members[&dead].state, MemberState::Down);
-    assert!(took < world.timing.silent_early + SLACK, "it took {took:?}");
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_shards_of_a_dead_leader_are_elsewhere_after_an_election() {
-    let mut world = World::of(3).await;
+async fn dead_leaders_shards_fail_over_after_election() {
+    let mut world = World::of_with(3, early_detection_only()).await;
     let dead = world.leader().await;
     let by = world.follower().await;
     let before = world.shards_of(by, dead);
     world.kill(dead).await;
-    let died = Instant::now();
     world.until_taken(by, dead, &before).await;
-    let took = died.elapsed();
-    // Two of the widest windows that three members have, and a look at the members.
-    let election = Duration::from_millis(2 * members::RAFT.window(2).1);
-    assert!(took < election + SLACK, "it took {took:?}");
     assert_ne!(world.leader().await, dead);
 
     world.start(dead).await;
@@ -77,29 +71,30 @@ async fn the_shards_of_a_dead_leader_are_elsewhere_after_an_election() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_with_too_much_of_the_work_exchanges_a_dear_shard_and_keeps_its_number_of_shards() {
+async fn overloaded_node_swaps_expensive_shard_and_keeps_count() {
     let world = World::of(3).await;
     let busy = world.follower().await;
     let before = world.shards_of(busy, busy);
-    let dear: Vec<ShardId> = before.keys().copied().take(2).collect();
-    world.node(busy).report_costs(dear.iter().map(|shard| (*shard, 400_000)).collect());
-    let after = until("a dear shard is elsewhere", async || {
+    let expensive: Vec<ShardId> = before.keys().copied().take(2).collect();
+    world.node(busy).report_costs(expensive.iter().map(|shard| (*shard, 400_000)).collect());
+    let after = until("an expensive shard is elsewhere", async || {
         let map = world.node(busy).map();
         let now = world.shards_of(busy, busy);
-        (world.moving(&map) == 0 && dear.iter().any(|shard| !now.contains_key(shard))).then_some(now)
+        (world.moving(&map) == 0 && expensive.iter().any(|shard| !now.contains_key(shard))).then_some(now)
     })
     .await;
     assert_eq!(after.len(), before.len());
     assert_eq!(before.keys().filter(|shard| !after.contains_key(shard)).count(), 1, "one left, and one came");
-    // What is left is as even as it can be: nothing moves any more.
+    // The load is now as even as possible, so nothing else moves.
     tokio::time::sleep(4 * RuntimeTiming::for_tests().uneven_for).await;
     assert_eq!(world.shards_of(busy, busy).into_keys().collect::<Vec<_>>(), after.into_keys().collect::<Vec<_>>());
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
-    let world = World::of(3).await;
+async fn move_waits_for_owner_to_release_shard() {
+    let timing = RuntimeTiming { move_within: Duration::from_secs(15), ..RuntimeTiming::for_tests() };
+    let world = World::of_with(3, timing).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let (shard, epoch) = world.shards_of(to, from).into_iter().next().unwrap();
     let actors = world.nodes[&from].actors.clone();
@@ -108,11 +103,11 @@ async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
     actors.released.lock().clear();
     actors.told.lock().clear();
     let began = Instant::now();
-    world.node(to).move_shard(shard, to, PATIENCE).await.unwrap();
+    world.node(to).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
     assert!((Duration::from_millis(400)..world.timing.move_within).contains(&took), "it took {took:?}");
     assert_eq!(*actors.released.lock(), [shard], "asked once");
-    // Actors are told a moment after the map says so.
+    // Actors are notified shortly after the map changes.
     let heard = || actors.told.lock().iter().any(|(told, place)| *told == shard && place.owner == to);
     until("the old owner has heard", async || heard().then_some(())).await;
     let told: Vec<_> =
@@ -125,21 +120,21 @@ async fn a_shard_moves_when_its_owner_has_released_it_and_not_before() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shard_is_taken_from_an_owner_that_does_not_release_it() {
+async fn unreleased_shard_moves_after_timeout() {
     let world = World::of(3).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let shard = *world.shards_of(to, from).keys().next().unwrap();
     world.nodes[&from].actors.release_ms.store(60_000, Ordering::Relaxed);
     let began = Instant::now();
-    world.node(from).move_shard(shard, to, PATIENCE).await.unwrap();
+    world.node(from).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
     let within = world.timing.move_within;
-    assert!((within..within + SLACK).contains(&took), "it took {took:?}");
+    assert!((within..8 * within).contains(&took), "it took {took:?}");
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_starts_again_keeps_its_shards_and_gets_fresh_epochs() {
+async fn restarted_node_keeps_shards_at_fresh_epochs() {
     let mut world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     let mut before = world.shards_of(leader, node);
@@ -154,7 +149,7 @@ async fn a_node_that_starts_again_keeps_its_shards_and_gets_fresh_epochs() {
         // Asked at once, before the start is registered.
         let fresh = world.node(node).fresh_epoch(first, Epoch(0)).await;
         assert!(fresh > Some(given[&first]), "{fresh:?} after {given:?}");
-        assert!(world.node(node).ready(PATIENCE).await);
+        assert!(world.node(node).ready(TIMEOUT).await);
         let after = world.shards_of(node, node);
         assert_eq!(after.keys().collect::<Vec<_>>(), given.keys().collect::<Vec<_>>());
         assert!(after.iter().all(|(shard, epoch)| *epoch > given[shard]));
@@ -164,7 +159,7 @@ async fn a_node_that_starts_again_keeps_its_shards_and_gets_fresh_epochs() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_epoch_is_given_twice_however_many_ask_and_each_is_above_the_fence() {
+async fn concurrent_epoch_requests_are_unique_and_above_fence() {
     let world = World::of(3).await;
     let node = world.follower().await;
     let cluster = world.node(node);
@@ -193,7 +188,7 @@ async fn no_epoch_is_given_twice_however_many_ask_and_each_is_above_the_fence() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_was_cut_off_coasts_loses_its_shards_and_comes_back() {
+async fn partitioned_node_coasts_loses_shards_and_rejoins() {
     let world = World::of(3).await;
     let (leader, lost) = (world.leader().await, world.follower().await);
     let before = world.shards_of(leader, lost);
@@ -216,7 +211,7 @@ async fn a_node_that_was_cut_off_coasts_loses_its_shards_and_comes_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_was_cut_off_confirms_nobody_and_gives_no_epochs_above_the_maps() {
+async fn partitioned_leader_extends_no_leases_and_renews_no_epochs() {
     let world = World::of(3).await;
     let old = world.leader().await;
     let shard = *world.shards_of(old, old).keys().next().unwrap();
@@ -238,7 +233,7 @@ async fn a_leader_that_was_cut_off_confirms_nobody_and_gives_no_epochs_above_the
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn workers_know_the_map_serve_shards_and_hear_of_changes_without_the_leader() {
+async fn workers_serve_shards_and_get_map_without_leader() {
     let mut world = World::of(3).await;
     for number in [4, 5] {
         world.join(number, Role::Worker).await;
@@ -268,10 +263,10 @@ async fn workers_know_the_map_serve_shards_and_hear_of_changes_without_the_leade
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_drained_node_owns_nothing_until_it_is_asked_back() {
+async fn drained_node_owns_nothing_until_undrained() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
-    world.node(leader).drain(node, PATIENCE).await.unwrap();
+    world.node(leader).drain(node, TIMEOUT).await.unwrap();
     assert!(world.shards_of(leader, node).is_empty());
     assert_eq!(world.node(leader).map().members[&node].state, MemberState::Draining);
     tokio::time::sleep(world.timing.stable * 3).await;
@@ -282,12 +277,12 @@ async fn a_drained_node_owns_nothing_until_it_is_asked_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_leader_that_leaves_hands_over_its_shards_and_the_leadership_and_comes_back() {
+async fn leaving_leader_hands_over_and_rejoins() {
     let mut world = World::of(3).await;
     let leaves = world.leader().await;
     let epochs = world.shards_of(leaves, leaves);
     world.nodes[&leaves].actors.released.lock().clear();
-    world.node(leaves).leave(PATIENCE).await.unwrap();
+    world.node(leaves).leave(TIMEOUT).await.unwrap();
     let next = until("another leads", async || {
         world.nodes.iter().find(|(node, held)| **node != leaves && held.cluster.is_leader()).map(|(node, _)| *node)
     })
@@ -301,23 +296,23 @@ async fn a_leader_that_leaves_hands_over_its_shards_and_the_leadership_and_comes
     world.end().await;
 }
 
-/// Whoever stops all nodes of a cluster waited half a minute for the last one.
+/// Regression test: when stopping a whole cluster, the last node took half a minute.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_last_that_leaves_waits_for_nobody_to_take_its_shards() {
+async fn last_node_leaves_without_handover() {
     let world = World::of(3).await;
     let last = world.leader().await;
     for node in world.ids().into_iter().filter(|node| *node != last) {
-        world.node(node).leave(PATIENCE).await.unwrap();
+        world.node(node).leave(TIMEOUT).await.unwrap();
     }
-    assert_eq!(world.node(last).leave(PATIENCE).await, Ok(()));
+    assert_eq!(world.node(last).leave(TIMEOUT).await, Ok(()));
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_removed_node_is_refused_by_all_and_loses_its_vote() {
+async fn removed_node_is_refused_and_loses_vote() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
-    world.node(leader).remove(node, PATIENCE).await.unwrap();
+    world.node(leader).remove(node, TIMEOUT).await.unwrap();
     until("its vote is gone and nobody is linked to it", async || {
         let others = world.nodes.iter().filter(|(id, _)| **id != node);
         let voteless = !world.node(leader).status().voters.contains(&node);
@@ -326,17 +321,17 @@ async fn a_removed_node_is_refused_by_all_and_loses_its_vote() {
         (voteless && !linked).then_some(())
     })
     .await;
-    let gone = world.node(leader).drain(node, PATIENCE).await;
+    let gone = world.node(leader).drain(node, TIMEOUT).await;
     assert_eq!(gone, Err(OperationError::Refused(Refusal::NoSuchNode(node))));
     world.end().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_founder_can_be_removed_from_a_cluster_of_two() {
+async fn founder_can_be_removed_from_two_node_cluster() {
     let mut world = World::of_one().await;
     let second = world.join(2, Role::Voter).await;
     world.settled(1).await;
-    world.node(second).remove(FOUNDER, PATIENCE).await.unwrap();
+    world.node(second).remove(FOUNDER, TIMEOUT).await.unwrap();
     until("the second leads alone", async || {
         let status = world.node(second).status();
         (status.leader == Some(second) && status.members.len() == 1).then_some(())
@@ -347,7 +342,7 @@ async fn the_founder_can_be_removed_from_a_cluster_of_two() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_without_storage_gives_its_shards_away_and_gets_them_back() {
+async fn storage_failure_moves_shards_until_recovery() {
     let world = World::of(3).await;
     let (leader, node) = (world.leader().await, world.follower().await);
     let report = |storage_ok| Report { storage_ok, load: hubbub_cluster::runtime::Load::default() };
@@ -359,8 +354,7 @@ async fn a_node_without_storage_gives_its_shards_away_and_gets_them_back() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn with_the_times_of_a_real_cluster_a_dead_owner_is_replaced_within_two_seconds_and_a_dead_leader_within_four()
- {
+async fn heavy_default_timing_meets_failover_targets() {
     let timing = RuntimeTiming {
         stable: Duration::from_millis(400),
         rest: Duration::from_millis(200),

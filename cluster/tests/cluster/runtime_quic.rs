@@ -14,7 +14,7 @@ use hubbub_cluster::{
 };
 use hubbub_protocol::ids::NodeId;
 
-use crate::support::{PATIENCE, Quic, World as _};
+use crate::support::{Quic, TIMEOUT, World as _};
 
 const VERSIONS: VersionRange = VersionRange { min: 1, max: 1 };
 /// A snapshot every few entries, so that a joining node receives one.
@@ -70,7 +70,7 @@ fn member(number: u8) -> NewMember {
 }
 
 async fn until(what: &str, is: impl Fn() -> bool) {
-    let waited = tokio::time::timeout(PATIENCE, async {
+    let waited = tokio::time::timeout(TIMEOUT, async {
         while !is() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
@@ -79,7 +79,7 @@ async fn until(what: &str, is: impl Fn() -> bool) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn three_nodes_form_a_cluster_over_quic_and_two_go_on_without_the_third() {
+async fn quic_cluster_of_three_survives_node_loss() {
     let (world, directory) = (Quic::new(), tempfile::tempdir().unwrap());
     let mut nodes: BTreeMap<NodeId, Node> = BTreeMap::new();
     let founder = start(&world, directory.path(), FOUNDER, 0, &nodes).await;

@@ -1,4 +1,4 @@
-//! Two nodes and what they heard, over either transport.
+//! Two nodes with recording inboxes, over either transport.
 
 mod recording_inbox;
 mod worlds;
@@ -16,14 +16,14 @@ pub(crate) use recording_inbox::{NEVER, REFUSE, Received, RecordingInbox, SLOW};
 pub(crate) use worlds::{Memory, Quic, port};
 
 /// Longer than anything here takes on a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A message that is a number.
 pub(crate) fn number(n: u32) -> Envelope {
     Envelope { kind: 1, map_version: 0, body: n.to_le_bytes().to_vec().into() }
 }
 
-/// Where nodes live.
+/// A network in which to start nodes.
 pub(crate) trait World {
     type Transport: Transport;
     fn new() -> Self;
@@ -53,11 +53,11 @@ impl<W: World> Pair<W> {
 
     async fn meet(&self) {
         self.world.introduce(&self.a, &self.b);
-        assert!(self.a.wait_linked(NodeId(2), PATIENCE).await, "a is linked: {:?}", self.a.peers());
-        assert!(self.b.wait_linked(NodeId(1), PATIENCE).await, "b is linked: {:?}", self.b.peers());
+        assert!(self.a.wait_linked(NodeId(2), TIMEOUT).await, "a is linked: {:?}", self.a.peers());
+        assert!(self.b.wait_linked(NodeId(1), TIMEOUT).await, "b is linked: {:?}", self.b.peers());
     }
 
-    /// Node 2 ends without a word and starts again, at another address.
+    /// Kills node 2 and restarts it at another address.
     pub(crate) async fn restart_b(&mut self) {
         self.heard_b = Arc::new(RecordingInbox::default());
         self.b = self.world.start(NodeId(2), self.heard_b.clone());

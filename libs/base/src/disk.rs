@@ -15,7 +15,7 @@ use rustix::fs::statvfs;
 use crate::config::{StoreConfig, units};
 
 /// How often the free space is checked for the log.
-const LOOK_EVERY: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Free space on the disk of `path`. Some file systems do not report it.
 #[must_use]
@@ -29,7 +29,7 @@ pub fn free_bytes(path: &Path) -> Option<u64> {
 pub struct Disk {
     /// The data directory.
     pub path: PathBuf,
-    /// Free bytes below which it is told.
+    /// Free bytes below which a warning is given.
     pub space_min_bytes: u64,
 }
 
@@ -63,7 +63,7 @@ impl Disk {
                 (None, true) => tracing::info!("the disk of {} has room again", disk.path.display()),
                 _ => {}
             }
-            Ok(LOOK_EVERY)
+            Ok(POLL_INTERVAL)
         });
     }
 }
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scarce_room_is_told_with_the_directory_and_the_key() {
+    fn low_space_warning_names_directory_and_key() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let disk = |space_min_bytes| Disk { path: folder.path().to_owned(), space_min_bytes };
         assert_eq!(disk(0).warning(), None);

@@ -29,7 +29,7 @@ pub fn folder(preferred: &[&Path]) -> PathBuf {
 fn choose(folders: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
     let is_writable =
         |folder: &PathBuf| folder.is_dir() && access(folder, Access::WRITE_OK | Access::EXEC_OK).is_ok();
-    // Of equal ones this gives the first.
+    // Ties go to the first folder.
     folders
         .filter(is_writable)
         .min_by_key(|folder| statfs(folder).is_ok_and(|about| IN_MEMORY.contains(&about.f_type)))
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_in_memory_is_the_last_choice_and_a_missing_one_none() {
+    fn memory_folder_is_last_choice_and_missing_one_skipped() {
         let choose = |folders: &[&str]| choose(folders.iter().map(PathBuf::from));
         let disk = env!("CARGO_MANIFEST_DIR");
         assert_eq!(choose(&["/nonexistent", disk, "."]), Some(disk.into()));

@@ -20,7 +20,7 @@ use crate::{
 
 /// How long the job of a dead node waits for another node.
 const LEASE: Duration = Duration::from_secs(10);
-const RENEW_EVERY: Duration = Duration::from_secs(3);
+const RENEW_INTERVAL: Duration = Duration::from_secs(3);
 
 /// An attempt. It yields the pause until the next run if the job is periodic.
 pub(crate) type Work = BoxFuture<'static, Result<Option<Duration>, JobError>>;
@@ -102,10 +102,11 @@ impl Jobs {
         outcome.map_or(Ok(()), |outcome| outcome.map(drop))
     }
 
-    /// Returns only when the job is no longer this node's. While the store does not answer, nobody else can take it.
+    /// Renews the lease, and returns only when it is lost. While the store is unreachable, no other node can take
+    /// it.
     async fn renew_lease(&self, job: &Job) {
         loop {
-            tokio::time::sleep(RENEW_EVERY).await;
+            tokio::time::sleep(RENEW_INTERVAL).await;
             let renewed = Job { due_at: Some(later(self.now(), LEASE)), ..job.clone() };
             if matches!(self.0.store.update_job(&renewed, job.version).await, Ok(false)) {
                 return;

@@ -85,7 +85,7 @@ impl Listeners {
         // A separate instance, so that `doctor`'s findings about proxies cover only clients.
         let before_admin = Proxies::of(&config.edge.trusted_proxies);
         let mut tasks = vec![
-            serve(before_admin, admin, None, admin_limit, net::HEAD_WITHIN, health::admin_router(&readiness)),
+            serve(before_admin, admin, None, admin_limit, net::HEAD_TIMEOUT, health::admin_router(&readiness)),
             serve(
                 startup.proxies.clone(),
                 public,
@@ -113,7 +113,7 @@ impl Listeners {
                 net::listen(address)?,
                 None,
                 limit,
-                net::HEAD_WITHIN,
+                net::HEAD_TIMEOUT,
                 routes,
             ));
         }

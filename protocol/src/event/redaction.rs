@@ -64,7 +64,7 @@ impl Event {
     }
 }
 
-/// Empties the text of a deleted message. One of blanks says nothing and stays: an export has the bytes of its archive.
+/// Empties the text of a deleted message. Whitespace-only text is kept, so that an export matches its archive.
 pub(crate) fn clear_words(text: &mut String) {
     if !text.trim().is_empty() {
         text.clear();
@@ -76,7 +76,7 @@ pub(crate) fn clear_words(text: &mut String) {
 pub fn redact(push: &[u8], deletions: &[Event]) -> Option<Bytes> {
     let head = Head::read(push).filter(|head| head.kind.has_text())?;
     let may_be = |deletion: &&Event| match deletion.body {
-        // Only a message's first event has its place.
+        // Only `message.created` has the message's own seq.
         EventBody::MessageDeleted { target, .. } => head.kind != EventKind::MessageCreated || target == head.seq,
         _ => true,
     };
@@ -139,7 +139,7 @@ mod tests {
         EventBody::MessageEdited { target: Seq(target), text: text.into(), mentions: Mentions::of(text) }
     }
 
-    /// The log after what was deleted in it is gone, which of its events were emptied, and how it folds.
+    /// Redacts a log. Returns the seqs of the emptied events, and the resulting messages.
     fn left(events: &[Event]) -> (Vec<u64>, Vec<MessageState>) {
         let mut pushes: Vec<Bytes> = events.iter().map(Event::encode).collect();
         redact_deleted(pushes.iter_mut());
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_message_leaves_its_events_and_none_of_their_words() {
+    fn deletion_keeps_events_but_redacts_text() {
         let (target, room) = (Seq(1), RoomId::from_raw(6));
         let events = log(vec![
             (ADA, created("my password is @everyone")),
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_purge_empties_what_it_deleted_and_no_more() {
+    fn purge_redacts_only_deleted_messages() {
         let purge = |user| EventBody::MessagesPurged { user, from: Seq(1), to: Seq(9) };
         let talk = |user| {
             vec![

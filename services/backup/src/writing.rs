@@ -15,7 +15,7 @@ use std::{
 use bytes::Bytes;
 use flate2::{Compression, write::GzEncoder};
 use hubbub_base::{disk::Disk, failure::Failure};
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_protocol::ids::NodeId;
 use hubbub_storage::transfer::backup::{
     Header,

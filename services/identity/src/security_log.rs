@@ -15,7 +15,7 @@ use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use data_encoding::HEXLOWER;
 use hubbub_base::clock::millis;
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_protocol::{
     ids::UserId,
     ports::Clock,

@@ -129,7 +129,7 @@ impl Member {
             join_service: join_service.clone(),
             key: membership.key()?,
             keep: Box::new(membership.certificate_writer()),
-            look_every: POLL_INTERVAL,
+            poll_interval: POLL_INTERVAL,
         };
         let renewing = tokio::spawn(renewal.keep_fresh(certificate));
         Ok(Self { cluster, join_service, transport, inbox, membership, renewing })

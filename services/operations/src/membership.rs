@@ -297,7 +297,7 @@ pub fn rejoin(data: &DataDir) -> Result<(NodeKey, DirectoryId), Failure> {
 pub fn forget(data: &DataDir) -> Result<(), Failure> {
     let directory = directory(data.path());
     // `node.json` first, so that no partial membership is left.
-    for removed in [hubbub_cluster::disk::remove(&directory.join(NODE)), std::fs::remove_dir_all(&directory)] {
+    for removed in [hubbub_disk::remove(&directory.join(NODE)), std::fs::remove_dir_all(&directory)] {
         if let Some(error) = removed.err().filter(|error| error.kind() != std::io::ErrorKind::NotFound) {
             return Err(files::write_failure(&directory, &error));
         }

@@ -20,7 +20,7 @@ use hubbub_base::{
     failure::Failure,
     store::{check_restored, database_url, location, schemas::Schemas},
 };
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_storage::{PostgresStore, SqliteStore};
 
 use crate::{membership, membership::Membership, store_cluster};

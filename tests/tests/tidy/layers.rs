@@ -17,11 +17,12 @@ enum Reach {
 }
 
 /// `(crate, reach, what it may not know)`.
-const RULES: [(&str, Reach, &[&str]); 10] = [
+const RULES: [(&str, Reach, &[&str]); 11] = [
     ("hubbub-protocol", Reach::Anywhere, &["tokio", "sqlx", "quinn", "openraft", "ractor", "axum", "hyper"]),
     ("hubbub-storage", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
     ("hubbub-search", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
     ("hubbub-files", Reach::Anywhere, &["ractor", "axum", "sqlx", "openraft"]),
+    ("hubbub-base", Reach::Anywhere, &["hubbub-cluster", "openraft"]),
     ("hubbub-cluster", Reach::Anywhere, &["ractor", "axum", "sqlx"]),
     ("hubbub-actors", Reach::Direct, &["sqlx"]),
     ("hubbub-actors", Reach::Anywhere, &["axum", "hyper", "quinn", "openraft"]),
@@ -31,14 +32,15 @@ const RULES: [(&str, Reach, &[&str]); 10] = [
 ];
 
 /// `(crate, the crates of ours that it may name)`. Those of tests and benches are free.
-const OURS: [(&str, &[&str]); 12] = [
+const OURS: [(&str, &[&str]); 13] = [
     ("hubbub-protocol", &[]),
     ("hubbub-trace", &[]),
     ("hubbub-storage", &["hubbub-protocol", "hubbub-trace"]),
     ("hubbub-jobs", &["hubbub-protocol", "hubbub-trace", "hubbub-storage"]),
     ("hubbub-search", &["hubbub-protocol", "hubbub-trace", "hubbub-storage"]),
     ("hubbub-files", &["hubbub-protocol"]),
-    ("hubbub-cluster", &["hubbub-protocol"]),
+    ("hubbub-disk", &[]),
+    ("hubbub-cluster", &["hubbub-protocol", "hubbub-disk"]),
     ("hubbub-actors", &["hubbub-protocol", "hubbub-trace", "hubbub-storage", "hubbub-jobs"]),
     ("hubbub-client", &["hubbub-protocol"]),
     ("hubbub-textfile", &[]),

@@ -57,7 +57,6 @@ pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
         crates.iter().any(|sources| path.starts_with(sources))
             && path.contains("/src/")
             && !path.contains("test")
-            && !path.ends_with("/disk.rs")
             // It writes only to temporary files.
             && *path != "libs/files/src/decoder.rs"
     };

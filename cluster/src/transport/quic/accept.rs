@@ -31,7 +31,7 @@ use crate::join;
 const REASON_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How often the same fault is logged: a node that is refused dials again twice a second.
-const LOGGED_EVERY: Duration = Duration::from_mins(1);
+const LOG_INTERVAL: Duration = Duration::from_mins(1);
 /// Maximum faults remembered; beyond that, all count as new again.
 const LOGGED_MAX: usize = 64;
 
@@ -43,7 +43,7 @@ impl LoggedFaults {
     /// Whether `fault` should be logged at `now`, because it has not been logged recently.
     fn is_due(&self, fault: &str, now: Instant) -> bool {
         let mut logged = self.0.lock();
-        if logged.get(fault).is_some_and(|at| now.duration_since(*at) < LOGGED_EVERY) {
+        if logged.get(fault).is_some_and(|at| now.duration_since(*at) < LOG_INTERVAL) {
             return false;
         }
         if logged.len() >= LOGGED_MAX {
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_that_is_refused_again_and_again_is_logged_once_a_minute() {
+    fn repeated_refusal_is_logged_once_a_minute() {
         let (logged, begun) = (LoggedFaults::default(), Instant::now());
         let times = |fault: &str, from: u64| {
             let seconds = (from..from + 60).map(|second| begun + Duration::from_secs(second));

@@ -18,7 +18,7 @@ use axum::{
     routing::post,
 };
 use hubbub_api::extract::body::{ApiJson, BODY_BYTES_MAX};
-use hubbub_base::net::{ConnectionLimit, HEAD_WITHIN, listen, serve};
+use hubbub_base::net::{ConnectionLimit, HEAD_TIMEOUT, listen, serve};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use serde_json::Value;
 use tokio::{
@@ -40,7 +40,7 @@ async fn connect() -> (TcpStream, CancellationToken) {
     let address = SocketAddr::from(([127, 0, 0, 1], hubbub_tests::free_port()));
     let (listener, stopping) = (listen(address).expect("a free port"), CancellationToken::new());
     let limit = ConnectionLimit::new(4);
-    tokio::spawn(serve(Arc::default(), listener, None, limit, HEAD_WITHIN, routes(), stopping.clone()));
+    tokio::spawn(serve(Arc::default(), listener, None, limit, HEAD_TIMEOUT, routes(), stopping.clone()));
     (TcpStream::connect(address).await.expect("it listens"), stopping)
 }
 

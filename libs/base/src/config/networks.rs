@@ -23,7 +23,7 @@ impl Networks {
     }
 }
 
-/// One address or network. A network of all addresses names nobody.
+/// Parses an address or network. A network that contains all addresses is refused.
 fn network(text: &str) -> Option<IpNet> {
     let text = text.trim();
     if let Ok(address) = text.parse::<IpAddr>() {
@@ -42,7 +42,7 @@ fn network(text: &str) -> Option<IpNet> {
 }
 
 impl Setting for Networks {
-    /// A list, or a text with blanks or commas between them, as a variable has it.
+    /// Accepts a list, or a string separated by spaces or commas as in an environment variable.
     fn read(value: &Value) -> Option<Self> {
         let texts: Vec<&str> = match value {
             Value::Array(_, items) => items.iter().map(Value::as_str).collect::<Option<_>>()?,
@@ -62,7 +62,7 @@ impl Setting for Networks {
 }
 
 impl Networks {
-    /// Each as it is written: a single address without its length.
+    /// Formats each entry, omitting the prefix length of a single address.
     fn display(&self) -> Vec<String> {
         let is_one = |network: &IpNet| network.prefix_len() == network.max_prefix_len();
         let shown =
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_and_networks_are_taken_in_every_form() {
+    fn all_address_and_network_forms_are_accepted() {
         let networks = read("10.0.0.0/8, 127.0.0.1 2001:db8::/32, ::ffff:192.0.2.0/120, ::1").expect("all are");
         for inside in ["10.255.0.1", "::ffff:10.1.2.3", "127.0.0.1", "2001:db8:7::9", "192.0.2.77", "::1"] {
             assert!(networks.contains(inside.parse().expect("an address")), "{inside}");
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_network_or_is_everybody_is_refused() {
+    fn invalid_or_catch_all_network_is_refused() {
         for wrong in
             ["proxy.example", "10.0.0.0/33", "10.0.0", "*", "0.0.0.0/0", "::/0", "::ffff:0:0/96", "10.0.0.1:80"]
         {

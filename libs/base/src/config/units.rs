@@ -2,12 +2,12 @@
 //!
 //! # Invariants
 //!
-//! * What is written here is read back as the same value.
-//! * A number without its unit is no time and no size, except 0, which is the same in all of them.
+//! * Formatted values parse back to the same value.
+//! * A unit is required, except for 0.
 
 use std::time::Duration;
 
-/// Milliseconds of each unit, by the name it is written with, and its other names.
+/// Each time unit: its milliseconds, its canonical name and its aliases.
 const TIMES: [(u64, &str, &[&str]); 5] = [
     (86_400_000, " days", &["d", "day", "days"]),
     (3_600_000, "h", &["h", "hour", "hours"]),
@@ -16,7 +16,7 @@ const TIMES: [(u64, &str, &[&str]); 5] = [
     (1, "ms", &["ms", "millisecond", "milliseconds"]),
 ];
 
-/// Bytes of each unit, in the same shape. Powers of ten are read, and written as what they are.
+/// Each size unit, binary or decimal: its bytes, its canonical name and its aliases.
 const SIZES: [(u64, &str, &[&str]); 7] = [
     (1 << 30, " GiB", &["gib"]),
     (1 << 20, " MiB", &["mib"]),
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_and_sizes_are_read_as_people_write_them() {
+    fn common_duration_and_size_forms_are_parsed() {
         let ms = |text| time(text).map(|time| time.as_millis());
         for (text, wanted) in [
             ("5s", 5_000),
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_without_its_unit_and_a_unit_of_the_other_kind_are_refused() {
+    fn missing_or_wrong_unit_is_refused() {
         for text in ["", "5", "5 parsecs", "s", "-5s", "1.5h", "5s!", "18446744073709551615 days", "4 MiB"] {
             assert_eq!(time(text), None, "{text}");
         }
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_fitting_unit_is_written() {
+    fn formatting_uses_largest_fitting_unit() {
         let written = |ms| of_time(Duration::from_millis(ms));
         assert_eq!(written(900_000), "15min");
         assert_eq!(written(86_400_000), "1 day");
@@ -134,7 +134,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        fn what_is_written_is_read_back(value in any::<u64>(), unit in 0..7_usize, few in 0..10_000_u64) {
+        fn formatted_values_round_trip(value in any::<u64>(), unit in 0..7_usize, few in 0..10_000_u64) {
             let time_of = Duration::from_millis(value);
             prop_assert_eq!(time(&of_time(time_of)), Some(time_of));
             prop_assert_eq!(size(&of_size(value)), Some(value));
@@ -143,9 +143,9 @@ mod tests {
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in "\\PC*", near in "[0-9]{0,3} ?[a-zA-Z]{0,4} ?[0-9a-z]{0,4}") {
+        fn parsing_never_panics(text in "\\PC*", near in "[0-9]{0,3} ?[a-zA-Z]{0,4} ?[0-9a-z]{0,4}") {
             for text in [text, near] {
-                // Whatever it is, it does not panic, and what is read stands for a number.
+                // Parsing never panics, and any accepted text denotes a number.
                 if let Some(bytes) = size(&text) {
                     prop_assert!(text.contains(|c: char| c.is_ascii_digit()), "{text:?} is {bytes}");
                 }

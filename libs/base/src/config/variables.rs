@@ -15,22 +15,22 @@ use super::{
     reference::own_name,
 };
 
-/// What all of ours begin with.
+/// The prefix of our variables.
 const OURS: &str = "hubbub_";
-/// Those that stand for a flag of one command.
+/// Variables that replace a command's flag rather than set a key.
 const FLAGS: [&str; 8] =
     ["backup_passphrase", "ca", "config", "data_dir", "join_token", "migrate_to", "token", "url"];
 
-/// What the environment gives.
+/// Reads the values in the environment.
 #[must_use]
 pub fn of_environment() -> Vec<RawValue> {
-    // A variable that is no text cannot be one of ours.
+    // A variable that is not UTF-8 cannot be one of ours.
     let text =
         env::vars_os().filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
     of_variables(text)
 }
 
-/// What these variables give.
+/// Reads the values in `variables`.
 pub fn of_variables(variables: impl Iterator<Item = (String, String)>) -> Vec<RawValue> {
     let mut values = Vec::new();
     for (name, text) in variables {
@@ -42,7 +42,7 @@ pub fn of_variables(variables: impl Iterator<Item = (String, String)>) -> Vec<Ra
     values
 }
 
-/// The value as TOML writes it, or as a shell does: with the quotes that a file of variables keeps.
+/// Parses a value in TOML or shell syntax, including the quotes that an env file leaves in place.
 fn value(text: &str) -> Value {
     let bare = text.trim();
     let inner = bare.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variable_sets_its_key_in_every_form_that_people_give_it() {
+    fn variables_accept_common_forms() {
         for (name, value) in [
             ("HUBBUB__EDGE__HEARTBEAT", "5s"),
             ("HUBBUB_EDGE_HEARTBEAT", "5s"),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_was_meant_to_set_a_key_and_sets_none_is_told_with_the_right_one() {
+    fn misspelt_variable_suggests_correct_name() {
         for (name, value, right) in [
             ("HUBBUB_EDGE_HEARTBEATS", "5s", "HUBBUB__EDGE__HEARTBEAT"),
             ("HUBBUB_HEARTBEAT", "5s", "HUBBUB__EDGE__HEARTBEAT"),
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn variables_of_others_are_left_alone() {
+    fn unrelated_variables_are_ignored() {
         let loaded = load(&[
             ("HUBBUB_TOKEN", "x"),
             ("HUBBUB_BACKUP_PASSPHRASE", "x"),
@@ -148,9 +148,9 @@ mod tests {
     }
 
     #[test]
-    fn a_key_set_by_two_variables_is_told() {
+    fn key_set_by_two_variables_is_reported() {
         let loaded = load(&[("HUBBUB__EDGE__HEARTBEAT", "5s"), ("HUBBUB_EDGE_HEARTBEAT", "6s")]);
-        let told = loaded.finish().expect_err("which one is meant?").to_string();
+        let told = loaded.finish().expect_err("the key is set twice").to_string();
         assert!(told.contains("HUBBUB__EDGE__HEARTBEAT") && told.contains("HUBBUB_EDGE_HEARTBEAT"), "{told}");
     }
 }

@@ -15,7 +15,7 @@ use super::{
 };
 
 /// The interval between rounds, and so the delay before a burst across several nodes is detected.
-const ROUND_EVERY: Duration = Duration::from_millis(100);
+const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 /// Cache calls per round for one kind of bucket, enough for 4,096 buckets. The rest wait for the next round.
 const CALLS_MAX: usize = 8;
 
@@ -75,7 +75,7 @@ async fn count<K: BucketKey>(buckets: &Buckets<K>, cache: &dyn HintCache, now: &
 /// Runs one round, and returns the pause before the next.
 pub async fn share_counts(limits: &Limits, clock: &dyn Clock) -> Duration {
     limits.round(|| clock.now()).await;
-    ROUND_EVERY
+    ROUND_INTERVAL
 }
 
 #[cfg(test)]
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_guesser_at_two_nodes_gets_as_many_guesses_as_at_one() {
+    async fn login_limit_is_shared_across_nodes() {
         let (_cache, one, two) = two_nodes();
         let mut all = 0;
         for _ in 0..10 {
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_cache_that_forgets_or_is_away_never_lets_a_node_pass_more_than_its_limit() {
+    async fn cache_failure_never_raises_local_limit() {
         let (cache, one, two) = two_nodes();
         let mut all = [0, 0];
         for turn in 0..10 {

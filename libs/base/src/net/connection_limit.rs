@@ -37,7 +37,7 @@ use crate::{
 /// The most refusals in progress at once.
 const REFUSALS_MAX: usize = 64;
 /// How long a client that is refused may take to send its request and read the answer.
-const REFUSED_WITHIN: Duration = Duration::from_secs(2);
+const REFUSAL_TIMEOUT: Duration = Duration::from_secs(2);
 /// When a refused client may retry, in milliseconds: users leave over minutes, not seconds.
 const RETRY_AFTER_MS: u64 = 5_000;
 
@@ -116,7 +116,7 @@ impl ConnectionLimit {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// Counts a new connection from `address`, and says whether that has made few enough.
+    /// Counts a new connection from `address`, and returns whether it is within the rate limit.
     #[must_use]
     pub fn admits(&self, address: IpAddr) -> bool {
         let admits = is_own_machine(address) || self.by_address.take(address.into(), SystemClock.now()).is_ok();
@@ -138,7 +138,7 @@ impl ConnectionLimit {
             let message = format!("this node has {} connections and takes no more: try again later", self.max);
             tokio::spawn(async move {
                 // Errors and timeouts are ignored: the client may be gone or slow.
-                let _ = tokio::time::timeout(REFUSED_WITHIN, send_refusal(stream, &message)).await;
+                let _ = tokio::time::timeout(REFUSAL_TIMEOUT, send_refusal(stream, &message)).await;
                 drop(turn);
             });
         }
@@ -173,7 +173,7 @@ mod tests {
     use crate::config::values::CONNECTIONS_MAX;
 
     #[test]
-    fn the_open_files_bound_the_connections() {
+    fn open_file_limit_caps_connections() {
         assert_eq!(Connections::Auto.of(Some(1_024)), 768);
         assert_eq!(Connections::Auto.of(Some(300)), 150, "half, where a reserve would leave next to nothing");
         assert_eq!(Connections::Auto.of(Some(1)), 1);
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seat_is_free_again_when_its_last_holder_has_gone() {
+    fn permit_is_released_with_last_holder() {
         let limit = ConnectionLimit::new(2);
         let one = limit.take().expect("two are free");
         let _two = limit.take().expect("one is free");

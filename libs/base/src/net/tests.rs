@@ -6,7 +6,7 @@ use super::*;
 use crate::config::NodeConfig;
 
 async fn ask(stream: &mut DuplexStream) -> usize {
-    // A connection that has ended takes nothing and gives nothing.
+    // The write may fail if the connection is closed.
     let _ = stream.write_all(b"GET /nowhere HTTP/1.1\r\nHost: here\r\n\r\n").await;
     stream.read(&mut [0; 1_024]).await.unwrap_or(0)
 }
@@ -33,7 +33,7 @@ async fn pass(seconds: u64) {
 
 /// Google's balancer keeps a connection for 600 s, and may send a request on it just before that.
 #[tokio::test(start_paused = true)]
-async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
+async fn idle_timeout_exceeds_that_of_common_proxies() {
     let limit = ConnectionLimit::new(10);
     let mut client = served(&limit);
     assert!(ask(&mut client).await > 0);
@@ -46,22 +46,22 @@ async fn an_idle_connection_is_kept_for_longer_than_common_proxies_keep_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_connection_without_a_whole_first_request_is_not_kept_for_that_long() {
+async fn incomplete_first_request_times_out_sooner() {
     let limit = ConnectionLimit::new(10);
     for sent in ["", "PRI * HT", "GET / HTTP/1.1\r\nHo"] {
         let mut client = served(&limit);
-        client.write_all(sent.as_bytes()).await.expect("it is listened to");
+        client.write_all(sent.as_bytes()).await.expect("the socket is listening");
         pass(76).await;
         assert_eq!(limit.in_use(), 0, "{sent:?}");
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn idle_connections_give_way_when_the_listener_is_nearly_full() {
+async fn idle_connections_close_when_listener_is_nearly_full() {
     let limit = ConnectionLimit::new(20);
     let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
     assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);
-    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("it is listened to");
+    stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("the socket is listening");
     pass(200).await;
     assert!(ask(&mut busy).await > 0);
     let _others: Vec<_> = std::iter::from_fn(|| limit.take()).collect();

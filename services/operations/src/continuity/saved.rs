@@ -8,7 +8,7 @@ use std::{
     time::SystemTime,
 };
 
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::witness::{Lineage, Position, Seen};
 use serde::{Deserialize, Serialize};

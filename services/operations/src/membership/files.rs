@@ -3,7 +3,7 @@
 use std::{fs, io, os::unix::fs::PermissionsExt as _, path::Path};
 
 use hubbub_base::failure::Failure;
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use rustls::pki_types::pem::{self, SectionKind};
 
 /// Characters on a line of PEM (RFC 7468).

@@ -3,10 +3,8 @@
 use std::{fs, io, path::Path};
 
 use hubbub_base::failure::Failure;
-use hubbub_cluster::{
-    control::{Command, Role, Token, TokenId, ca_facts::CaFacts},
-    disk,
-};
+use hubbub_cluster::control::{Command, Role, Token, TokenId, ca_facts::CaFacts};
+use hubbub_disk as disk;
 use serde::{Deserialize, Serialize};
 
 use super::files;

@@ -7,7 +7,7 @@ use hubbub_base::{
     failure::Failure,
     store::{database_url, record::Record},
 };
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{PostgresUrl, StoreError, postgres::Server};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! The machine: the data directory, its disk, open files and UDP buffers.
 
-use hubbub_base::{config::values::Connections, net::FILES_FEW};
+use hubbub_base::{config::values::Connections, net::OPEN_FILES_MIN};
 
 use super::{
     super::facts::{DiskFacts, FileFacts, SocketFacts},
@@ -62,7 +62,7 @@ fn files(FileFacts { may_open, wanted }: FileFacts, running: bool) -> Finding {
         Connections::AtMost(wanted) if connections < wanted => {
             Finding::warning("open_files", format!("{found}; `limits.connections` is {wanted}"), remedy)
         }
-        Connections::Auto if may_open.is_some_and(|files| files < FILES_FEW) => {
+        Connections::Auto if may_open.is_some_and(|files| files < OPEN_FILES_MIN) => {
             Finding::warning("open_files", found, remedy)
         }
         Connections::Auto | Connections::AtMost(_) => Finding::ok("open_files", found),
@@ -125,8 +125,8 @@ mod tests {
     fn low_open_file_limit_is_reported() {
         let files = |may_open, wanted| check(&Facts { files: FileFacts { may_open, wanted }, ..alone() });
         only(&files(None, Connections::Auto), "open_files", State::Ok);
-        only(&files(Some(FILES_FEW), Connections::Auto), "open_files", State::Ok);
-        only(&files(Some(FILES_FEW - 1), Connections::Auto), "open_files", State::Warning);
+        only(&files(Some(OPEN_FILES_MIN), Connections::Auto), "open_files", State::Ok);
+        only(&files(Some(OPEN_FILES_MIN - 1), Connections::Auto), "open_files", State::Warning);
         only(&files(Some(1_024), Connections::AtMost(700)), "open_files", State::Ok);
         let said = only(&files(Some(1_024), Connections::AtMost(5_000)), "open_files", State::Warning);
         assert!(

@@ -18,7 +18,7 @@ use hubbub_base::{
     failure::Failure,
     output, store,
 };
-use hubbub_cluster::disk;
+use hubbub_disk as disk;
 use hubbub_media::files::opening;
 use hubbub_operations::{
     membership::{self, Membership},

@@ -5,20 +5,20 @@ use std::{collections::VecDeque, net::IpAddr};
 /// Requests that are remembered: 20 bytes each.
 const REMEMBERED: usize = 256;
 /// Requests with an untrusted client address before `doctor` reports it: opening one page makes more.
-const IN_VAIN_FEW: usize = 3;
+const UNTRUSTED_MIN: usize = 3;
 /// Requests of a trusted proxy without a client address before `doctor` reports it: an operator's own are fewer.
-const UNNAMED_FEW: usize = 50;
+const UNDECLARED_MIN: usize = 50;
 
-/// What a request said of its client.
+/// How a request identified its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ClientSource {
-    /// Nothing, and it is the client's own.
+    /// It came directly, without a forwarding header.
     Direct,
-    /// That it is another than who sent it, who is not trusted.
+    /// An untrusted peer named a client.
     Untrusted,
-    /// Who it is, by somebody trusted.
+    /// A trusted proxy named the client.
     Client,
-    /// Nothing, though it is a trusted proxy's.
+    /// A trusted proxy named no client.
     Undeclared,
 }
 
@@ -42,14 +42,14 @@ impl RecentRequests {
         self.0.push_back((from, said));
     }
 
-    /// The address that nine of ten requests come from, when it hides whose they are.
+    /// The address that sends nine in ten requests, if its clients cannot be identified.
     pub(super) fn shared_address(&self) -> Option<SharedAddress> {
-        // Whoever makes nine of ten made one of the last few in all likelihood; all are tried, and they are few.
+        // The list is short, so simply try every address.
         let of = |address: IpAddr| self.0.iter().filter(move |(from, _)| *from == address);
         let (address, _) = self.0.iter().find(|(from, _)| of(*from).count() * 10 >= self.0.len() * 9)?;
         let count = |wanted: ClientSource| of(*address).filter(|(_, said)| *said == wanted).count();
-        let in_vain = count(ClientSource::Untrusted) >= IN_VAIN_FEW;
-        let unnamed = count(ClientSource::Undeclared) >= UNNAMED_FEW && count(ClientSource::Client) == 0;
+        let in_vain = count(ClientSource::Untrusted) >= UNTRUSTED_MIN;
+        let unnamed = count(ClientSource::Undeclared) >= UNDECLARED_MIN && count(ClientSource::Client) == 0;
         (in_vain || unnamed).then_some(SharedAddress { address: *address, trusted: !in_vain })
     }
 }
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn one_address_that_names_others_in_vain_is_told_and_a_forger_among_many_is_not() {
+    fn untrusted_proxy_is_reported_but_lone_forger_is_not() {
         let other = |last| IpAddr::from([192, 0, 2, last]);
         let shared_address = |trusted| Some(SharedAddress { address: PROXY, trusted });
         assert_eq!(seen(&[]), None);
