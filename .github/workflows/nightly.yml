@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [journeys, browsers, api, fuzz, deps, artillery, docs]
+        part: [rust, journeys, browsers, api, artillery, quick-start, docs, fuzz, deps]
     # The script installs what it needs from Debian's packages, as root, and `tests/api` creates a network namespace.
     container:
       image: rust:1.95-trixie
@@ -24,6 +24,7 @@ jobs:
       - uses: actions/checkout@v4
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: taiki-e/install-action@nextest
       - run: tests/heavy ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4

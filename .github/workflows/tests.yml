@@ -25,4 +25,5 @@ jobs:
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: azure/setup-helm@v4
+      - uses: taiki-e/install-action@nextest
       - run: .ci/run

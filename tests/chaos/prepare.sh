@@ -11,8 +11,7 @@ install_tools() {
   if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then return 0; fi
   local packages=(e2fsprogs iproute2 libfaketime nftables procps python3 strace xfsprogs)
   if dpkg --status "${packages[@]}" >/dev/null 2>&1; then return 0; fi
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
+  tests/rig/apt install "${packages[@]}"
 }
 
 # Sets HUBBUB_BIN and HUBBUB_CHAOS_BIN, unless they are set.

@@ -2,13 +2,7 @@
 # Installs packages, and prepares the folder of a test that runs in namespaces.
 
 # need PROGRAM:PACKAGE...: installs Debian's packages for the programs that are missing.
-need() {
-  local pair missing=()
-  for pair in "$@"; do command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}"); done
-  if [ ${#missing[@]} -eq 0 ]; then return 0; fi
-  apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
-}
+need() { tests/rig/apt need "$@"; }
 
 # provide PATH NAME: copies it into the run's folder, since unprivileged users may have no way into the checkout.
 provide() { cp -al "$1" "$RIG/$2" 2>/dev/null || { rm -rf "${RIG:?}/$2" && cp -a "$1" "$RIG/$2"; }; }
