@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_is_given_once_though_nobody_listens_on_it_yet() {
+    fn reserved_ports_are_not_reissued() {
         let mut given: Vec<u16> = (0..20).map(|_| free_port()).collect();
         let row = free_ports(3);
         given.extend(row..row + 3);

@@ -10,7 +10,7 @@ use hubbub_tests::{
 use serde_json::{Value, json};
 
 #[tokio::test]
-async fn frames_that_cannot_be_answered_close_their_own_connection() {
+async fn malformed_frames_close_only_their_connection() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut bystander = Raw::identified(&node, &person);
@@ -46,7 +46,7 @@ async fn frames_that_cannot_be_answered_close_their_own_connection() {
 
 /// Most libraries write an emoji as it is, but some with twelve letters: the longest text then takes 96 kB.
 #[tokio::test]
-async fn the_longest_text_can_be_sent_however_json_writes_it() {
+async fn longest_text_is_accepted_with_json_escapes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let community = person.rest.create_community("c", true).await.expect("anyone may");
@@ -62,7 +62,7 @@ async fn the_longest_text_can_be_sent_however_json_writes_it() {
 }
 
 #[tokio::test]
-async fn what_can_be_answered_is_answered_with_the_documented_code() {
+async fn invalid_requests_get_documented_codes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let community = person.rest.create_community("c", true).await.expect("anyone may");
@@ -112,7 +112,7 @@ async fn what_can_be_answered_is_answered_with_the_documented_code() {
 }
 
 #[tokio::test]
-async fn a_silent_client_is_closed_and_a_late_one_too() {
+async fn silent_and_unidentified_clients_time_out() {
     let node = Node::fresh(&["--heartbeat-ms", "300"]);
     let person = node.person("ada").await;
     let mut silent = Raw::identified(&node, &person);
@@ -122,7 +122,7 @@ async fn a_silent_client_is_closed_and_a_late_one_too() {
 }
 
 #[tokio::test]
-async fn an_expired_token_is_told_apart_from_a_bad_one() {
+async fn expired_token_is_distinguished_from_invalid() {
     let node = Node::fresh(&["--access-ttl", "1"]);
     let person = node.person("ada").await;
     tokio::time::sleep(Duration::from_millis(2_100)).await;
@@ -132,7 +132,7 @@ async fn an_expired_token_is_told_apart_from_a_bad_one() {
 }
 
 #[tokio::test]
-async fn signing_out_elsewhere_and_resuming_twice_close_the_older_connection() {
+async fn sign_out_and_second_resume_close_older_connection() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut first = Raw::greeted(&node);
@@ -151,7 +151,7 @@ async fn signing_out_elsewhere_and_resuming_twice_close_the_older_connection() {
 }
 
 #[tokio::test]
-async fn a_flood_of_requests_is_answered_one_by_one_and_memory_stays() {
+async fn request_flood_is_answered_in_bounded_memory() {
     let node = Node::without_search();
     let person = node.person("ada").await;
     let community = person.rest.create_community("c", true).await.expect("anyone may");
@@ -182,7 +182,7 @@ async fn a_flood_of_requests_is_answered_one_by_one_and_memory_stays() {
 }
 
 #[test]
-fn a_second_node_over_the_same_data_is_refused_in_one_sentence() {
+fn second_node_on_same_data_is_refused() {
     let node = Node::fresh(&[]);
     let folder = node.folder().display().to_string();
     let second = Command::new(program())

@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn the_seed_decides_the_plan() -> Result<()> {
+    fn seed_determines_plan() -> Result<()> {
         assert_eq!(names(7, &[])?, names(7, &[])?);
         assert_ne!(names(7, &[])?, names(8, &[])?);
         Ok(())
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cycle_of_setups_has_every_kind() {
+    fn setup_cycle_covers_every_fault_kind() {
         let steps: Vec<_> =
             Setup::CYCLE.into_iter().flat_map(|setup| plan(setup, 1, &[]).expect("a plan")).collect();
         for kind in KINDS {

@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_overlaps_may_be_in_either_order() {
+    fn only_concurrent_operations_may_reorder() {
         assert_eq!(violations(&[(Op::Send, "b", 0), (Op::Ack, "a", 2), (Op::Log, "b", 1)]), 0);
         assert_eq!(violations(&[(Op::Ack, "a", 2), (Op::Send, "b", 0), (Op::Log, "b", 1)]), 1);
         assert_eq!(violations(&[(Op::Read, "", 0), (Op::Ack, "a", 2), (Op::History, "", 1)]), 0);
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_nobody_sent_is_found() {
+    fn unsent_message_in_log_is_found() {
         assert_eq!(violations(&[(Op::Log, "a", 1)]), 1);
     }
 }

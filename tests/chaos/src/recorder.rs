@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_noted_is_read_back_in_order() {
+    fn records_are_read_back_in_order() {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let recorder = Recorder::create(&folder.path().join("history.jsonl")).expect("a new file");
         let lines: Vec<Record> =

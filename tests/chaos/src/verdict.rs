@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_round_that_checked_everything_passes() {
+    fn round_passes_only_with_complete_checks() {
         let mut outcome = Outcome::default();
         assert_eq!(outcome.verdict(), Verdict::Unknown);
         outcome.count(Outcome::SENDS, 900);

@@ -18,7 +18,7 @@ fn has_root() -> bool {
 }
 
 #[test]
-fn a_cluster_keeps_every_promise() {
+fn heavy_cluster_survives_node_network_clock_and_database_faults() {
     if has_root() {
         passes("tokens", "kill,cut-peers,clock-ahead,database-crash")
     } else {
@@ -27,6 +27,6 @@ fn a_cluster_keeps_every_promise() {
 }
 
 #[test]
-fn a_store_that_stops_abruptly_loses_nothing_and_reports_no_rollback() {
+fn heavy_store_crash_causes_no_loss_or_rollback_report() {
     if has_root() { passes("single", "power-one,power-one") } else { passes("loopback", "database-crash") }
 }

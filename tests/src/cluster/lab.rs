@@ -350,7 +350,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn on_loopback_every_node_has_ports_of_its_own() {
+    fn loopback_nodes_get_distinct_ports() {
         let lab = Lab::open(3, true);
         assert!(!lab.can_cut());
         let mut ports: Vec<u16> = (0..3)
@@ -364,7 +364,7 @@ mod tests {
 
     /// Where namespaces are not permitted, the lab says so and is on loopback.
     #[test]
-    fn a_lab_that_can_cut_keeps_nodes_apart_and_lets_them_meet_again() {
+    fn cut_blocks_traffic_until_healed() {
         let lab = Lab::open(2, false);
         let meet = || {
             let listener = lab.command(1, Path::new("true")).status();

@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_gate_prefers_one_node_and_takes_the_next_that_is_well() {
+    fn balancer_falls_back_to_next_healthy_node() {
         assert_eq!(order(1, &[true, true, true]), [1, 2, 0]);
         assert_eq!(order(4, &[true, false, true]), [2, 0]);
         assert_eq!(order(0, &[false, false]), [0, 1], "nobody knows better");

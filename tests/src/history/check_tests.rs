@@ -41,12 +41,12 @@ fn found(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_clean_history_has_no_findings() {
+fn clean_history_has_no_findings() {
     assert!(found(CLEAN).is_empty());
 }
 
 #[test]
-fn an_acknowledged_message_that_is_gone_is_found() {
+fn lost_acknowledged_message_is_found() {
     let gone = r#"{"client":"end","op":"log","room":"r","seq":2,"key":"b"}"#;
     let other = r#"{"client":"end","op":"log","room":"r","seq":2,"key":"c"}"#;
     assert!(broken(gone, other).contains(&1));
@@ -55,7 +55,7 @@ fn an_acknowledged_message_that_is_gone_is_found() {
 }
 
 #[test]
-fn a_hole_and_a_fork_in_the_log_are_found() {
+fn log_gap_and_fork_are_found() {
     let first = r#"{"client":"end","op":"log","room":"r","seq":1,"key":"a"}"#;
     assert!(broken(first, "").contains(&8));
     let forked = format!("{first}\n{}", first.replace("\"a\"", "\"z\""));
@@ -65,7 +65,7 @@ fn a_hole_and_a_fork_in_the_log_are_found() {
 }
 
 #[test]
-fn a_key_stored_twice_or_answered_twice_is_found() {
+fn duplicate_key_is_found() {
     let last = r#"{"client":"end","op":"log","room":"r","seq":3}"#;
     let again = r#"{"client":"end","op":"log","room":"r","seq":3,"key":"b"}"#;
     assert!(broken(last, again).contains(&2));
@@ -74,7 +74,7 @@ fn a_key_stored_twice_or_answered_twice_is_found() {
 }
 
 #[test]
-fn an_event_that_is_doubled_early_or_missing_is_found() {
+fn duplicate_early_or_missing_event_is_found() {
     let second = r#"{"client":"ada","op":"event","room":"r","seq":3}"#;
     assert_eq!(broken(second, &format!("{second}\n{second}")), [4]);
     assert_eq!(broken(second, ""), [4], "a missing last event shows when all is quiet");
@@ -82,7 +82,7 @@ fn an_event_that_is_doubled_early_or_missing_is_found() {
 }
 
 #[test]
-fn two_sends_that_are_stored_the_other_way_round_are_found() {
+fn reordered_sends_are_found() {
     let swapped = r#"
 {"client":"ada","op":"send","room":"r","key":"a"}
 {"client":"ada","op":"send","room":"r","key":"b"}
@@ -95,13 +95,13 @@ fn two_sends_that_are_stored_the_other_way_round_are_found() {
 }
 
 #[test]
-fn a_read_that_misses_an_acknowledged_message_is_found() {
+fn stale_read_is_found() {
     let whole = r#""events":[[1,"a"],[2,"b"]]"#;
     assert_eq!(broken(whole, r#""events":[[1,"a"]]"#), [7]);
 }
 
 #[test]
-fn a_resume_that_skips_or_repeats_is_found() {
+fn skip_or_repeat_after_resume_is_found() {
     let after = r#"{"client":"ada","op":"event","room":"r","key":"b","seq":2}"#;
     assert_eq!(broken(after, ""), [5]);
     let repeated = format!("{}\n{after}", r#"{"client":"ada","op":"event","room":"r","key":"a","seq":1}"#);
@@ -109,7 +109,7 @@ fn a_resume_that_skips_or_repeats_is_found() {
 }
 
 #[test]
-fn a_line_that_is_none_is_named() {
+fn malformed_line_is_reported() {
     assert!(read("{}").expect_err("no record").starts_with("line 1"));
     let unknown_field = r#"{"client":"a","op":"quiet","room":"r","sqe":1}"#;
     assert!(read(unknown_field).is_err());

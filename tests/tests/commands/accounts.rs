@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::{command, ended, printed};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn tokens_are_made_listed_and_revoked_here_and_elsewhere() {
+async fn tokens_are_managed_locally_and_remotely() {
     let mut node = Node::fresh(&[]);
     let (root, ada) = (node.person("root").await, node.person("ada").await);
     let (data, url) = (node.folder().display().to_string(), node.url());
@@ -51,7 +51,7 @@ async fn tokens_are_made_listed_and_revoked_here_and_elsewhere() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_password_is_reset_and_owners_have_successors() {
+async fn password_reset_and_owner_handover_work() {
     let node = Node::fresh(&[]);
     let (ada, _bob) = (node.person("ada").await, node.person("bob").await);
     let data = node.folder().display().to_string();

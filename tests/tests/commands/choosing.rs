@@ -13,7 +13,7 @@ fn text(output: &Output) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_configuration_that_describes_another_node_is_followed_or_told() {
+async fn config_for_other_node_is_followed_or_reported() {
     let folder = TempDir::new().expect("a temporary folder");
     let usual = Node::over(&folder.path().join("hubbub-data"), free_port(), &[]);
     let other = Node::fresh(&[]);
@@ -47,7 +47,7 @@ async fn a_configuration_that_describes_another_node_is_followed_or_told() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_flag_goes_ahead_of_a_variable_and_an_empty_variable_is_none() {
+async fn flag_overrides_variable_and_empty_variable_is_unset() {
     let (one, other) = (Node::fresh(&[]), Node::fresh(&[]));
     let (ada, _bob) = (one.person("ada").await, other.person("bob").await);
     let folder = TempDir::new().expect("a temporary folder");
@@ -75,7 +75,7 @@ async fn a_flag_goes_ahead_of_a_variable_and_an_empty_variable_is_none() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_has_a_name_goes_by_it_in_any_case_and_by_its_id() {
+async fn arguments_match_id_or_case_insensitive_name() {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let _bob = node.person("bob").await;
@@ -95,7 +95,7 @@ async fn what_has_a_name_goes_by_it_in_any_case_and_by_its_id() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_address_that_leads_to_no_interface_is_answered_with_the_right_form() {
+async fn wrong_url_reports_expected_form() {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let (port, token) = (node.port(), ada.signed.access_token.as_str());

@@ -17,7 +17,7 @@ fn documented() -> BTreeSet<i32> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_documented_exit_code_is_what_a_command_ends_with() {
+async fn every_documented_exit_code_occurs() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     fs::create_dir(path("newer")).expect("a writable folder");

@@ -26,7 +26,7 @@ fn that_print(data: &str) -> Vec<Vec<&str>> {
 }
 
 #[test]
-fn a_reader_that_has_gone_ends_a_command_quietly() {
+fn closed_stdout_ends_command_quietly() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data").display().to_string();
     printed(folder.path(), &["user", "create", "ada", "--data-dir", &data]);
@@ -39,7 +39,7 @@ fn a_reader_that_has_gone_ends_a_command_quietly() {
 }
 
 #[test]
-fn nobody_who_listens_to_errors_changes_no_exit_code() {
+fn closed_stderr_keeps_exit_code() {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut check = command(&["config", "check", "--config", "/nonexistent"]);
@@ -48,7 +48,7 @@ fn nobody_who_listens_to_errors_changes_no_exit_code() {
 }
 
 #[test]
-fn an_output_that_cannot_be_written_is_a_failure() {
+fn unwritable_stdout_fails_command() {
     let full = OpenOptions::new().write(true).open("/dev/full").expect("a device that is always full");
     let output = command(&["config", "reference"]).stdout(full).output().expect("the program starts");
     let (exit, said) = ended(&output);

@@ -30,7 +30,7 @@ async fn in_a_community(node: &Node, name: &str, community: &str) -> Person {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_talks_reaches_the_node_of_the_data_directory_or_of_the_configuration() {
+async fn chat_finds_node_by_data_directory_or_config() {
     let (one, other) = (Node::fresh(&[]), Node::fresh(&[]));
     let (ada, bob) = (in_a_community(&one, "ada", "Lab").await, in_a_community(&other, "bob", "Sea").await);
     let folder = TempDir::new().expect("a temporary folder");
@@ -57,7 +57,7 @@ async fn who_talks_reaches_the_node_of_the_data_directory_or_of_the_configuratio
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_data_directory_works_however_long_its_path_is() {
+async fn long_data_directory_path_works() {
     let folder = TempDir::new().expect("a temporary folder");
     let deep = folder.path().join("a".repeat(60)).join("b".repeat(60)).join("c".repeat(60));
     let mut node = Node::over(&deep, free_port(), &[]);
@@ -69,7 +69,7 @@ async fn a_data_directory_works_however_long_its_path_is() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_token_tells_how_long_it_lasts_and_that_it_has_expired() {
+async fn token_lifetime_and_expiry_are_reported() {
     let node = Node::fresh(&[]);
     let ada = in_a_community(&node, "ada", "Lab").await;
     let data = node.folder().display().to_string();
@@ -105,7 +105,7 @@ async fn a_token_tells_how_long_it_lasts_and_that_it_has_expired() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn rooms_and_people_go_by_their_names() {
+async fn rooms_and_users_resolve_by_name() {
     let node = Node::fresh(&[]);
     let ada = in_a_community(&node, "ada", "Lab").await;
     let data = node.folder().display().to_string();
@@ -124,7 +124,7 @@ async fn rooms_and_people_go_by_their_names() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn files_are_read_as_windows_saves_them() {
+async fn windows_text_files_are_accepted() {
     let node = Node::fresh(&[]);
     let folder = TempDir::new().expect("a temporary folder");
     let wide =
@@ -149,7 +149,7 @@ async fn files_are_read_as_windows_saves_them() {
 
 /// As with `/var/lib/hubbub`, whose user is the service's.
 #[test]
-fn the_data_of_another_user_is_told_as_theirs_and_a_backup_by_root_is_the_nodes() {
+fn foreign_data_directory_is_reported_and_root_backup_is_chowned() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data");
     let place = data.display().to_string();
@@ -176,7 +176,7 @@ fn the_data_of_another_user_is_told_as_theirs_and_a_backup_by_root_is_the_nodes(
 }
 
 #[test]
-fn a_folder_in_place_of_a_file_is_told_as_one() {
+fn folder_given_as_file_is_reported() {
     let node = Node::fresh(&[]);
     let folder = TempDir::new().expect("a temporary folder");
     let (data, place) = (node.folder().display().to_string(), folder.path().display().to_string());
@@ -199,7 +199,7 @@ fn a_folder_in_place_of_a_file_is_told_as_one() {
 
 /// The log of a node that goes on when nobody reads it: each line of it ended the task that wrote it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_outlives_the_reader_of_its_log() {
+async fn node_survives_closed_log_pipe() {
     let folder = TempDir::new().expect("a temporary folder");
     let port = free_port();
     let listen = format!("127.0.0.1:{port}");
@@ -223,7 +223,7 @@ async fn a_node_outlives_the_reader_of_its_log() {
 
 /// A firewall, or a server whose process is stopped.
 #[test]
-fn a_database_that_says_nothing_is_told_within_five_seconds() {
+fn unresponsive_database_is_reported_promptly() {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let store = format!("postgres://ada@{}/chat", silent.local_addr().expect("it listens"));
     let folder = TempDir::new().expect("a temporary folder");

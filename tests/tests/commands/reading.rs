@@ -13,7 +13,7 @@ fn nowhere() -> (&'static str, String) {
 }
 
 #[test]
-fn a_command_that_only_reads_leaves_an_empty_folder_empty() {
+fn read_only_commands_create_no_files() {
     const ROOM: &str = "0AXS751X00W7C";
     let commands: [&[&str]; 46] = [
         &["--help"],

@@ -18,7 +18,7 @@ use tempfile::TempDir;
 use tokio::time::timeout;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_ended_session_a_revoked_token_and_a_new_owner_hold_on_another_node() {
+async fn revocations_and_handover_apply_on_other_node() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");

@@ -85,7 +85,7 @@ async fn until<T>(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_of_a_restored_node_come_back_to_all_that_was_before_the_cut_and_nothing_twice() {
+async fn clients_rewind_to_restored_backup_without_duplicates() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("first"), free_port(), &[]);
@@ -159,7 +159,7 @@ pub(crate) fn names(folder: &Path) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_wrong_with_a_backup_is_told_and_leaves_nothing_behind() {
+async fn damaged_backup_is_reported_and_leaves_no_files() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let node = Node::over(&at("data"), free_port(), &[]);
@@ -223,7 +223,7 @@ async fn what_is_wrong_with_a_backup_is_told_and_leaves_nothing_behind() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restored_node_finds_its_messages_and_publishes_its_rooms_again() {
+async fn restore_rebuilds_search_and_public_pages() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("data"), free_port(), &[]);
@@ -261,7 +261,7 @@ async fn a_restored_node_finds_its_messages_and_publishes_its_rooms_again() {
 }
 
 #[test]
-fn what_is_interrupted_leaves_nothing_and_half_a_restore_is_not_served() {
+fn interrupted_verify_cleans_up_and_partial_restore_is_not_served() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("data"), free_port(), &[]);
@@ -289,7 +289,7 @@ fn what_is_interrupted_leaves_nothing_and_half_a_restore_is_not_served() {
 }
 
 #[test]
-fn a_store_that_was_copied_alone_from_a_stopped_node_is_found_by_commands() {
+fn commands_open_store_copied_without_its_directory() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     json(&at("data"), &["user", "create", "ada", "--json"]);
@@ -299,7 +299,7 @@ fn a_store_that_was_copied_alone_from_a_stopped_node_is_found_by_commands() {
 }
 
 #[test]
-fn a_backup_on_the_disk_of_the_store_leaves_it_room() {
+fn heavy_backup_reserves_disk_space_for_store() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=48m") else { return };
     let data = mount.path.join("data");
@@ -324,7 +324,7 @@ fn a_backup_on_the_disk_of_the_store_leaves_it_room() {
 }
 
 #[test]
-fn a_node_makes_backups_by_itself_and_tells_when_the_command_after_one_fails() {
+fn scheduled_backup_reports_failed_hook() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let config =
@@ -346,7 +346,7 @@ fn a_node_makes_backups_by_itself_and_tells_when_the_command_after_one_fails() {
 }
 
 #[test]
-fn a_disk_that_takes_no_backup_is_told_with_the_remedy() {
+fn unwritable_backup_target_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data");
     let password = folder.path().join("password");

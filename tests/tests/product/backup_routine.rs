@@ -29,7 +29,7 @@ fn backups_finding(data: &Path) -> Value {
 }
 
 #[test]
-fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
+fn manual_backup_uses_schedule_settings() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let config = configure(folder.path(), "");
@@ -65,7 +65,7 @@ fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
-fn a_backup_elsewhere_does_not_postpone_the_schedule_and_none_at_all_is_a_warning() {
+fn backup_to_other_folder_does_not_postpone_schedule() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("data"), free_port(), &[]);
@@ -83,7 +83,7 @@ fn a_backup_elsewhere_does_not_postpone_the_schedule_and_none_at_all_is_a_warnin
 }
 
 #[test]
-fn a_store_of_the_first_release_is_backed_up_unchanged_and_restored_into_either_kind() {
+fn first_release_backup_restores_into_both_stores() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let release = Path::new(env!("CARGO_MANIFEST_DIR")).join("releases/de5f073");
@@ -113,7 +113,7 @@ fn a_store_of_the_first_release_is_backed_up_unchanged_and_restored_into_either_
 }
 
 #[test]
-fn a_large_export_and_a_verification_do_without_a_tmp_that_is_in_memory() {
+fn heavy_large_export_and_verify_avoid_tmpfs() {
     // The system's temporary folder may be in memory itself.
     let folder = TempDir::new_in(env!("CARGO_TARGET_TMPDIR")).expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);

@@ -72,7 +72,7 @@ fn import_rooms(node: &Node, rooms: usize) {
 }
 
 #[tokio::test]
-async fn a_client_that_follows_a_thousand_rooms_and_wants_more_costs_a_bounded_amount_and_disturbs_nobody() {
+async fn heavy_thousand_subscriptions_use_bounded_memory() {
     let node = Node::without_search();
     let greedy = owner(&node).await;
     import_rooms(&node, WANTED / 2);
@@ -135,7 +135,7 @@ async fn owner(node: &Node) -> Person {
 }
 
 #[test]
-fn a_directory_of_a_newer_version_is_left_as_it_is() {
+fn newer_data_directory_is_refused_unchanged() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data");
     drop(Node::over(&data, free_port(), &[]));
@@ -159,7 +159,7 @@ fn a_directory_of_a_newer_version_is_left_as_it_is() {
 }
 
 #[test]
-fn a_directory_that_cannot_be_written_is_named_with_the_remedy() {
+fn unwritable_data_directory_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     // Nobody, not even root, makes a directory below a file.
     fs::write(folder.path().join("file"), "").expect("a writable folder");
@@ -175,7 +175,7 @@ fn a_directory_that_cannot_be_written_is_named_with_the_remedy() {
 }
 
 #[test]
-fn a_port_that_is_taken_is_named_with_the_remedy() {
+fn port_in_use_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let taken = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let address = taken.local_addr().expect("an address").to_string();
@@ -190,7 +190,7 @@ fn a_port_that_is_taken_is_named_with_the_remedy() {
 }
 
 #[test]
-fn a_second_node_on_the_same_data_is_kept_out_and_the_first_goes_on() {
+fn second_node_on_same_data_leaves_first_serving() {
     let node = Node::fresh(&[]);
     let (exit, said) = not_served(node.folder(), &[]);
     assert_eq!(exit, Some(6), "{said}");
@@ -200,7 +200,7 @@ fn a_second_node_on_the_same_data_is_kept_out_and_the_first_goes_on() {
 }
 
 #[test]
-fn a_configuration_file_of_garbage_is_refused_with_its_place_and_the_remedy() {
+fn malformed_config_reports_location_and_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml");
     for (garbage, place) in [

@@ -25,7 +25,7 @@ fn json(said: &Said) -> Value {
 }
 
 #[test]
-fn the_reference_is_the_example_file_and_can_be_used_as_it_is() {
+fn reference_matches_valid_example_file() {
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/hubbub.example.toml");
     let said = config(&["reference"], &[]);
     assert_eq!(said.exit, Some(0));
@@ -38,7 +38,7 @@ fn the_reference_is_the_example_file_and_can_be_used_as_it_is() {
 }
 
 #[test]
-fn a_check_ends_with_2_and_names_all_that_is_wrong() {
+fn check_lists_all_errors_and_exits_with_2() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml");
     fs::write(&file, "[edge]\nheartbeat = 5\n[auth]\nacces_ttl = \"1h\"\n").expect("a writable folder");
@@ -57,7 +57,7 @@ fn a_check_ends_with_2_and_names_all_that_is_wrong() {
 }
 
 #[test]
-fn a_check_finds_what_would_end_a_start() {
+fn check_finds_startup_errors() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml").display().to_string();
     for (listen, parts) in [
@@ -76,7 +76,7 @@ fn a_check_finds_what_would_end_a_start() {
 }
 
 #[test]
-fn what_is_set_is_shown_with_where_it_comes_from_and_without_passwords() {
+fn show_prints_sources_and_hides_passwords() {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml");
     fs::write(&file, "[edge]\nheartbeat_ms = 5000\n[edge2]\n").expect("a writable folder");

@@ -12,7 +12,7 @@ fn gauge(node: &Node, name: &str) -> u64 {
 }
 
 #[tokio::test]
-async fn one_client_too_many_is_told_to_come_back_and_finds_a_place_when_one_is_free() {
+async fn connection_limit_returns_503_until_slot_frees() {
     let node = Node::configured("[limits]\nconnections = 3\n");
     let address = format!("127.0.0.1:{}", node.port());
     let person = node.person("ada").await;

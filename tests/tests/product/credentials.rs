@@ -3,7 +3,7 @@
 use hubbub_tests::Node;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_password_fits_however_a_keyboard_writes_its_accents() {
+async fn passwords_are_unicode_normalised() {
     let node = Node::fresh(&[]);
     let (composed, decomposed) = ("caf\u{e9} au lait", "cafe\u{301} au lait");
     for (name, set, typed) in [("ada", composed, decomposed), ("bob", decomposed, composed)] {
@@ -14,7 +14,7 @@ async fn a_password_fits_however_a_keyboard_writes_its_accents() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_registers_under_a_word_that_mentions_everyone() {
+async fn mention_keywords_are_refused_as_names() {
     let node = Node::fresh(&[]);
     for name in ["everyone", "here", "everyone."] {
         let refused = node.rest().register(name, "a long password").await.expect_err(name);

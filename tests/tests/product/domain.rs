@@ -115,7 +115,7 @@ async fn shown(root: &[u8], url: &str) -> Option<(Vec<u8>, bool)> {
 }
 
 #[tokio::test]
-async fn a_node_with_a_domain_gets_a_certificate_renews_it_and_sends_people_to_https() {
+async fn heavy_acme_certificate_is_issued_and_renewed_and_http_redirects() {
     let http = free_port();
     let pebble = Pebble::start(http).await;
     let (node, root) = (Node::configured(&pebble.settings(http)), pebble.root().await);
@@ -134,7 +134,7 @@ async fn a_node_with_a_domain_gets_a_certificate_renews_it_and_sends_people_to_h
 }
 
 #[tokio::test]
-async fn a_port_that_the_authority_cannot_reach_is_named_in_one_sentence() {
+async fn unreachable_challenge_port_is_reported() {
     let (pebble, http) = (Pebble::start(free_port()).await, free_port());
     let node = Node::configured(&pebble.settings(http));
     node.log_with(&["there is no new certificate for chat.test", "open port 80"]).await;
@@ -145,7 +145,7 @@ async fn a_port_that_the_authority_cannot_reach_is_named_in_one_sentence() {
 }
 
 #[tokio::test]
-async fn a_folder_of_certbot_is_used_as_it_is_and_its_links_may_move() {
+async fn certbot_folder_reloads_when_symlinks_change() {
     let authority = Authority::new();
     let (live, root) = (authority.file("live"), std::fs::read(authority.file("ca.pem")).expect("a root"));
     std::fs::create_dir(&live).expect("our folder");

@@ -94,7 +94,7 @@ async fn last_pass(node: &Node) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_single_node_passes_until_its_store_its_files_and_its_backup_are_tampered_with() {
+async fn single_node_drill_passes_and_detects_tampering() {
     let folder = TempDir::new().expect("a temporary folder");
     let start = || Node::launched(folder.path(), free_port(), &[("HUBBUB__AUTH__DRILL_SECRET", SECRET.to_owned())]);
     let mut node = start();
@@ -144,7 +144,7 @@ async fn a_single_node_passes_until_its_store_its_files_and_its_backup_are_tampe
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_passes_a_disruption_after_a_killed_drill_and_fails_with_a_dead_node() {
+async fn heavy_cluster_drill_passes_disruption_and_detects_dead_node() {
     let (folder, store) = (TempDir::new().expect("a temporary folder"), fresh_database());
     let files = folder.path().join("files").display().to_string();
     // Few shards drain quickly.

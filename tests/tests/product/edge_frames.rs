@@ -8,7 +8,7 @@ use hubbub_tests::{
 use serde_json::json;
 
 #[tokio::test]
-async fn a_request_is_read_however_it_is_cut() {
+async fn split_and_fragmented_requests_are_reassembled() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut raw = Raw::identified(&node, &person);
@@ -27,7 +27,7 @@ async fn a_request_is_read_however_it_is_cut() {
 }
 
 #[tokio::test]
-async fn a_goodbye_is_answered_and_the_connection_ends() {
+async fn close_frame_is_echoed_before_disconnect() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut raw = Raw::identified(&node, &person);
@@ -37,7 +37,7 @@ async fn a_goodbye_is_answered_and_the_connection_ends() {
 }
 
 #[tokio::test]
-async fn both_formats_carry_the_same_conversation() {
+async fn msgpack_session_works_and_refuses_text_frames() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut raw = Raw::connect(&node, "hubbub.v1.msgpack");
@@ -56,7 +56,7 @@ async fn both_formats_carry_the_same_conversation() {
 }
 
 #[tokio::test]
-async fn fragments_that_grow_beyond_the_limit_are_refused() {
+async fn oversized_fragmented_message_is_refused() {
     let node = Node::fresh(&[]);
     let mut raw = Raw::greeted(&node);
     let half = vec![b' '; FRAME_BYTES_MAX / 2 + 1];

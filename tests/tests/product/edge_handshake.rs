@@ -20,7 +20,7 @@ fn refused(node: &Node, change: (&str, &str)) -> (String, Value) {
 }
 
 #[tokio::test]
-async fn an_upgrade_that_is_not_ours_is_refused_in_the_documented_shape() {
+async fn invalid_upgrade_gets_documented_error() {
     let node = Node::fresh(&[]);
     let cases = [
         (("Upgrade: websocket\r\n", ""), "400", "bad_request"),
@@ -40,7 +40,7 @@ async fn an_upgrade_that_is_not_ours_is_refused_in_the_documented_shape() {
 }
 
 #[tokio::test]
-async fn our_own_page_is_let_in() {
+async fn same_origin_upgrade_is_accepted() {
     let node = Node::fresh(&[]);
     let origin = format!("Origin: {}\r\nUpgrade: websocket", node.url());
     let mut raw = Raw::silent(&node);
@@ -52,7 +52,7 @@ async fn our_own_page_is_let_in() {
 }
 
 #[tokio::test]
-async fn what_comes_in_one_piece_with_the_upgrade_is_read() {
+async fn frames_pipelined_with_upgrade_are_read() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut all = upgrade(&node, "hubbub.v1.json").into_bytes();
@@ -72,7 +72,7 @@ async fn what_comes_in_one_piece_with_the_upgrade_is_read() {
 }
 
 #[tokio::test]
-async fn the_first_subprotocol_we_know_decides_the_format() {
+async fn first_known_subprotocol_selects_format() {
     let node = Node::fresh(&[]);
     let mut raw = Raw::connect(&node, "chat, hubbub.v1.msgpack, hubbub.v1.json");
     let Said::Binary(hello) = raw.hear() else { panic!("no binary hello") };

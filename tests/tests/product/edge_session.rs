@@ -11,7 +11,7 @@ fn reauth(raw: &mut Raw, id: u64, token: &str) -> Value {
 }
 
 #[tokio::test]
-async fn only_a_token_of_the_same_session_renews_it() {
+async fn reauth_requires_token_of_same_session() {
     let node = Node::fresh(&[]);
     let (ada, bob) = (node.person("ada").await, node.person("bob").await);
     let mut raw = Raw::identified(&node, &ada);
@@ -24,7 +24,7 @@ async fn only_a_token_of_the_same_session_renews_it() {
 }
 
 #[tokio::test]
-async fn a_node_that_goes_away_says_so_to_everyone_and_ends_at_once() {
+async fn shutdown_notifies_all_connections() {
     let mut node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let mut identified = Raw::identified(&node, &ada);
@@ -41,7 +41,7 @@ async fn a_node_that_goes_away_says_so_to_everyone_and_ends_at_once() {
 }
 
 #[tokio::test]
-async fn a_resume_read_after_its_client_has_gone_takes_the_session_from_nobody() {
+async fn abandoned_resume_does_not_take_over_session() {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let mut newer = Raw::greeted(&node);

@@ -75,7 +75,7 @@ fn cover(raw: &mut Raw, room: RoomId, head: u64) -> (u64, u64) {
 }
 
 #[tokio::test]
-async fn who_does_not_read_is_told_what_was_left_out_and_holds_nobody_up() {
+async fn slow_reader_gets_gap_and_does_not_block_senders() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let room = room_of(&person).await;
@@ -98,7 +98,7 @@ fn slow_seqs(raw: &mut Raw, count: usize) -> Vec<u64> {
 }
 
 #[tokio::test]
-async fn who_lets_answers_lie_is_not_read_from_until_they_are_taken() {
+async fn heavy_unread_responses_apply_backpressure() {
     let node = Node::without_search();
     let person = node.person("ada").await;
     let room = room_of(&person).await;

@@ -153,12 +153,12 @@ async fn nothing_is_left(node: &Node) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_erasure_leaves_no_word_of_the_person_in_the_embedded_store() {
+async fn erasure_removes_all_user_text_from_sqlite() {
     nothing_is_left(&Node::fresh(&[])).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_erasure_leaves_no_word_of_the_person_in_postgresql() {
+async fn heavy_erasure_removes_all_user_text_from_postgres() {
     let server = Server::start();
     nothing_is_left(&Node::configured(&format!("[store]\nurl = \"{}\"\n", server.url()))).await;
 }

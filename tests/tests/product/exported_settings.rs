@@ -68,7 +68,7 @@ async fn set_up(node: &Node) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn roles_and_rules_move_with_a_community_and_a_claim_hands_them_over() {
+async fn roles_and_rules_survive_export_import_and_claim() {
     let (old, new) = (Node::fresh(&[]), Node::fresh(&[]));
     set_up(&old).await;
     let folder = old.folder().join("export");

@@ -62,7 +62,7 @@ fn doctor(node: &Node) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_a_failover_that_lost_messages_every_client_shows_what_the_store_has() {
+async fn heavy_lossy_failover_rewinds_all_clients() {
     let (folder, primary) = (TempDir::new().expect("a temporary folder"), Server::start());
     let standby = primary.standby();
     let nodes = start_all(&[0, 1].map(|_| Place::new(folder.path(), &both(&primary, &standby)))).await;
@@ -97,7 +97,7 @@ async fn after_a_failover_that_lost_messages_every_client_shows_what_the_store_h
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_failover_that_lost_nothing_disturbs_nobody() {
+async fn lossless_failover_keeps_clients_connected() {
     let (folder, primary) = (TempDir::new().expect("a temporary folder"), Server::start());
     let standby = primary.standby();
     let store = both(&primary, &standby);
@@ -122,7 +122,7 @@ async fn a_failover_that_lost_nothing_disturbs_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_dump_that_is_restored_under_a_running_node_is_noticed() {
+async fn heavy_dump_restored_under_running_node_is_detected() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     let [store, older] = ["chat", "older"].map(|name| {
         server.sql(&format!("CREATE DATABASE {name}"));
@@ -144,7 +144,7 @@ async fn a_dump_that_is_restored_under_a_running_node_is_noticed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_embedded_store_that_is_put_back_is_noticed_with_or_without_the_rest_of_its_directory() {
+async fn heavy_rollback_of_embedded_store_is_detected() {
     for (put_back, told) in [("hubbub.sqlite", "at least 1 acknowledged"), (".", "may have gone back in time")] {
         let folder = TempDir::new().expect("a temporary folder");
         let (data, copy) = (folder.path().join("data"), folder.path().join("copy"));

@@ -88,7 +88,7 @@ fn members(node: &Node) -> (Vec<u64>, usize) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_form_a_cluster_and_go_on_after_a_lost_disk_and_a_lost_majority() {
+async fn heavy_cluster_forms_and_survives_lost_disk_and_majority() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     let places: Vec<Place> = (0..3).map(|_| Place::new(folder.path(), server.url())).collect();
     let mut nodes = start_all(&places).await;
@@ -126,7 +126,7 @@ async fn three_nodes_form_a_cluster_and_go_on_after_a_lost_disk_and_a_lost_major
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_without_its_whole_journal_exits_or_with_the_secret_joins_anew() {
+async fn heavy_node_with_damaged_journal_exits_or_rejoins_by_secret() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     let places = [(); 2].map(|()| Place::new(folder.path(), server.url()));
     let first = start_all(&places[..1]).await.remove(0);
@@ -146,7 +146,7 @@ async fn a_node_without_its_whole_journal_exits_or_with_the_secret_joins_anew() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_its_database_a_node_waits_and_serves_a_page_that_says_so() {
+async fn node_without_database_serves_waiting_page() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     server.stop();
     let secret = folder.path().join("secret");

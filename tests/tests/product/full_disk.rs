@@ -100,7 +100,7 @@ async fn assert_all_there(person: &Person, room: RoomId, acknowledged: &[u64], l
 }
 
 #[tokio::test]
-async fn a_node_on_a_full_disk_loses_nothing_says_so_and_goes_on_when_there_is_room() {
+async fn node_recovers_from_full_disk_without_loss() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=6m") else { return };
     let node = Node::over(&mount.path.join("data"), free_port(), &[]);
@@ -108,7 +108,7 @@ async fn a_node_on_a_full_disk_loses_nothing_says_so_and_goes_on_when_there_is_r
 }
 
 #[tokio::test]
-async fn a_node_whose_files_may_not_grow_loses_nothing_and_goes_on_when_they_may() {
+async fn heavy_node_recovers_from_file_size_limit_without_loss() {
     let folder = TempDir::new().expect("a temporary folder");
     let node = Node::over(&folder.path().join("data"), free_port(), &[]);
     let pid = node.pid().to_string();
@@ -122,7 +122,7 @@ async fn a_node_whose_files_may_not_grow_loses_nothing_and_goes_on_when_they_may
 }
 
 #[test]
-fn an_import_that_fills_the_disk_names_the_remedy_and_continues_when_there_is_room() {
+fn heavy_import_resumes_after_full_disk() {
     const LINES: usize = 2_000;
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=6m") else { return };
@@ -150,7 +150,7 @@ fn an_import_that_fills_the_disk_names_the_remedy_and_continues_when_there_is_ro
 }
 
 #[test]
-fn a_disk_that_is_full_at_the_start_is_told_with_the_remedy() {
+fn full_disk_at_startup_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=64k") else { return };
     fs::write(mount.path.join("ballast"), vec![0; 60 * 1024]).expect("there is so much room");
@@ -160,7 +160,7 @@ fn a_disk_that_is_full_at_the_start_is_told_with_the_remedy() {
 }
 
 #[test]
-fn a_disk_that_may_only_be_read_is_told_with_the_remedy() {
+fn read_only_disk_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=4m") else { return };
     mount.again("ro");

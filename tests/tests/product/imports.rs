@@ -43,7 +43,7 @@ fn post(mut stream: impl Read + Write, community: &str, body: &[u8]) -> String {
 }
 
 #[test]
-fn a_refused_import_names_its_reason_however_large_the_file_is() {
+fn refused_large_import_reports_reason() {
     let node = Node::fresh(&[]);
     let slack = br#"[{"type": "message", "user": "U1", "ts": "1711756800.000100", "text": "hi"},"#;
     for (beginning, reason) in
@@ -66,7 +66,7 @@ fn a_refused_import_names_its_reason_however_large_the_file_is() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn rooms_whose_names_read_the_same_are_kept_apart_under_other_names() {
+async fn colliding_room_names_are_renamed() {
     let node = Node::fresh(&[]);
     let _owner = node.person("ada").await;
     let mut lines = vec![json!({"room": "Staff", "private": true, "members": ["ana"]})];

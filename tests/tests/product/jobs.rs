@@ -54,7 +54,7 @@ async fn jobs_when(data: &Path, kind: &str, wanted: impl Fn(&Value) -> bool) -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mail_outlasts_its_server_and_its_node_and_the_operator_sees_why_it_waits() {
+async fn mail_job_survives_smtp_outage_and_crash() {
     let (folder, smtp_port) = (TempDir::new().expect("a temporary folder"), free_port());
     let (data, config) = (folder.path().join("data"), folder.path().join("hubbub.toml"));
     let settings =
@@ -104,7 +104,7 @@ async fn a_mail_outlasts_its_server_and_its_node_and_the_operator_sees_why_it_wa
 
 /// A node that had no file descriptor left at its first push sent no pushes or webhooks until it was restarted.
 #[tokio::test]
-async fn a_push_waits_until_the_root_certificates_can_be_read() {
+async fn heavy_push_is_retried_once_root_certificates_load() {
     let (folder, authority) = (TempDir::new().expect("a folder"), Authority::new());
     let roots = folder.path().join("roots.pem").display().to_string();
     let allowed = ("HUBBUB__OUTGOING__ALLOWED_NETWORKS", "127.0.0.1".to_owned());

@@ -118,7 +118,7 @@ fn killed_in_the_middle(whole: Duration, mut import: impl FnMut(&Path, Duration)
 }
 
 #[test]
-fn an_import_into_a_stopped_node_survives_being_killed() {
+fn offline_import_resumes_after_kill() {
     let archive = an_archive();
     let (wanted, whole) = archive.undisturbed();
     let Killed { _folder, data, kills } = killed_in_the_middle(whole, |data, after| {
@@ -135,7 +135,7 @@ fn an_import_into_a_stopped_node_survives_being_killed() {
 }
 
 #[test]
-fn an_import_into_a_running_node_survives_the_node_being_killed() {
+fn heavy_online_import_resumes_after_node_is_killed() {
     let archive = an_archive();
     let (wanted, whole) = archive.undisturbed();
     let port = free_port();
@@ -157,7 +157,7 @@ fn an_import_into_a_running_node_survives_the_node_being_killed() {
 }
 
 #[test]
-fn an_import_into_a_running_node_survives_the_command_being_killed() {
+fn heavy_online_import_resumes_after_command_is_killed() {
     let archive = an_archive();
     let (wanted, whole) = archive.undisturbed();
     let mut running: Option<(PathBuf, Node)> = None;

@@ -87,7 +87,7 @@ async fn asks_by_rest(node: &Node, room: &str, token: &str) {
 }
 
 #[tokio::test]
-async fn no_request_of_any_kind_brings_what_people_wrote_or_what_signs_them_in_into_the_log() {
+async fn logs_contain_no_user_text_or_credentials() {
     for format in ["human", "json"] {
         let folder = tempfile::TempDir::new().expect("a temporary folder");
         let file = folder.path().join("hubbub.toml");
@@ -143,7 +143,7 @@ fn log_level(node: &Node, arguments: &[&str]) -> (Option<i32>, String, String) {
 }
 
 #[tokio::test]
-async fn levels_are_changed_while_the_node_runs_and_a_slip_of_the_pen_changes_nothing() {
+async fn log_level_changes_at_runtime_and_rejects_typos() {
     let mut node = Node::logging("info", &[]);
     assert_eq!(log_level(&node, &[]), (Some(0), "info".to_owned(), String::new()));
     let ada = node.person("ada").await;

@@ -22,7 +22,7 @@ fn lines(log: &str) -> Vec<&str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_of_three_nodes_says_whom_it_waits_for() {
+async fn heavy_node_without_majority_names_missing_peers() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(3, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of three");

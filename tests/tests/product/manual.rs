@@ -153,7 +153,7 @@ fn password(url: &str) -> &str {
 }
 
 #[test]
-fn a_first_cluster_on_one_machine() {
+fn single_machine_cluster_guide_works() {
     let Some(lab) = machines(1) else { return };
     let folder = TempDir::new().expect("a temporary folder");
     let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
@@ -183,7 +183,7 @@ fn a_first_cluster_on_one_machine() {
 }
 
 #[test]
-fn a_first_cluster_on_several_machines() {
+fn heavy_multi_machine_cluster_guide_works() {
     let Some(lab) = machines(3) else { return };
     let server = Server::start_also_at(Some(lab.database()));
     sql(server.url(), "CREATE DATABASE hubbub");

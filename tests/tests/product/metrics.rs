@@ -70,7 +70,7 @@ async fn busy() -> (Node, Raw, String) {
 }
 
 #[tokio::test]
-async fn a_node_under_traffic_tells_prometheus_what_it_does_in_a_form_that_it_takes() {
+async fn metrics_count_traffic_and_pass_promtool() {
     let (node, mut raw, room) = busy().await;
     let metrics = metrics(&node);
     let (fine, said) = judged(&["metrics"], &metrics);
@@ -103,7 +103,7 @@ async fn a_node_under_traffic_tells_prometheus_what_it_does_in_a_form_that_it_ta
 }
 
 #[tokio::test]
-async fn whatever_is_sent_no_series_is_added_but_those_that_are_stated() {
+async fn client_input_adds_no_series() {
     let (node, mut raw, _) = busy().await;
     let address = format!("127.0.0.1:{}", node.port());
     let hostile = |raw: &mut Raw, from: u64| {
@@ -136,7 +136,7 @@ async fn whatever_is_sent_no_series_is_added_but_those_that_are_stated() {
 }
 
 #[tokio::test]
-async fn a_node_that_does_not_measure_tells_what_costs_nothing() {
+async fn disabled_metrics_omit_request_series() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml");
     std::fs::write(&file, "metrics.enabled = false\n").expect("a writable folder");
@@ -150,7 +150,7 @@ async fn a_node_that_does_not_measure_tells_what_costs_nothing() {
 }
 
 #[tokio::test]
-async fn readiness_is_told_with_reasons_and_warnings() {
+async fn readyz_lists_reasons_and_warnings() {
     let node = Node::fresh(&[]);
     let (head, body) = get(node.admin(), "/readyz", "");
     let ready: Value = serde_json::from_str(&body).expect("JSON");
@@ -159,7 +159,7 @@ async fn readiness_is_told_with_reasons_and_warnings() {
 }
 
 #[test]
-fn the_alerts_for_operators_are_such_that_prometheus_takes_them() {
+fn alert_rules_pass_promtool() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/prometheus/alerts.yml");
     let (fine, said) = judged(&["rules", file], "");
     assert!(fine && said.contains("SUCCESS"), "{said}");

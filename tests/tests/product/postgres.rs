@@ -63,7 +63,7 @@ async fn stored(person: &Person, room: RoomId) -> (BTreeMap<MessageKey, Vec<Seq>
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restart_of_the_server_under_load_loses_and_doubles_nothing() {
+async fn heavy_database_restart_under_load_stores_each_message_once() {
     let server = Arc::new(Server::start());
     let folder = TempDir::new().expect("a temporary folder");
     let node = node_on(server.url(), &folder.path().join("data"));
@@ -132,7 +132,7 @@ fn export(folder: &Path, flags: &[&str]) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn everything_moves_from_the_embedded_store_to_postgres() {
+async fn migration_from_sqlite_keeps_all_data() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data");
     let mut node = Node::over(&data, free_port(), &[]);
@@ -184,7 +184,7 @@ async fn everything_moves_from_the_embedded_store_to_postgres() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_is_backed_up_with_and_without_its_node_and_restored_into_the_embedded_store() {
+async fn postgres_backup_restores_into_sqlite() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let url = fresh_database();
@@ -216,7 +216,7 @@ async fn a_database_is_backed_up_with_and_without_its_node_and_restored_into_the
 }
 
 #[test]
-fn a_restored_database_stays_that_of_its_cluster_only_for_a_member() {
+fn restore_keeps_cluster_identity_only_for_member() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let run = |url: &str, data: &str, arguments: &[&str]| {
@@ -238,7 +238,7 @@ fn a_restored_database_stays_that_of_its_cluster_only_for_a_member() {
 }
 
 #[test]
-fn what_does_not_fit_is_refused_in_one_sentence_without_the_password() {
+fn store_errors_are_one_line_without_password() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let good = fresh_database();

@@ -80,7 +80,7 @@ async fn all_is_well(node: Node, url: &str, mut diary: RecordingSender, text: &s
 }
 
 #[tokio::test]
-async fn a_database_that_turns_read_only_takes_nothing_says_so_and_goes_on_when_it_writes() {
+async fn node_recovers_from_read_only_database() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let url = database(&server, "");
     let node = node_on(&url, &folder);
@@ -143,7 +143,7 @@ fn takes_every_connection(server: &Server, url: &str, node: &Node) -> Vec<Hog> {
 }
 
 #[tokio::test]
-async fn a_database_without_a_connection_left_takes_nothing_says_so_and_goes_on_when_it_has_some() {
+async fn heavy_node_recovers_from_exhausted_connections() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let url = database(&server, "");
     let all: usize = server.sql("SHOW max_connections").parse().expect("a number");
@@ -183,7 +183,7 @@ fn ballast(folder: &Path) -> PathBuf {
 }
 
 #[tokio::test]
-async fn a_database_whose_disk_is_full_loses_nothing_says_so_and_goes_on_when_there_is_room() {
+async fn heavy_node_recovers_from_full_database_disk() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let Some(mount) = Mount::tmpfs(server.place(), "size=48m") else { return };
     let place = mount.path.join("tables");
@@ -205,7 +205,7 @@ async fn a_database_whose_disk_is_full_loses_nothing_says_so_and_goes_on_when_th
 
 /// The server gives up when it cannot write its journal, and does not start before there is room.
 #[tokio::test]
-async fn a_database_whose_journal_finds_no_room_loses_nothing_and_goes_on_when_it_is_started_again() {
+async fn heavy_node_recovers_from_full_wal_disk() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let Some(mount) = Mount::tmpfs(server.place(), "size=100m") else { return };
     server.stop();
@@ -234,7 +234,7 @@ async fn a_database_whose_journal_finds_no_room_loses_nothing_and_goes_on_when_i
 
 /// Needs no right to mount: a file that may not grow finds no more room than one on a full disk.
 #[tokio::test]
-async fn a_database_whose_files_may_not_grow_loses_nothing_says_so_and_goes_on_when_they_may() {
+async fn heavy_node_recovers_from_database_file_size_limit() {
     // More than a segment of the journal, 16 MiB, and not at the end of a page, so that half a page is written.
     const FILE_BYTES_MAX: usize = 17 * 1024 * 1024 + 4_096;
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
@@ -256,7 +256,7 @@ async fn a_database_whose_files_may_not_grow_loses_nothing_says_so_and_goes_on_w
 }
 
 #[tokio::test]
-async fn an_operator_is_told_within_five_seconds_that_the_database_is_away() {
+async fn heavy_commands_fail_promptly_when_database_is_down() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let node = node_on(&database(&server, ""), &folder);
     let _lab = node.person("ada").await.rest.create_community("Lab", true).await.expect("anyone may");

@@ -70,7 +70,7 @@ fn diagnosis(node: &Node) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_stranger_behind_the_same_proxy_locks_nobody_out_and_people_talk_through_it() {
+async fn heavy_real_proxies_carry_chat_and_client_addresses() {
     let authority = Authority::new();
     authority.sign(1);
     trust::only(&authority.file("ca.pem")).expect("a root");
@@ -131,7 +131,7 @@ const HEADER: &[u8] = b"PROXY TCP4 127.0.0.50 127.0.0.1 4711 443\r\n";
 const REQUEST: &[u8] = b"GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_header_before_a_connection_counts_from_trusted_proxies_alone() {
+async fn proxy_header_is_accepted_only_from_trusted_proxies() {
     let authority = Authority::new();
     authority.sign(1);
     let (plain, _folder) = node(r#""127.0.0.2""#);
@@ -180,7 +180,7 @@ async fn a_header_before_a_connection_counts_from_trusted_proxies_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_proxy_that_is_not_named_hides_everybody_and_the_doctor_names_the_setting() {
+async fn doctor_warns_of_untrusted_proxy() {
     let (node, _folder) = node("");
     node.person("ada").await;
     guesses(&at(9), &node.url()).await;

@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_one_node_changes_is_gone_at_once_from_the_pages_of_another() {
+async fn public_page_reflects_changes_made_on_other_node() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");

@@ -62,7 +62,7 @@ fn difference(one: &Transcript, other: &Transcript) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whatever_becomes_of_redis_logs_and_what_people_are_told_are_the_same() {
+async fn heavy_redis_faults_do_not_change_what_clients_see() {
     let folders = [(); 2].map(|()| TempDir::new().expect("a temporary folder"));
     let without = {
         let members = cluster(&folders[0], None).await;
@@ -102,7 +102,7 @@ fn hubbub(arguments: &[&str]) -> Output {
 }
 
 #[test]
-fn a_url_that_is_none_is_refused_at_the_start_by_its_key_and_without_its_password() {
+fn invalid_redis_url_is_refused_without_password() {
     let folder = TempDir::new().expect("a temporary folder");
     for (url, why) in
         [("redis://:secret@host:port", "redis://USER:PASSWORD@HOST"), ("rediss://:secret@host", "TLS")]
@@ -119,7 +119,7 @@ fn a_url_that_is_none_is_refused_at_the_start_by_its_key_and_without_its_passwor
 }
 
 #[tokio::test]
-async fn a_node_starts_without_its_redis_says_so_and_doctor_tells_what_to_do() {
+async fn node_starts_without_redis_and_doctor_warns() {
     let redis = Server::start();
     redis.kill();
     let folder = TempDir::new().expect("a temporary folder");

@@ -43,7 +43,7 @@ async fn waits(node: &Node, reason: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn regions_switch_as_planned_and_after_a_disaster_and_never_both_write() {
+async fn heavy_regions_switch_after_disaster_without_split_brain() {
     let (folder, east_store) = (TempDir::new().expect("a temporary folder"), Server::start());
     let west_store = east_store.standby();
     let place = |name, own: &Server, other: &Server| {

@@ -32,7 +32,7 @@ const ENDS_WITHIN: Duration = Duration::from_secs(20);
 const TALKERS: usize = 6;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_nodes_clients_send_everything_once_and_it_ends() {
+async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = Arc::new(nodes.expect("a cluster of two"));

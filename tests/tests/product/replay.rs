@@ -147,7 +147,7 @@ async fn recording_clients(node: &Node, line: &Line, tokens: &[String], rooms: &
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_hundred_who_look_on_are_shown_every_event_of_a_replay_once_and_in_order() {
+async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
     let lines = corpus();
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let file = folder.path().join("archive.jsonl");
@@ -211,7 +211,7 @@ async fn two_hundred_who_look_on_are_shown_every_event_of_a_replay_once_and_in_o
 }
 
 #[tokio::test]
-async fn a_replay_into_a_stopped_node_says_what_to_do() {
+async fn replay_into_stopped_node_reports_remedy() {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let file = folder.path().join("archive.jsonl");
     std::fs::write(&file, archive::written(&archive::made_up(1))).expect("a writable folder");

@@ -42,7 +42,7 @@ fn restored_at(node: &Node) -> Option<Timestamp> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn people_stay_signed_in_and_used_tokens_stay_useless() {
+async fn restore_keeps_sessions_and_refuses_used_tokens() {
     let folder = TempDir::new().expect("a temporary folder");
     let node = Node::fresh(&[]);
     let idle = node.person("ada").await.signed;
@@ -80,7 +80,7 @@ async fn people_stay_signed_in_and_used_tokens_stay_useless() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_are_told_of_each_restore_and_resume_no_session_from_before() {
+async fn restore_is_announced_and_refuses_older_resumes() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let node = Node::fresh(&[]);

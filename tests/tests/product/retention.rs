@@ -122,7 +122,7 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn old_messages_leave_the_embedded_store() {
+async fn retention_purges_old_messages_from_sqlite() {
     old_messages_leave_everything("sqlite", |node| {
         let query = "SELECT CAST(body AS text) FROM message UNION ALL SELECT name FROM room";
         let script = "import sqlite3, sys; print(sqlite3.connect(sys.argv[1]).execute(sys.argv[2]).fetchall())";
@@ -140,7 +140,7 @@ async fn old_messages_leave_the_embedded_store() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn old_messages_leave_postgresql() {
+async fn heavy_retention_purges_old_messages_from_postgres() {
     let server = Server::start();
     let query = "SELECT encode(body, 'escape') FROM message UNION ALL SELECT name FROM room";
     old_messages_leave_everything(server.url(), |_| server.sql(query)).await;

@@ -13,7 +13,7 @@ use crate::backup::{json, text};
 const SOON: Duration = Duration::from_secs(120);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_is_told_the_cut_and_what_came_since_and_deletes_no_other_message() {
+async fn client_rewinds_after_restore_and_drops_stale_delete() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("first"), free_port(), &[]);

@@ -35,7 +35,7 @@ async fn texts(person: &Person, q: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_message_is_found_by_every_way_and_again_after_the_index_was_lost() {
+async fn search_works_on_all_interfaces_and_after_index_loss() {
     let mut node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let community = ada.rest.create_community("Lab", false).await.expect("anyone may");

@@ -18,7 +18,7 @@ fn refused(arguments: &[&str]) -> (Option<i32>, String) {
 }
 
 #[tokio::test]
-async fn the_first_start_gives_one_link_that_makes_the_owner() {
+async fn first_start_prints_one_setup_link() {
     let node = Node::fresh(&[]);
     let begins = format!("make the owner account at http://127.0.0.1:{}/setup#", node.port());
     let links = node.said().iter().filter(|line| line.starts_with(&begins)).count();
@@ -29,7 +29,7 @@ async fn the_first_start_gives_one_link_that_makes_the_owner() {
 }
 
 #[tokio::test]
-async fn the_page_is_served_with_its_policy_and_fetched_once() {
+async fn page_has_security_headers_and_etag() {
     let node = Node::fresh(&[]);
     for path in ["/", "/setup", "/style.css", "/js/app.js"] {
         let (head, body) = get(&address(&node), path, "");
@@ -44,7 +44,7 @@ async fn the_page_is_served_with_its_policy_and_fetched_once() {
 }
 
 #[tokio::test]
-async fn operators_read_health_and_metrics_that_others_do_not_see() {
+async fn metrics_are_served_only_on_admin_listener() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let (_client, _updates) = person.connects().await;
@@ -60,7 +60,7 @@ async fn operators_read_health_and_metrics_that_others_do_not_see() {
 }
 
 #[test]
-fn what_cannot_be_used_is_refused_in_one_sentence_and_with_its_exit_code() {
+fn startup_errors_have_one_line_and_exit_code() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     fs::create_dir(folder.path().join("newer")).expect("a writable folder");

@@ -64,7 +64,7 @@ fn foreign(path: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
-fn what_root_restores_and_backs_up_belongs_to_the_service() {
+fn files_created_by_root_belong_to_service_user() {
     let Some(service) = Service::install() else { return };
     json(&service.at("old"), &["user", "create", "ada", "--json"]);
     let made = json(&service.at("old"), &["backup", "create", text(&service.at("saved")), "--json"]);
@@ -84,7 +84,7 @@ fn what_root_restores_and_backs_up_belongs_to_the_service() {
 }
 
 #[test]
-fn links_in_the_data_directory_give_nothing_of_root_away() {
+fn chown_does_not_follow_links() {
     let Some(service) = Service::install() else { return };
     fs::create_dir(service.at("private")).expect("our own folder");
     for name in ["private/one", "private/other"] {
@@ -99,7 +99,7 @@ fn links_in_the_data_directory_give_nothing_of_root_away() {
 }
 
 #[test]
-fn files_that_only_root_can_use_are_reported_with_the_cure() {
+fn root_owned_files_report_remedy() {
     let Some(service) = Service::install() else { return };
     service.run(&["user", "create", "ada"]).expect("the directory is the service's");
     let serve = ["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];

@@ -15,7 +15,7 @@ use tempfile::TempDir;
 const PASSWORD: &str = "a long password";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sign_out_and_a_new_key_hold_on_the_other_node_and_both_write_one_security_log() {
+async fn sign_out_key_rotation_and_security_log_span_nodes() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");

@@ -19,7 +19,7 @@ fn health(data: &Path) -> (Option<i32>, String) {
 }
 
 #[test]
-fn health_tells_whether_a_node_serves() {
+fn health_exit_code_reflects_node_state() {
     let mut node = Node::fresh(&[]);
     let (code, said) = health(node.folder());
     assert_eq!((code, said.lines().next()), (Some(0), Some("the node is serving")), "{said}");
@@ -30,7 +30,7 @@ fn health_tells_whether_a_node_serves() {
 
 /// As the first process of a container a node is not ended by a signal that it does not heed.
 #[test]
-fn a_node_that_waits_for_its_store_says_so_and_ends_when_it_is_told_to() {
+fn node_waiting_for_store_reports_it_and_handles_sigterm() {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let store = format!("postgres://ada@{}/chat", silent.local_addr().expect("it listens"));
     let folder = TempDir::new().expect("a temporary folder");

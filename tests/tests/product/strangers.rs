@@ -25,7 +25,7 @@ async fn ask(node: &Node, from: [u8; 4]) -> String {
 }
 
 #[tokio::test]
-async fn an_address_that_connects_without_pause_is_turned_away_and_others_are_not() {
+async fn connection_flood_is_limited_per_address() {
     let node = Node::fresh(&["--rate-limits", "on"]);
     let flood = stream::iter(0..5_000).map(|_| ask(&node, [127, 0, 0, 2])).buffer_unordered(16);
     let served = flood.take_while(|status| ready(!status.is_empty())).count().await;
@@ -34,7 +34,7 @@ async fn an_address_that_connects_without_pause_is_turned_away_and_others_are_no
 }
 
 #[tokio::test]
-async fn a_flood_of_refused_requests_is_answered_late() {
+async fn flood_of_refused_requests_is_delayed() {
     let node = Node::fresh(&["--rate-limits", "on"]);
     let (ada, stranger) = (node.person("ada").await, node.rest().with_token("none"));
     let begun = Instant::now();
@@ -46,7 +46,7 @@ async fn a_flood_of_refused_requests_is_answered_late() {
 }
 
 #[tokio::test]
-async fn the_commands_show_the_security_log_and_find_a_change_in_the_database() {
+async fn audit_commands_show_log_and_detect_tampering() {
     let url = postgres::fresh_database();
     let node = Node::fresh(&["--store", &url]);
     let ada = node.person("ada").await;

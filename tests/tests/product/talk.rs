@@ -57,7 +57,7 @@ async fn community_of(node: &Node, people: usize, rooms: usize) -> (Vec<Person>,
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_that_syncs_has_every_room_and_its_badge() {
+async fn syncing_client_gets_rooms_and_badges() {
     let node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 2, 2).await;
     let (writer, _) = people[0].connects().await;
@@ -76,7 +76,7 @@ async fn a_client_that_syncs_has_every_room_and_its_badge() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn everyone_sees_every_event_once_and_in_one_order() {
+async fn all_clients_see_each_event_once_in_order() {
     secrets::plant("text", TEXT);
     let node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 8, 3).await;
@@ -117,7 +117,7 @@ async fn everyone_sees_every_event_once_and_in_one_order() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_is_killed_loses_and_doubles_nothing_it_acknowledged() {
+async fn killed_node_keeps_each_acknowledged_message_once() {
     let mut node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 3, 2).await;
     let (reader, mut updates) = people[0].connects().await;
@@ -177,7 +177,7 @@ async fn a_node_that_is_killed_loses_and_doubles_nothing_it_acknowledged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nothing_reaches_a_member_after_the_removal_is_answered() {
+async fn removed_member_receives_no_further_events() {
     let node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 2, 1).await;
     let (owner, removed) = (&people[0], &people[1]);
@@ -208,7 +208,7 @@ async fn nothing_reaches_a_member_after_the_removal_is_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_stops_when_asked_and_clients_come_back_to_the_next() {
+async fn clients_reconnect_after_graceful_restart() {
     let mut node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 1, 1).await;
     let (client, mut updates) = people[0].connects().await;

@@ -35,7 +35,7 @@ async fn with_a_room(node: &Node) -> (Person, String) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn people_talk_from_a_terminal() {
+async fn chat_commands_send_list_and_follow() {
     let mut node = Node::fresh(&[]);
     let (ada, room) = with_a_room(&node).await;
     let (url, token) = (node.url(), ada.signed.access_token.clone());
@@ -75,7 +75,7 @@ async fn people_talk_from_a_terminal() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_script_knows_by_the_exit_code_what_went_wrong() {
+async fn exit_codes_distinguish_failures() {
     let node = Node::fresh(&[]);
     let (ada, _) = with_a_room(&node).await;
     let (url, token) = (node.url(), ada.signed.access_token.clone());
@@ -112,7 +112,7 @@ fn archive(file: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_archive_goes_in_and_out_of_running_and_stopped_nodes_unchanged() {
+async fn archive_round_trips_on_running_and_stopped_nodes() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     archive(&folder.path().join("in.jsonl"));
@@ -155,7 +155,7 @@ async fn an_archive_goes_in_and_out_of_running_and_stopped_nodes_unchanged() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_tells_how_it_is_and_what_it_counts() {
+async fn health_and_metrics_reflect_activity() {
     let mut node = Node::fresh(&[]);
     let (ada, room) = with_a_room(&node).await;
     let (client, _updates) = ada.connects().await;
@@ -189,7 +189,7 @@ async fn a_node_tells_how_it_is_and_what_it_counts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn imported_messages_have_their_own_date_and_their_threads_follow_a_later_archive() {
+async fn import_keeps_dates_and_updates_thread_titles() {
     let node = Node::fresh(&[]);
     let (ada, room) = with_a_room(&node).await;
     let (url, token) = (node.url(), ada.signed.access_token.clone());

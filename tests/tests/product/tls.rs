@@ -52,7 +52,7 @@ async fn seqs_until(told: &mut Updates, last: u64) -> Vec<u64> {
 
 /// Everything that a community does goes over HTTPS and over WebSockets under TLS, and a renewal cuts nobody off.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn people_talk_under_tls_and_a_renewed_certificate_cuts_nobody_off() {
+async fn certificate_renewal_keeps_tls_connections() {
     let authority = Authority::new();
     authority.sign(1);
     trust::only(&authority.file("ca.pem")).expect("a root");
@@ -94,7 +94,7 @@ async fn people_talk_under_tls_and_a_renewed_certificate_cuts_nobody_off() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_speaks_no_tls_or_takes_too_long_is_cut() {
+async fn heavy_plaintext_and_stalled_handshakes_are_closed() {
     let authority = Authority::new();
     authority.sign(1);
     let node = node_of(&authority);

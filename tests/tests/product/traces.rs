@@ -22,7 +22,7 @@ fn named<'a>(trace: &'a [Collected], name: &str) -> &'a Collected {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_trace_follows_a_send_across_nodes_and_no_span_holds_a_secret() {
+async fn heavy_trace_spans_nodes_and_contains_no_secrets() {
     let (folder, server, port) = (TempDir::new().expect("a temporary folder"), Server::start(), free_port());
     let place = |_| {
         let place = Place::new(folder.path(), server.url()).with("OTEL_BSP_SCHEDULE_DELAY", "100");
@@ -67,7 +67,7 @@ async fn one_trace_follows_a_send_across_nodes_and_no_span_holds_a_secret() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_line_carries_the_trace_id_of_its_request_even_if_that_is_not_sampled() {
+async fn log_has_trace_id_of_unsampled_request() {
     let folder = TempDir::new().expect("a temporary folder");
     let variables = [
         ("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://127.0.0.1:{}", free_port())),

@@ -32,7 +32,7 @@ fn next_answer(raw: &mut Raw) -> Value {
 }
 
 #[tokio::test]
-async fn who_asks_for_many_pages_and_reads_none_costs_one_page_at_a_time() {
+async fn heavy_unread_history_buffers_one_page() {
     let node = Node::without_search();
     let person = node.person("ada").await;
     let room = room_of(&person).await;

@@ -79,7 +79,7 @@ fn close_codes(source: &str) -> Words {
 }
 
 #[test]
-fn words_are_found_where_the_description_has_them() {
+fn wire_names_are_parsed_from_description() {
     let page = "    x-close-codes:\n      \"1000\": bye\n      4001: \"bad: frame\"\n    messages:\n      A: 1\n    ErrorCode:\n      \
                 type: string\n      enum:\n        - busy\n        - empty\n";
     let words = |listed: Words| listed.into_iter().collect::<Vec<_>>();

@@ -60,7 +60,7 @@ fn snake_case(name: &str) -> String {
 }
 
 #[test]
-fn words_are_found_where_the_source_has_them() {
+fn wire_names_are_parsed_from_source() {
     let source = "    fn read(op: &str) {\n        \"send\" => 1,\n        other => 2,\n    }\n    \"no\" => 3\n";
     assert_eq!(ops(source), ["send"]);
     assert_eq!(

@@ -28,7 +28,7 @@ fn section<'a>(page: &'a str, code: &str) -> Vec<&'a str> {
 }
 
 #[test]
-fn a_section_ends_at_the_next_heading() {
+fn section_ends_at_next_heading() {
     let page = "### `busy`\n\nHTTP 503, retryable.\n\n### `empty`\n\nHTTP 422, final.\n";
     assert!(section(page, "busy").contains(&promise(ErrorCode::Busy).as_str()));
     assert!(!section(page, "busy").contains(&"HTTP 422, final."));

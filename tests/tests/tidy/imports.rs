@@ -63,7 +63,7 @@ pub(crate) fn describe(graph: &Graph, cycle: &[String]) -> String {
 }
 
 #[test]
-fn cycles_are_found_without_the_files_around_and_between_them() {
+fn cycles_exclude_adjacent_files() {
     let mut graph = Graph::new();
     for (from, to) in [("top", "a"), ("a", "b"), ("b", "a"), ("b", "link"), ("link", "c"), ("c", "d"), ("d", "c")] {
         graph.entry(from.to_owned()).or_default().insert(to.to_owned());

@@ -172,7 +172,7 @@ fn text<'a>(value: &'a Value, key: &str) -> &'a str {
 }
 
 #[test]
-fn an_import_of_the_hub_is_found_in_any_form() {
+fn hub_import_is_found_in_any_form() {
     assert!(names_the_hub("use crate::hub::Hub;"));
     assert!(names_the_hub("use crate::{\n    Hub,\n    env::Env,\n};"));
     assert!(names_the_hub("use crate::{env::Env, hub::HubStatus};"));
@@ -180,7 +180,7 @@ fn an_import_of_the_hub_is_found_in_any_form() {
 }
 
 #[test]
-fn what_comes_in_through_others_is_known_too() {
+fn transitive_dependencies_are_found() {
     let edge = |from: &str, to: &str| (from.to_owned(), BTreeSet::from([to.to_owned()]));
     let graph = Graph::from([edge("a", "b"), edge("b", "c")]);
     assert!(known_to(&graph, "a", Reach::Anywhere).contains("c"));

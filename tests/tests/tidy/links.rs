@@ -103,7 +103,7 @@ fn links_are_found_in_prose_and_not_in_code() {
 }
 
 #[test]
-fn a_heading_is_known_by_its_anchor() {
+fn headings_become_anchors() {
     assert_eq!(
         slugs("# The client contract, version 1\n## `rate_limited`"),
         ["the-client-contract-version-1", "rate_limited"]

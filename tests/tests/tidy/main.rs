@@ -26,17 +26,17 @@ fn assert_none(findings: &[String], promise: &str) {
 }
 
 #[test]
-fn each_source_file_opens_with_its_page() {
+fn source_files_start_with_module_comment() {
     assert_none(&sources::without_a_page(&Repository::open()), "a .rs file starts with `//!`");
 }
 
 #[test]
-fn no_source_file_is_too_long_to_read() {
+fn source_files_fit_line_limit() {
     assert_none(&sources::too_long(&Repository::open()), "a .rs file holds one idea");
 }
 
 #[test]
-fn what_a_node_keeps_survives_a_power_cut() {
+fn product_files_are_written_with_sync() {
     let findings = sources::written_without_a_sync(&Repository::open());
     assert_none(
         &findings,
@@ -50,37 +50,37 @@ fn no_file_names_a_machine_or_a_registry() {
 }
 
 #[test]
-fn no_link_between_documents_is_dead() {
+fn document_links_resolve() {
     assert_none(&links::dead(&Repository::open()), "a relative link leads to a file and a heading that exist");
 }
 
 #[test]
-fn documents_name_what_the_code_has() {
+fn names_in_documents_exist_in_code() {
     assert_none(&names::unknown(&Repository::open()), "files, types and paths in backticks are in the code");
 }
 
 #[test]
-fn each_error_code_has_its_section() {
+fn error_codes_are_documented() {
     assert_none(&error_codes::without_a_section(&Repository::open()), "docs/errors.md explains every code");
 }
 
 #[test]
-fn each_word_of_the_wire_is_in_the_published_contract() {
+fn wire_names_are_in_protocol_document() {
     assert_none(&contract::unpublished(&Repository::open()), "docs/protocol.md is complete");
 }
 
 #[test]
-fn the_description_of_the_socket_knows_what_the_code_knows() {
+fn asyncapi_matches_code() {
     assert_none(&asyncapi::unlike_the_code(&Repository::open()), "docs/asyncapi.yaml is the code's contract");
 }
 
 #[test]
-fn no_crate_knows_what_its_layer_may_not_know() {
+fn crate_dependencies_follow_layers() {
     assert_none(&layers::broken(), "layers of ARCHITECTURE.md");
 }
 
 #[test]
-fn no_part_of_the_actors_knows_the_whole() {
+fn actors_do_not_import_hub() {
     assert_none(
         &layers::parts_that_know_the_hub(&Repository::open()),
         "a part of the actors is given what it needs, and never sees the hub",
@@ -88,16 +88,16 @@ fn no_part_of_the_actors_knows_the_whole() {
 }
 
 #[test]
-fn no_files_import_each_other_in_a_cycle() {
+fn files_have_no_import_cycles() {
     assert_none(&imports::unexplained_cycles(&Repository::open()), "move what both files need into one below them");
 }
 
 #[test]
-fn no_modules_import_each_other_in_a_cycle() {
+fn modules_have_no_import_cycles() {
     assert_none(&module_layers::module_cycles(&Repository::open()), "move what both need into a module below them");
 }
 
 #[test]
-fn converters_of_archives_are_pure() {
+fn archive_converters_are_pure() {
     assert_none(&module_layers::impure_converters(&Repository::open()), "layers of services/archive/README.md");
 }

@@ -46,7 +46,7 @@ fn is_test(code: &str) -> bool {
 }
 
 #[test]
-fn types_and_paths_are_told_from_other_code() {
+fn item_names_are_recognised() {
     for item in ["Seq", "Hub::start", "LogStore", "disk::replace"] {
         assert!(is_item(item), "{item}");
     }

@@ -103,7 +103,7 @@ fn starts_a_path(line: &str, folder: &str) -> bool {
 }
 
 #[test]
-fn an_absolute_folder_is_told_from_a_part_of_a_path() {
+fn only_absolute_paths_match_machine_folders() {
     let folder = MACHINE_FOLDERS[0];
     assert!(starts_a_path(&format!("cd {folder}main"), folder));
     assert!(starts_a_path(&format!("\"{folder}main\""), folder));
@@ -113,7 +113,7 @@ fn an_absolute_folder_is_told_from_a_part_of_a_path() {
 }
 
 #[test]
-fn a_file_may_be_as_long_as_the_bound_and_no_longer() {
+fn line_limit_is_inclusive() {
     assert!(length_finding("any/file.rs", LINES_MAX + 1).is_some());
     assert!(length_finding("any/file.rs", LINES_MAX).is_none());
 }

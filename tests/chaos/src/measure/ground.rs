@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentiles_are_times_that_were_measured() {
+    fn percentiles_use_nearest_rank() {
         let mut times = Times::default();
         (1..=100).rev().for_each(|ms| times.add(Duration::from_millis(ms)));
         assert_eq!(times.line("kill"), "kill: 100 times, p50 50 ms, p99 99 ms, max 100 ms");

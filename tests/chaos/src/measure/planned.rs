@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_gap_of_a_move_is_the_longest_that_touches_it() {
+    fn move_pause_is_longest_overlapping_gap() {
         let start = Instant::now();
         let at = |ms| start + Duration::from_millis(ms);
         let acked = [at(0), at(500), at(520), at(600), at(610)];

@@ -13,35 +13,35 @@ fn steps_to(property: &'static str, design: Design) -> usize {
 }
 
 #[test]
-fn a_move_loses_nothing_stores_nothing_twice_and_keeps_the_order() {
+fn move_keeps_messages_once_and_in_order() {
     let found = search(&Handoff::new(Design::WHOLE));
     assert_eq!(found.names, [ALL_MOVED, LATE]);
 }
 
 #[test]
-fn without_the_waiting_the_fence_still_holds() {
+fn fence_holds_without_draining() {
     let found = search(&Handoff::new(Design { waits: false, ..Design::WHOLE }));
     assert_eq!(found.names, [ALL_MOVED, LATE]);
 }
 
 #[test]
-fn without_the_waiting_and_the_fence_a_message_is_lost() {
+fn missing_drain_and_fence_lose_message() {
     let design = Design { waits: false, fence: false, ends_silent_moves: false, ..Design::WHOLE };
     assert_eq!(steps_to(KEPT, design), 12);
 }
 
 #[test]
-fn without_the_fence_a_silent_owner_loses_a_message() {
+fn silent_owner_without_fence_loses_message() {
     assert_eq!(steps_to(KEPT, Design { fence: false, ..Design::WHOLE }), 10);
 }
 
 #[test]
-fn an_edge_that_does_not_wait_for_its_batch_mixes_up_the_order() {
+fn overlapping_batches_reorder_messages() {
     assert_eq!(steps_to(IN_ORDER, Design { one_batch: false, ..Design::WHOLE }), 7);
 }
 
 #[test]
-fn without_the_fence_the_word_of_an_owner_that_was_asked_to_stay_loses_a_message() {
+fn cancelled_move_without_fence_loses_message() {
     let design = Design { fence: false, ends_silent_moves: false, ..Design::WHOLE };
     assert_eq!(steps_to(KEPT, design), 15);
 }

@@ -13,22 +13,22 @@ fn steps_to(property: &'static str, mutant: Mutant) -> usize {
 }
 
 #[test]
-fn a_token_admits_whom_it_says_each_under_a_number_of_its_own() {
+fn token_admits_its_quota_with_unique_numbers() {
     let found = search(&Join { mutant: Mutant::None });
     assert_eq!(found.names, [CAME_BACK, ALL_USED]);
 }
 
 #[test]
-fn a_token_whose_uses_are_not_written_down_admits_too_many() {
+fn unrecorded_token_uses_admit_too_many() {
     assert_eq!(steps_to(WITHIN_USES, Mutant::UsesForgotten), 3);
 }
 
 #[test]
-fn numbers_that_are_not_log_indexes_are_given_twice() {
+fn numbers_not_from_log_index_repeat() {
     assert_eq!(steps_to(NEW_NUMBERS, Mutant::IndexRepeated), 2);
 }
 
 #[test]
-fn a_retry_under_another_key_is_another_node() {
+fn retry_with_new_key_joins_as_new_node() {
     assert_eq!(steps_to(SAME_NUMBER, Mutant::KeyForgotten), 2);
 }

@@ -13,28 +13,28 @@ fn steps_to(property: &'static str, mutant: Mutant) -> usize {
 }
 
 #[test]
-fn a_deposed_leader_lengthens_no_lease() {
+fn deposed_leader_extends_no_lease() {
     let found = search(&Lease { mutant: Mutant::None });
     assert_eq!(found.names, [EXTENDED, FOUND_DEAD]);
 }
 
 #[test]
-fn a_leader_that_does_not_ask_confirms_after_it_was_deposed() {
+fn missing_quorum_round_lets_deposed_leader_confirm() {
     assert_eq!(steps_to(CONFIRMED, Mutant::NoRound), 3);
     assert_eq!(steps_to(NOT_DEAD, Mutant::NoRound), 6);
 }
 
 #[test]
-fn a_round_begun_before_a_beat_arrived_proves_nothing_about_it() {
+fn heartbeat_joining_running_round_is_unsafe() {
     assert_eq!(steps_to(CONFIRMED, Mutant::JoinsRunningRound), 8);
 }
 
 #[test]
-fn a_lease_that_counts_from_the_answer_outlives_the_leader_s_patience() {
+fn lease_counted_from_response_outlasts_failure_timeout() {
     assert_eq!(steps_to(NOT_DEAD, Mutant::CountsFromAnswer), 8);
 }
 
 #[test]
-fn a_new_leader_that_does_not_wait_calls_the_living_dead() {
+fn hasty_new_leader_declares_live_node_dead() {
     assert_eq!(steps_to(NOT_DEAD, Mutant::HastyLeader), 9);
 }

@@ -14,21 +14,21 @@ fn steps_to_a_fault(mutant: Mutant) -> usize {
 }
 
 #[test]
-fn clients_see_one_log() {
+fn history_is_linearizable() {
     assert_eq!(search(&Linear { mutant: Mutant::None }).names, [READ_BOTH]);
 }
 
 #[test]
-fn an_answer_before_the_commit_is_missed_by_the_next_reader() {
+fn ack_before_commit_causes_stale_read() {
     assert_eq!(steps_to_a_fault(Mutant::AckBeforeCommit), 5);
 }
 
 #[test]
-fn a_message_that_is_stored_twice_is_seen_by_whoever_reads() {
+fn duplicate_message_breaks_linearizability() {
     assert_eq!(steps_to_a_fault(Mutant::NoDedupe), 7);
 }
 
 #[test]
-fn an_append_that_lands_late_takes_the_place_of_what_was_answered() {
+fn late_append_displaces_acknowledged_message() {
     assert_eq!(steps_to_a_fault(Mutant::LateStatement), 9);
 }

@@ -13,31 +13,31 @@ fn steps_to(property: &'static str, mutant: Mutant) -> usize {
 }
 
 #[test]
-fn the_rules_keep_every_promise() {
+fn rules_keep_every_promise() {
     assert_eq!(search(&Room { mutant: Mutant::None }).names, [FOUND, ALL_ACKED]);
 }
 
 #[test]
-fn a_successor_that_does_not_know_the_newest_keys_stores_one_twice() {
+fn successor_without_recent_keys_stores_duplicate() {
     assert_eq!(steps_to(ONCE, Mutant::NoKeysLoaded), 4);
 }
 
 #[test]
-fn a_key_that_was_forgotten_and_is_not_looked_for_is_stored_twice() {
+fn expired_key_without_lookup_stores_duplicate() {
     assert_eq!(steps_to(ONCE, Mutant::NoSearch), 6);
 }
 
 #[test]
-fn a_search_or_an_append_that_takes_longer_than_a_room_remembers_stores_a_key_twice() {
+fn operation_outlasting_key_window_stores_duplicate() {
     assert_eq!(steps_to(ONCE, Mutant::NoTimeout), 7);
 }
 
 #[test]
-fn what_is_acknowledged_when_it_is_accepted_may_never_be_stored() {
+fn ack_on_accept_loses_message() {
     assert_eq!(steps_to(READABLE, Mutant::AckAtAccept), 1);
 }
 
 #[test]
-fn a_repeat_that_is_acknowledged_before_the_commit_may_never_be_stored() {
+fn retry_acknowledged_before_commit_loses_message() {
     assert_eq!(steps_to(READABLE, Mutant::AckRepeatAtOnce), 2);
 }

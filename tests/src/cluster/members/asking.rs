@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_is_found_wherever_the_answer_has_it() {
+    fn nested_number_field_is_found() {
         let said = json!({"cluster": {"leader": null, "raft": [{"leader": "n3"}]}});
         assert_eq!(field(&said, "leader").and_then(number), Some(3));
         assert_eq!(field(&json!({"node": 2}), "node").and_then(number), Some(2));

@@ -18,7 +18,7 @@ use super::{PICTURE, Sender};
 use crate::backup::{hubbub, json, text};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_go_to_the_bucket_and_come_from_it_directly_or_through_the_node() {
+async fn heavy_bucket_serves_files_directly_or_through_node() {
     for is_direct in [true, false] {
         let bucket = Bucket::start();
         let node = Node::configured(&format!("{}direct = {is_direct}\n", bucket.settings()));
@@ -48,7 +48,7 @@ async fn files_go_to_the_bucket_and_come_from_it_directly_or_through_the_node() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_bucket_takes_only_the_signed_size_and_type_and_later_writes_change_no_file() {
+async fn presigned_upload_enforces_size_and_type_and_cannot_overwrite() {
     let bucket = Bucket::start();
     let node = Node::configured(&bucket.settings());
     let ada = Sender::at(&node).await;
@@ -90,7 +90,7 @@ async fn refusing(status: u16, code: &'static str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bucket_that_refuses_is_explained_in_one_sentence_and_messages_go_on() {
+async fn heavy_bucket_errors_are_explained_and_do_not_block_messages() {
     let bucket = Bucket::start();
     for (settings, sentence) in [
         (bucket.settings().replace(SECRET_KEY, "wrong"), "refuses the server's keys"),
@@ -111,7 +111,7 @@ async fn a_bucket_that_refuses_is_explained_in_one_sentence_and_messages_go_on()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cloudfront_address_has_a_signature_that_openssl_accepts() {
+async fn cloudfront_signature_verifies_with_openssl() {
     let (bucket, folder) = (Bucket::start(), TempDir::new().expect("a temporary folder"));
     let openssl = |arguments: &str| {
         let done = Command::new("openssl").args(arguments.split(' ')).current_dir(&folder).output();

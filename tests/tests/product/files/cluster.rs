@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_without_a_shared_storage_refuses_uploads_and_names_the_setting() {
+async fn cluster_without_shared_storage_refuses_uploads() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");
@@ -19,7 +19,7 @@ async fn a_cluster_without_a_shared_storage_refuses_uploads_and_names_the_settin
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn doctor_finds_out_whether_the_other_node_writes_to_the_same_folder() {
+async fn heavy_doctor_detects_unshared_file_storage() {
     let (folder, files) =
         (TempDir::new().expect("a temporary folder"), TempDir::new().expect("a temporary folder"));
     let shared = vec![("HUBBUB__FILES__URL".to_owned(), files.path().display().to_string())];

@@ -68,7 +68,7 @@ fn collected() -> Vec<(String, Vec<u8>)> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_file_has_its_expected_result_in_bounded_time_and_memory() {
+async fn difficult_files_give_expected_results_within_limits() {
     let expected: BTreeMap<_, _> =
         include_str!("expected.tsv").lines().filter_map(|row| row.split_once('\t')).collect();
     let node = Node::without_search();
@@ -105,7 +105,7 @@ async fn every_file_has_its_expected_result_in_bounded_time_and_memory() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn s11_a_name_is_shown_without_paths_and_controls_and_is_never_a_path() {
+async fn s11_file_names_lose_paths_and_control_characters() {
     let mut names =
         vec!["../../up.png".to_owned(), "a\r\nb\u{202e}.png".to_owned(), format!("{}.png", "é".repeat(300))];
     if let Some(collection) = collection() {

@@ -14,7 +14,7 @@ use super::{PICTURE, Sender};
 use crate::backup::{hubbub, json, refused, text};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
+async fn backup_includes_local_files_and_lists_bucket_files() {
     let bucket = Bucket::start();
     for (settings, counted_as) in [(String::new(), "included"), (bucket.settings(), "found")] {
         let (node, folder) = (Node::configured(&settings), TempDir::new().expect("a temporary folder"));
@@ -43,7 +43,7 @@ async fn a_backup_includes_the_files_of_a_folder_and_names_those_of_a_bucket() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so() {
+async fn heavy_incomplete_backup_fails_and_keeps_older_backups() {
     let bucket = Bucket::start();
     for settings in [String::new(), bucket.settings()] {
         let backups = TempDir::new().expect("a temporary folder");
@@ -82,7 +82,7 @@ async fn a_backup_that_lacks_files_fails_and_removes_no_other_and_doctor_says_so
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_archive_carries_files_to_another_node_once() {
+async fn archive_imports_files_once() {
     let (old, new) = (Node::fresh(&[]), Node::fresh(&[]));
     let ada = Sender::at(&old).await;
     let large: Vec<u8> = (0..3_000_000).map(|at: u32| at.to_le_bytes()[1]).collect();
@@ -115,7 +115,7 @@ async fn an_archive_carries_files_to_another_node_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_are_sent_by_command_and_found_by_name_description_and_kind() {
+async fn files_sent_by_cli_are_searchable() {
     let node = Node::fresh(&[]);
     let ada = Sender::at(&node).await;
     let (picture, token) = (node.folder().join("Barn_owl.gif"), &ada.person.signed.access_token);

@@ -12,7 +12,7 @@ use crate::backup::{json, text};
 const MARK: &str = "this text stands for malware";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn infected_and_oversized_files_are_refused_and_new_signatures_find_old_files() {
+async fn scanner_refuses_infected_and_oversized_files_and_rescans() {
     let mut clamd = Clamd::default();
     clamd.start(&[MARK]);
     let node = Node::configured(&format!("[files]\n{}scan_size_max = \"1 KiB\"\n", clamd.setting()));
@@ -31,7 +31,7 @@ async fn infected_and_oversized_files_are_refused_and_new_signatures_find_old_fi
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_wait_in_quarantine_for_the_scanner_even_across_a_crash() {
+async fn heavy_quarantine_survives_crash_until_scanner_returns() {
     let mut clamd = Clamd::default();
     let node = Node::configured(&format!("[files]\n{}", clamd.setting()));
     let ada = Sender::at(&node).await;

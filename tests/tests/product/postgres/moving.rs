@@ -45,7 +45,7 @@ fn assert_names_without_password(said: &str, url: &str) {
 }
 
 #[test]
-fn a_store_that_was_moved_says_where_it_went() {
+fn migrated_store_names_its_destination() {
     let (folder, url) = moved();
     let data = folder.path();
     let commands: [(i32, &[&str]); 8] = [
@@ -71,7 +71,7 @@ fn a_store_that_was_moved_says_where_it_went() {
 }
 
 #[test]
-fn going_back_to_the_embedded_store_deserts_the_database() {
+fn heavy_reusing_sqlite_retires_the_database() {
     let (folder, url) = moved();
     let data = folder.path();
     run(0, data, &url, &["user", "create", "bob"]);
@@ -94,7 +94,7 @@ fn going_back_to_the_embedded_store_deserts_the_database() {
 }
 
 #[test]
-fn a_node_that_changes_its_store_without_a_move_says_so() {
+fn store_change_without_migration_warns() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
     run(0, folder.path(), "sqlite", &["user", "create", "ada"]);
     let mut node = node_on(&url, folder.path());
@@ -104,7 +104,7 @@ fn a_node_that_changes_its_store_without_a_move_says_so() {
 }
 
 #[tokio::test]
-async fn init_is_refused_while_a_node_runs_over_the_database() {
+async fn heavy_init_is_refused_while_node_uses_database() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
     let (service, shell) = (folder.path().join("service"), folder.path().join("shell"));
     let init = ["init", "--advertise", &format!("127.0.0.1:{}", free_port())];
@@ -136,7 +136,7 @@ async fn init_is_refused_while_a_node_runs_over_the_database() {
 }
 
 #[test]
-fn status_describes_a_node_that_is_in_no_cluster() {
+fn status_describes_standalone_node() {
     let node = Node::fresh(&[]);
     let said = run(0, node.folder(), "sqlite", &["status"]);
     assert!(said.contains("standalone node") && said.contains(&node.port().to_string()), "{said}");

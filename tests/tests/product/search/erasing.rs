@@ -22,7 +22,7 @@ fn messages_on_disk(node: &Node) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn deleted_messages_rooms_and_communities_have_left_the_index_after_a_clean_stop() {
+async fn clean_stop_purges_deleted_messages_from_index() {
     let mut node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let lab = ada.rest.create_community("Lab", false).await.expect("anyone may").id;
@@ -50,7 +50,7 @@ async fn deleted_messages_rooms_and_communities_have_left_the_index_after_a_clea
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn the_threads_that_write_the_index_have_the_lowest_priority() {
+async fn index_threads_have_lowest_priority() {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
     let lab = ada.rest.create_community("Lab", false).await.expect("anyone may").id;
