@@ -137,10 +137,23 @@ nextest() {
     --test-threads "${NEXTEST_TEST_THREADS:-$(($(nproc) * 3 / 2))}" "$@" 2>&1 | tee -a "$scratch/rust-output"
 }
 
+# Each new HTTP client parses all system roots, which is slow unoptimised. No test needs them, but reqwest needs one.
+use_one_root_certificate() {
+  local bundle=/etc/ssl/certs/ca-certificates.crt
+  if [ ! -s "$bundle" ]; then return 0; fi
+  SSL_CERT_FILE="$scratch/root.pem"
+  sed '/END CERTIFICATE/q' "$bundle" >"$SSL_CERT_FILE"
+  mkdir -p "$scratch/no-roots"
+  # Some tests run commands as another user.
+  chmod a+x "$scratch"
+  export SSL_CERT_FILE SSL_CERT_DIR="$scratch/no-roots"
+}
+
 # Runs `nextest`, and then searches the nodes' logs for the secrets that the tests used.
 nextest_with_log_check() {
   HUBBUB_TEST_LOGS="$(tests/planted-secrets begin)"
   export HUBBUB_TEST_LOGS
+  use_one_root_certificate
   nextest "$@"
   tests/planted-secrets check
 }

@@ -12,8 +12,7 @@ use serde_json::{Value, json};
 /// Where real archives are: `$HUBBUB_CORPORA`, or beside the repository.
 #[must_use]
 pub fn corpora() -> Option<PathBuf> {
-    let near = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
-    let folder = std::env::var_os("HUBBUB_CORPORA").map_or(near, PathBuf::from);
+    let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?);
     [folder.join("chat"), folder].into_iter().find(|folder| folder.join("small.jsonl.gz").is_file())
 }
 

@@ -113,11 +113,11 @@ async fn invalid_requests_get_documented_codes() {
 
 #[tokio::test]
 async fn silent_and_unidentified_clients_time_out() {
-    let node = Node::fresh(&["--heartbeat-ms", "300"]);
+    let node = Node::fresh(&["--heartbeat-ms", "2000"]);
     let person = node.person("ada").await;
     let mut silent = Raw::identified(&node, &person);
-    assert_eq!(silent.code(), Some(4009));
     let mut late = Raw::greeted(&node);
+    assert_eq!(silent.code(), Some(4009));
     assert_eq!(late.code(), Some(4003));
 }
 

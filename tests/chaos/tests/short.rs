@@ -18,11 +18,16 @@ fn has_root() -> bool {
 }
 
 #[test]
+fn cluster_survives_killed_and_unreachable_nodes() {
+    if has_root() { passes("tokens", "kill,cut-peers") } else { passes("loopback", "kill,pause") }
+}
+
+#[test]
 fn heavy_cluster_survives_node_network_clock_and_database_faults() {
     if has_root() {
         passes("tokens", "kill,cut-peers,clock-ahead,database-crash")
     } else {
-        passes("loopback", "kill,pause")
+        passes("loopback", "kill,pause,database-crash")
     }
 }
 

@@ -341,6 +341,7 @@ fn scheduled_backup_reports_failed_hook() {
             break;
         }
         assert!(since.elapsed() < SOON, "{found}");
+        std::thread::park_timeout(Duration::from_millis(100));
     }
     assert_eq!(names(&at("backups")).len(), 1, "it is there all the same");
 }

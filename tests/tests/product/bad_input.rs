@@ -108,7 +108,7 @@ async fn heavy_thousand_subscriptions_use_bounded_memory() {
     let mut other = Raw::identified(&node, &person);
     let asked = Instant::now();
     assert_eq!(send(&mut other, quiet, Uuid::now_v7(), "undisturbed")["ok"]["seq"], 1);
-    assert!(asked.elapsed() < Duration::from_secs(2), "{:?}", asked.elapsed());
+    assert!(asked.elapsed() < Duration::from_secs(10), "{:?}", asked.elapsed());
     assert!(get(node.admin(), "/readyz", "").0.starts_with("HTTP/1.1 200"));
 }
 

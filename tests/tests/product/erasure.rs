@@ -4,7 +4,7 @@
 
 use std::{fs, process::Command, time::Duration};
 
-use hubbub_tests::{Node, Person, file_servers::files_below, postgres::Server};
+use hubbub_tests::{Node, Person, file_servers::files_below, postgres::fresh_database};
 use reqwest::Method;
 use serde_json::{Value, Value::Null, json};
 use tempfile::TempDir;
@@ -159,6 +159,5 @@ async fn erasure_removes_all_user_text_from_sqlite() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn heavy_erasure_removes_all_user_text_from_postgres() {
-    let server = Server::start();
-    nothing_is_left(&Node::configured(&format!("[store]\nurl = \"{}\"\n", server.url()))).await;
+    nothing_is_left(&Node::configured(&format!("[store]\nurl = \"{}\"\n", fresh_database()))).await;
 }

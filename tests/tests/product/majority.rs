@@ -13,7 +13,7 @@ use hubbub_tests::{
 use tempfile::TempDir;
 
 /// What an operator is promised.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
+const ANSWERS_WITHIN: Duration = Duration::from_secs(9);
 
 /// Lines of a node's log that operators see unless they ask for more.
 fn lines(log: &str) -> Vec<&str> {

@@ -139,6 +139,7 @@ impl<'a> Machine<'a> {
                 return;
             }
             assert!(begun.elapsed() < WITHIN, "{status}");
+            thread::park_timeout(Duration::from_millis(100));
         }
     }
 }

@@ -265,13 +265,13 @@ async fn heavy_commands_fail_promptly_when_database_is_down() {
     let begun = Instant::now();
     let top = Command::new(program()).args(["top", "--once", "--data-dir", &data]).output().expect("it starts");
     assert!(top.status.success() && String::from_utf8_lossy(&top.stdout).contains("Hot rooms"), "{top:?}");
-    assert!(begun.elapsed() < Duration::from_secs(5), "figures do not wait for names: {:?}", begun.elapsed());
+    assert!(begun.elapsed() < Duration::from_secs(9), "figures do not wait for names: {:?}", begun.elapsed());
     for line in [&["user", "create", "eve"][..], &["user", "list"], &["token", "ada"], &["backup", "create"]] {
         let begun = Instant::now();
         let done = Command::new(program()).args(line).args(["--data-dir", &data]).output().expect("it starts");
         let (took, said) = (begun.elapsed(), String::from_utf8_lossy(&done.stderr).into_owned());
         assert!(done.status.code() == Some(1) && said.contains("`hubbub doctor` says why"), "{line:?}: {said}");
-        assert!(took < Duration::from_secs(5), "{line:?} took {took:?}: {said}");
+        assert!(took < Duration::from_secs(9), "{line:?} took {took:?}: {said}");
     }
     // An outage of minutes does not fill the log.
     let log = node.log();

@@ -43,7 +43,17 @@ async fn waits(node: &Node, reason: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn planned_switch_keeps_messages_and_sessions() {
+    Box::pin(switch_regions(false)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn heavy_regions_switch_after_disaster_without_split_brain() {
+    Box::pin(switch_regions(true)).await;
+}
+
+/// Switches from east to west as planned. `with_disaster` then loses the west, and switches back.
+async fn switch_regions(with_disaster: bool) {
     let (folder, east_store) = (TempDir::new().expect("a temporary folder"), Server::start());
     let west_store = east_store.standby();
     let place = |name, own: &Server, other: &Server| {
@@ -78,6 +88,9 @@ async fn heavy_regions_switch_after_disaster_without_split_brain() {
     assert_eq!(say(&west, &ada, room, "in the west").await, first + 1, "with the same token");
     waits(&east, "`west` is").await;
     assert!(!west.log().contains("back in time"), "{}", west.log());
+    if !with_disaster {
+        return;
+    }
     assert_eq!(region(&east_place, &["switch"]).0, 4, "it lacks what the west has written");
     assert_eq!(region(&west_place, &["rejoin", "--command", "false"]).0, 4, "the active region is not overwritten");
     let (code, rejoined) = region(&east_place, &["rejoin", "--pgdata", text(&east_store.place().join("data"))]);

@@ -25,10 +25,7 @@ use hubbub_tests::{Node, Person, archive, cut::Line, program};
 use serde_json::Value;
 use tokio::{process::Command, time::Instant};
 
-/// Clients that look on.
-const WITNESSES: usize = 200;
-/// Accounts they belong to; each has ten devices.
-const ACCOUNTS: usize = 20;
+const CLIENTS_PER_ACCOUNT: usize = 10;
 /// One client in so many is cut off now and then.
 const CUT_ONE_IN: usize = 5;
 /// Time between two cuts.
@@ -121,9 +118,9 @@ async fn logs(rest: &Rest, rooms: &[RoomId]) -> (Ledger, Vec<String>) {
     (log, sorted(texts.into_iter()))
 }
 
-async fn people(node: &Node, owner: &Person, community: CommunityId) -> Vec<String> {
+async fn people(node: &Node, owner: &Person, community: CommunityId, accounts: usize) -> Vec<String> {
     let mut tokens = vec![owner.signed.access_token.clone()];
-    for number in 1..ACCOUNTS {
+    for number in 1..accounts {
         let person = node.person(&format!("recorder{number}")).await;
         person.rest.join(community).await.expect("a public community");
         tokens.push(person.signed.access_token);
@@ -132,8 +129,8 @@ async fn people(node: &Node, owner: &Person, community: CommunityId) -> Vec<Stri
 }
 
 async fn recording_clients(node: &Node, line: &Line, tokens: &[String], rooms: &[RoomId]) -> Vec<RecordingClient> {
-    let mut recording_clients = Vec::with_capacity(WITNESSES);
-    for number in 0..WITNESSES {
+    let mut recording_clients = Vec::new();
+    for number in 0..tokens.len() * CLIENTS_PER_ACCOUNT {
         let url = if number % CUT_ONE_IN == 0 { line.url() } else { node.url() };
         let mut config = Config::new(&url, &tokens[number % tokens.len()]);
         // On a slow machine it is cut off so often that waits which grew on would outlast its requests.
@@ -147,15 +144,25 @@ async fn recording_clients(node: &Node, line: &Line, tokens: &[String], rooms: &
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn replay_reaches_clients_once_in_order() {
+    Box::pin(check_replay(archive::made_up(100), 1)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
-    let lines = corpus();
+    let cuts = Box::pin(check_replay(corpus(), 20)).await;
+    assert!(cuts > 1, "the replay ended before clients were disconnected twice");
+}
+
+/// Replays `lines` while the clients of `accounts` accounts watch. Returns how often connections were cut.
+async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
     let folder = tempfile::TempDir::new().expect("a temporary folder");
     let file = folder.path().join("archive.jsonl");
     std::fs::write(&file, archive::written(&lines)).expect("a writable folder");
     let node = Node::fresh(&[]);
     let owner = node.person("owner").await;
     let community = owner.rest.create_community(COMMUNITY, true).await.expect("anyone may make one").id;
-    let tokens = people(&node, &owner, community).await;
+    let tokens = people(&node, &owner, community, accounts).await;
     let mut rooms = Vec::new();
     for name in lines.iter().map(|line| text(line, "room")).collect::<std::collections::BTreeSet<_>>() {
         // Every community begins with a room `general`, which an archive of that name goes on in.
@@ -182,7 +189,6 @@ async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
         }
     };
     let said = summary(&output);
-    assert!(cuts > 1, "nobody was cut off: the replay took less than {CUT_EVERY:?}");
     let texts = lines.iter().filter(|line| !text(line, "text").trim().is_empty()).count();
     assert_eq!(said["messages"], texts, "{said}");
     assert_eq!(said["refused"], 0, "{said}");
@@ -200,7 +206,7 @@ async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
     for recorder in recording_clients {
         all += recorder.end().await.expect("it looked on to the end").verdict(&log);
     }
-    println!("{WITNESSES} clients, {} of them cut off {cuts} times, saw {all}", WITNESSES / CUT_ONE_IN);
+    println!("after {cuts} cuts the clients saw {all}");
     assert!(all.is_clean(), "{all}");
 
     let again = summary(&replay(&node, &file).await);
@@ -208,6 +214,7 @@ async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
     assert_eq!(again["repeated"], said["messages"]);
     let (after, _) = logs(&owner.rest, &rooms).await;
     assert!(log.lines().eq(after.lines()), "a second replay changed a log");
+    cuts
 }
 
 #[tokio::test]

@@ -3,7 +3,11 @@
 use std::{fs, process::Command};
 
 use hubbub_protocol::{ids::RoomId, time::Timestamp};
-use hubbub_tests::{Node, free_port, postgres::Server, raw::Raw};
+use hubbub_tests::{
+    Node, free_port,
+    postgres::{fresh_database, sql},
+    raw::Raw,
+};
 use serde_json::{Value, Value::Null, json};
 use tempfile::TempDir;
 
@@ -141,7 +145,7 @@ async fn retention_purges_old_messages_from_sqlite() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn heavy_retention_purges_old_messages_from_postgres() {
-    let server = Server::start();
+    let url = fresh_database();
     let query = "SELECT encode(body, 'escape') FROM message UNION ALL SELECT name FROM room";
-    old_messages_leave_everything(server.url(), |_| server.sql(query)).await;
+    old_messages_leave_everything(&url, |_| sql(&url, query)).await;
 }

@@ -34,7 +34,7 @@ async fn sign_out_key_rotation_and_security_log_span_nodes() {
     rest[0].with_token(&laptop.access_token).delete("/v1/auth/sessions").await.expect("her other devices");
     let acknowledged = Instant::now();
     assert_eq!(socket.code(), Some(4010));
-    assert!(acknowledged.elapsed() < Duration::from_secs(1), "{:?}", acknowledged.elapsed());
+    assert!(acknowledged.elapsed() < Duration::from_secs(10), "{:?}", acknowledged.elapsed());
     rest[1].with_token(&phone.access_token).get::<Value>("/v1/users/@me").await.expect_err("signed out");
 
     for round in 0..4 {

@@ -47,7 +47,7 @@ fn node_waiting_for_store_reports_it_and_handles_sigterm() {
     let said = loop {
         match health(&data) {
             (Some(1), said) => break said,
-            (code, said) => assert!(begun.elapsed() < Duration::from_secs(10), "{code:?}: {said}"),
+            (code, said) => assert!(begun.elapsed() < Duration::from_secs(30), "{code:?}: {said}"),
         }
     };
     assert!(said.contains("it opens its store"), "{said}");

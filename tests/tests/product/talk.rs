@@ -191,10 +191,12 @@ async fn removed_member_receives_no_further_events() {
     let path = format!("/v1/communities/{community}/members/{}", removed.signed.user.id);
     owner.rest.delete(&path).await.expect("its owner may");
     sender.send(rooms[0], "after", None).await.expect("a member may");
-    tokio::time::sleep(Duration::from_millis(300)).await;
     let mut seen = Vec::new();
     let mut told = false;
-    while let Ok(Some(update)) = tokio::time::timeout(Duration::from_millis(300), updates.next()).await {
+    loop {
+        // Wait as long as needed for the expected updates, and then briefly for an unexpected one.
+        let wait = if told && !seen.is_empty() { Duration::from_millis(600) } else { SOON };
+        let Ok(Some(update)) = tokio::time::timeout(wait, updates.next()).await else { break };
         match update {
             Update::Event(event, _) => seen.push(event.seq),
             Update::Push(hubbub_protocol::push::Push::Community { removed: true, .. }) => told = true,

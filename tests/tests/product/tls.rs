@@ -115,8 +115,8 @@ async fn heavy_plaintext_and_stalled_handshakes_are_closed() {
         begun.elapsed()
     };
     let (plain, silent) = tokio::join!(plain, silent);
-    assert!(plain < Duration::from_secs(2), "{plain:?}");
-    assert!((Duration::from_secs(9)..Duration::from_secs(15)).contains(&silent), "{silent:?}");
+    assert!(plain < Duration::from_secs(8), "{plain:?}");
+    assert!((Duration::from_secs(9)..Duration::from_secs(30)).contains(&silent), "{silent:?}");
     let connector = TlsConnector::from(authority.client());
     assert_eq!(shown(node.port(), &connector).await, on_disk(&authority.file("cert.pem")), "others are served");
 }

@@ -51,6 +51,7 @@ fn made_here() -> Vec<(String, Vec<u8>)> {
 
 fn collected() -> Vec<(String, Vec<u8>)> {
     let (Some(collection), unpacked) = (collection(), TempDir::new().expect("a temporary folder")) else {
+        let _ = writeln!(std::io::stderr(), "skipped: HUBBUB_CORPORA names no file corpus");
         return Vec::new();
     };
     for (archive, folder) in [("file-type-fixtures.zip", "types"), ("image-rs-tests.zip", "pictures")] {
@@ -69,11 +70,20 @@ fn collected() -> Vec<(String, Vec<u8>)> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn difficult_files_give_expected_results_within_limits() {
+    Box::pin(check_files(made_here())).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_corpus_files_give_expected_results_within_limits() {
+    Box::pin(check_files(collected())).await;
+}
+
+async fn check_files(files: Vec<(String, Vec<u8>)>) {
     let expected: BTreeMap<_, _> =
         include_str!("expected.tsv").lines().filter_map(|row| row.split_once('\t')).collect();
     let node = Node::without_search();
     let (ada, before, mut wrong) = (Sender::at(&node).await, node.memory_bytes(), Vec::new());
-    for (path, bytes) in made_here().into_iter().chain(collected()) {
+    for (path, bytes) in files {
         let begun = Instant::now();
         let result = match ada.upload(path.rsplit('/').next().expect("a name"), &bytes).await {
             Ok(mut file) => {
