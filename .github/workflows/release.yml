@@ -11,7 +11,7 @@ jobs:
   packages:
     runs-on: ubuntu-latest
     timeout-minutes: 180
-    # The oldest Debian that the program shall run on: it needs the C library that it was built with, or a newer one.
+    # The oldest supported Debian: the binary needs the glibc that it was built with, or a newer one.
     container: rust:1.95-bookworm
     env:
       HUBBUB_WEB: require

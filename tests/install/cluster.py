@@ -1,4 +1,4 @@
-"""Carries out the compose file of a cluster without a container system: python3 cluster.py PROGRAM FILE
+"""Runs a cluster's compose file without a container runtime: python3 cluster.py PROGRAM FILE
 
 Each service has a network of its own and is found by its name, as in containers; to be run by
 `unshare --mount --net`, which keeps all of it apart from the machine.
@@ -55,7 +55,7 @@ def start_database(folder):
 
 
 class Node:
-    """A service at work."""
+    """A running service."""
 
     def __init__(self, name, service, folder, variables):
         self.name, self.service, self.variables = name, service, variables

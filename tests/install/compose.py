@@ -1,4 +1,4 @@
-"""Lets the program judge what compose files set: python3 compose.py PROGRAM FILE...
+"""Validates compose files' settings with the program: python3 compose.py PROGRAM FILE...
 
 Of each service that runs Hubbub the variables go through `hubbub config check`, and every command line of its first
 start is parsed.
@@ -14,7 +14,7 @@ from ruamel.yaml import YAML
 
 
 def filled(value, variables):
-    """The value with its variables, of which one that somebody has to set is `x` when nobody did."""
+    """The value with variables expanded; an unset required variable becomes `x`."""
 
     def one(found):
         name, unless = found[1], found[2]
@@ -49,7 +49,7 @@ def judge(program, service):
             os.mkdir(made)
         with open(os.path.join(cluster, "token"), "w", encoding="utf-8") as token:
             token.write("a token")
-        # The help is printed once everything before it has been understood.
+        # Help is printed only if all preceding arguments parse.
         stand_in = os.path.join(bin_folder, "hubbub")
         with open(stand_in, "w", encoding="utf-8") as script:
             script.write(f'#!/bin/sh\nexec "{program}" "$@" --help\n')

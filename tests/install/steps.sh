@@ -1,21 +1,20 @@
-# What the tests of the installation share. They define `hubbub`, which runs a command of the installed program, and
-# have a network of their own, so that every node has the usual ports.
+# Helpers for the installation tests. The caller defines `hubbub`, which runs the installed program. `check_chat`
+# expects the default port, and so needs a network namespace.
 
 node=""
 
-# Ends the node of a test that failed; to be called when the test ends.
-stray() {
+# Stops the node of a failed test. Call it on exit.
+kill_node() {
   if [ -n "$node" ]; then kill "$node" 2>/dev/null || true; fi
 }
 
-# Fails with a sentence.
 fail() {
   echo "FAILED: $*" >&2
   exit 1
 }
 
-# begins COMMAND...: runs a node until it serves.
-begins() {
+# start_node COMMAND...: starts a node and waits until it is healthy.
+start_node() {
   "$@" >node.log 2>&1 &
   node=$!
   for _ in $(seq 300); do
@@ -27,16 +26,16 @@ begins() {
   fail "the node did not come up"
 }
 
-# ends [PROCESS]: lets the node end as it should.
-ends() {
+# stop_node [PROCESS]: stops the node, which must exit cleanly.
+stop_node() {
   kill "${1:-$node}"
   wait "$node" || fail "the node ended with exit code $?: $(cat node.log)"
   node=""
   if hubbub health 2>/dev/null; then fail "health says that a stopped node serves"; fi
 }
 
-# The main job: somebody has an account, and says something in a room.
-talks() {
+# Creates an account, sends a message and reads it back.
+check_chat() {
   local token
   curl --fail --silent --output /dev/null http://127.0.0.1:8080/readyz || fail "/readyz"
   # Not through a pipe: `grep -q` ends at the first match, which fails a writer that has more to write.
@@ -46,9 +45,9 @@ talks() {
   curl --fail --silent --output /dev/null --header "authorization: Bearer $token" \
     --json '{"name": "Lab"}' http://127.0.0.1:8080/v1/communities || fail "no community"
   hubbub chat send general "$1" --token "$token" >/dev/null
-  remembers "$1"
+  check_message "$1"
 }
 
-remembers() {
+check_message() {
   grep -qF "ada: $1" <<<"$(hubbub chat messages general --token "$(hubbub token ada 2>/dev/null)")" || fail "'$1' is lost"
 }

@@ -42,7 +42,7 @@ containerd --config containerd.toml &
 export CONTAINERD_NAMESPACE=k8s.io
 timeout 60 sh -c 'until ctr version; do sleep 0.2; done'
 for image in "$RIG"/images/*.tar; do ctr images import "$image"; done
-# What the chart's default, `hubbub:VERSION`, stands for.
+# Provide the chart's default image, `hubbub:VERSION`.
 ctr images tag localhost/hubbub:next "docker.io/library/$(hubbub --version | cut -d ' ' -f 1,2 | tr ' ' :)"
 
 kube-proxy --kubeconfig="$KUBECONFIG" --proxy-mode=nftables --cluster-cidr=10.81.0.0/16 \

@@ -9,7 +9,7 @@ trap 'kubectl get pods,events --all-namespaces --output wide >log/objects 2>&1' 
 # on NUMBER ARGUMENT...: runs `hubbub` in that pod.
 on() { kubectl exec --stdin "hubbub-$1" -- hubbub "${@:2}"; }
 
-# has_pods COUNT: exactly so many, all of the newest revision and ready.
+# has_pods COUNT: whether exactly COUNT pods exist, all ready and of the newest revision.
 has_pods() {
   kubectl get statefulset,pods --selector app.kubernetes.io/name=hubbub --output json |
     jq --exit-status --argjson count "$1" '.items[0] as $set | .items[1:] |

@@ -1,4 +1,4 @@
-"""What the chart renders, as the program and promtool judge it. tests/kubernetes/check runs this."""
+"""Validates the rendered chart with the program and promtool. tests/kubernetes/check runs this."""
 
 import json
 import os

@@ -19,7 +19,7 @@ connect_regions() {
   done
 }
 
-# Packets are lost without a word, as on a broken line.
+# Drops packets silently.
 disconnect_regions() { ip -n east link set wan-east down; }
 
 start_network() {

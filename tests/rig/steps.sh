@@ -82,7 +82,7 @@ check_member() {
   prints "uploaded first" api "files/$file" --location
 }
 
-# Starts people who talk and record what they see.
+# Starts clients that send messages and record what they see.
 begin_load() {
   mkfifo steps
   hubbub-chaos against "$url" --folder log/history <steps >log/load 2>&1 &
@@ -91,7 +91,7 @@ begin_load() {
   eventually prints '^talking' cat log/load
 }
 
-# Ends them, and checks their history.
+# Stops the clients, and checks their history.
 end_load() {
   local status=0
   exec 9>&-

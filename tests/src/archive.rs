@@ -1,4 +1,4 @@
-//! Archives for tests: real ones where they are, and made-up ones.
+//! Real and synthetic archives for tests.
 
 use std::{
     fs::File,
@@ -9,14 +9,14 @@ use std::{
 use flate2::read::MultiGzDecoder;
 use serde_json::{Value, json};
 
-/// Where real archives are: `$HUBBUB_CORPORA`, or beside the repository.
+/// The folder of real archives, if `$HUBBUB_CORPORA` names one.
 #[must_use]
 pub fn corpora() -> Option<PathBuf> {
     let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?);
     [folder.join("chat"), folder].into_iter().find(|folder| folder.join("small.jsonl.gz").is_file())
 }
 
-/// The lines of a real archive that `wanted` takes, at most `most`; none where there are no real ones.
+/// Up to `most` lines of a real archive that match `wanted`; `None` without corpora.
 ///
 /// # Panics
 /// When the archive is there and cannot be read.
@@ -28,8 +28,7 @@ pub fn real(name: &str, most: usize, wanted: impl Fn(&Value) -> bool) -> Option<
     Some(lines.filter(wanted).take(most).collect())
 }
 
-/// An archive of so many lines in four rooms by twenty people, with answers, threads, reactions and a
-/// text that is longer than a client may send.
+/// A synthetic archive with four rooms, twenty users, replies, threads, reactions and oversized texts.
 #[must_use]
 pub fn made_up(lines: usize) -> Vec<Value> {
     let line = |number: usize| {
@@ -59,7 +58,7 @@ pub fn made_up(lines: usize) -> Vec<Value> {
     (0..lines).map(line).collect()
 }
 
-/// The lines as a file holds them.
+/// Serialises the lines as JSONL.
 #[must_use]
 pub fn written(lines: &[Value]) -> Vec<u8> {
     lines.iter().flat_map(|line| format!("{line}\n").into_bytes()).collect()

@@ -1,4 +1,4 @@
-//! A certificate authority of a test's own, and what it signs for a node on loopback.
+//! A private certificate authority that issues certificates for loopback.
 
 use std::{fs, path::PathBuf, sync::Arc};
 
@@ -9,7 +9,7 @@ use tokio_rustls::rustls::{
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
 };
 
-/// An authority, with its files in a folder that goes with it.
+/// A certificate authority with its files in a temporary folder.
 pub struct Authority {
     issuer: CertifiedIssuer<'static, KeyPair>,
     folder: TempDir,
@@ -28,7 +28,7 @@ impl Default for Authority {
 }
 
 impl Authority {
-    /// A fresh one, with its certificate in `ca.pem`.
+    /// Creates an authority, with its certificate in `ca.pem`.
     ///
     /// # Panics
     /// When there is no folder to write to.
@@ -48,7 +48,7 @@ impl Authority {
         self.folder.path().join(name)
     }
 
-    /// Writes a certificate of this number for loopback, and its key.
+    /// Writes a loopback certificate with this serial number, and its key.
     ///
     /// # Panics
     /// When its folder cannot be written to.
@@ -61,17 +61,14 @@ impl Authority {
         fs::write(self.file("key.pem"), key.serialize_pem()).expect("a writable folder");
     }
 
-    /// The flags by which a node shows what was signed last.
+    /// The flags that make a node serve the latest certificate.
     #[must_use]
     pub fn flags(&self) -> [String; 4] {
         let text = |name| self.file(name).display().to_string();
         ["--tls-cert".to_owned(), text("cert.pem"), "--tls-key".to_owned(), text("key.pem")]
     }
 
-    /// How a client speaks that trusts nobody else.
-    ///
-    /// # Panics
-    /// Never: its certificate is a root.
+    /// A TLS client configuration that trusts only this authority.
     #[must_use]
     pub fn client(&self) -> Arc<ClientConfig> {
         let mut roots = RootCertStore::empty();
@@ -79,7 +76,7 @@ impl Authority {
         Arc::new(ClientConfig::builder().with_root_certificates(roots).with_no_client_auth())
     }
 
-    /// How a server speaks that shows what was signed last.
+    /// A TLS server configuration with the latest certificate.
     ///
     /// # Panics
     /// When nothing was signed.
@@ -88,6 +85,6 @@ impl Authority {
         let certificate = CertificateDer::from_pem_file(self.file("cert.pem")).expect("a certificate");
         let key = PrivateKeyDer::from_pem_file(self.file("key.pem")).expect("a key");
         let config = ServerConfig::builder().with_no_client_auth().with_single_cert(vec![certificate], key);
-        Arc::new(config.expect("they belong together"))
+        Arc::new(config.expect("the key matches the certificate"))
     }
 }

@@ -16,14 +16,13 @@ use tokio::{
 
 use crate::{free_port, script};
 
-const ARRIVES_WITHIN: Duration = Duration::from_secs(60);
+const SPAN_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A span, with the node that it comes from.
 #[derive(Debug, Clone)]
 pub struct Collected {
     /// The resource's `service.instance.id`.
     pub instance: String,
-    /// The span.
     pub span: Span,
 }
 
@@ -45,7 +44,7 @@ pub struct Collector {
 }
 
 impl Collector {
-    /// Starts one that takes OTLP/HTTP at `port`.
+    /// Starts a collector that accepts OTLP/HTTP on `port`.
     ///
     /// # Panics
     /// When it does not start.
@@ -65,7 +64,7 @@ impl Collector {
                 tokio::spawn(receive(stream, spans.clone()));
             }
         });
-        let deadline = Instant::now() + ARRIVES_WITHIN;
+        let deadline = Instant::now() + SPAN_TIMEOUT;
         while TcpStream::connect(("127.0.0.1", port)).await.is_err() {
             assert!(Instant::now() < deadline, "the collector does not listen");
             sleep(Duration::from_millis(50)).await;
@@ -87,7 +86,7 @@ impl Collector {
     /// # Panics
     /// When none arrives.
     pub async fn trace_with(&self, names: &[&str]) -> Vec<Collected> {
-        let deadline = Instant::now() + ARRIVES_WITHIN;
+        let deadline = Instant::now() + SPAN_TIMEOUT;
         loop {
             let spans = self.spans();
             let trace_of = |first: &Collected| -> Vec<Collected> {

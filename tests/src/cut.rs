@@ -1,5 +1,4 @@
-//! A line between clients and a node that can be cut: every connection over it ends at once, in both
-//! directions, wherever it was in a frame.
+//! A TCP relay whose connections can be cut at any point, even within a frame.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -11,9 +10,9 @@ use tokio::{
 
 use crate::free_port;
 
-/// What a client is sent until it is back and goes on. A connection is cut only after so much: else clients of a busy
-/// machine, which come back more slowly than they are cut off, would never get any further.
-const BACK_BYTES: usize = 4 * 1024;
+/// A connection is cut only after it has received this much. Otherwise clients on a busy machine could be cut faster
+/// than they resume, and make no progress.
+const PROGRESS_BYTES_MIN: usize = 4 * 1024;
 
 /// A relay in front of a node.
 #[derive(Debug)]
@@ -47,13 +46,13 @@ impl Line {
         Self { port: own, cuts }
     }
 
-    /// Where clients find it.
+    /// The URL for clients.
     #[must_use]
     pub fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }
 
-    /// Ends all connections over it but those that have just begun.
+    /// Closes all connections except new ones.
     pub fn cut(&self) {
         self.cuts.send_modify(|cuts| *cuts += 1);
     }
@@ -72,7 +71,7 @@ async fn relay(mut client: TcpStream, mut node: TcpStream, mut cut: watch::Recei
                 Ok(read) if read > 0 && to_client.write_all(&bytes[..read]).await.is_ok() => sent += read,
                 _ => return,
             },
-            changed = cut.changed() => if changed.is_err() || sent >= BACK_BYTES { return },
+            changed = cut.changed() => if changed.is_err() || sent >= PROGRESS_BYTES_MIN { return },
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A real S3 server and a real clamd, each of one test's own, from `tests/file-servers`.
+//! A private S3 server and clamd for a test, from `tests/file-servers`.
 
 use std::{
     fs,
@@ -55,7 +55,7 @@ pub fn files_below(folder: &Path) -> Vec<PathBuf> {
 /// Waits until there are `count` files below a folder. A node removes uploads and temporary files after it has answered.
 ///
 /// # Panics
-/// When their number stays another.
+/// On timeout.
 pub async fn until_files_below(folder: &Path, count: usize) {
     let begun = Instant::now();
     while files_below(folder).len() != count {
@@ -69,19 +69,14 @@ pub async fn until_files_below(folder: &Path, count: usize) {
 pub struct Bucket {
     _process: Process,
     folder: TempDir,
-    /// Its address.
     pub endpoint: String,
 }
 
 impl Bucket {
-    /// Starts one.
-    ///
-    /// # Panics
-    /// When it does not start.
     #[must_use]
     pub fn start() -> Self {
         let (folder, port) = (TempDir::new().expect("a temporary folder"), free_port());
-        fs::create_dir(folder.path().join("chat")).expect("our own folder");
+        fs::create_dir(folder.path().join("chat")).expect("a writable folder");
         secrets::plant("bucket-key", SECRET_KEY);
         let (root, address, keys) =
             (folder.path().display().to_string(), format!("127.0.0.1:{port}"), format!("hubbub,{SECRET_KEY}"));
@@ -147,7 +142,7 @@ impl Default for Clamd {
 }
 
 impl Clamd {
-    /// Starts it anew, to take every file that contains one of these texts for malware.
+    /// Restarts clamd so that it flags every file containing one of `marks`.
     ///
     /// # Panics
     /// When it does not start.
@@ -156,12 +151,12 @@ impl Clamd {
         let (folder, port) = (self.folder.path().display(), self.port);
         let hex = |mark: &str| mark.bytes().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat();
         let signatures: Vec<_> = marks.iter().map(|mark| format!("Test.Mark:0:*:{}\n", hex(mark))).collect();
-        fs::write(format!("{folder}/test.ndb"), signatures.concat()).expect("our own folder");
+        fs::write(format!("{folder}/test.ndb"), signatures.concat()).expect("a writable folder");
         let config = format!("{folder}/clamd.conf");
         let settings = format!(
             "Foreground yes\nTCPAddr 127.0.0.1\nTCPSocket {port}\nDatabaseDirectory {folder}\nTemporaryDirectory {folder}\n"
         );
-        fs::write(&config, settings).expect("our own folder");
+        fs::write(&config, settings).expect("a writable folder");
         self.process = Some(Process::start("clamd", &["--config-file", &config], port));
     }
 

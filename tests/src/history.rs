@@ -1,16 +1,15 @@
-//! Holds what clients recorded of a run against what the product promises, after the run.
+//! Checks the clients' recorded history against the product's promises.
 //!
-//! A history is lines of JSON, one [`Record`] a line. The lines of one client stand in the order in which things
-//! happened to it; how the lines of different clients lie among each other says nothing, so files may be joined end to
-//! end. A client is one session over its successive connections. Keys are UUIDs that no two messages share.
+//! A history is JSONL with one [`Record`] per line. Each client's lines are in order. The order between clients is
+//! irrelevant, so files may be concatenated. A client is one session across its connections. Keys are unique UUIDs.
 //!
 //! | `op` | fields besides `client`, `room` | written when |
 //! |---|---|---|
 //! | `send` | `key` | before a message is sent, and again before each repeat |
-//! | `ack` | `key`, `seq` | its answer has come |
-//! | `fail`, `unknown` | `key` | it was refused, or nobody answered; what became of it the log tells |
+//! | `ack` | `key`, `seq` | it was acknowledged |
+//! | `fail`, `unknown` | `key` | it was refused, or nobody answered; the log shows the outcome |
 //! | `begin` | `seq` | the client follows the room, from after `seq` |
-//! | `event` | `seq`, `key` or none | an event was handed on; events that are no message have no key |
+//! | `event` | `seq`, `key` or none | an event was delivered; only messages have a key |
 //! | `gap` | `from`, `to` | the client was told that it was not sent these |
 //! | `resume` | `seq` | a new connection goes on after `seq` |
 //! | `read` | | before a read of history that runs to the room's head |
@@ -18,7 +17,7 @@
 //! | `quiet` | | at the end, still following, when nothing more comes |
 //! | `log` | `seq`, `key` or none | once for each event of the room, read at the end from the store |
 //!
-//! `ts`, in Unix milliseconds, may stand on any line; it is for people.
+//! Any line may have `ts`, in Unix milliseconds. The checker ignores it.
 //!
 //! # Invariants that are checked
 //!
@@ -26,7 +25,7 @@
 //! client to one room are stored in the order sent; 4 events come in order, and a hole is announced; 5 the same over a
 //! resume; 7 a read begun after an answer contains it; 8 seqs are dense and name one event.
 //!
-//! This knows nothing of the product's crates, so that one mistake cannot be in both.
+//! The checker uses none of the product's crates, so it cannot share their bugs.
 
 use std::fmt;
 
@@ -36,10 +35,9 @@ mod check;
 
 pub use check::check;
 
-/// What happened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "the table of the page tells each")]
+#[expect(missing_docs, reason = "described in the module's table")]
 pub enum Op {
     Send,
     Ack,
@@ -55,20 +53,16 @@ pub enum Op {
     Log,
 }
 
-/// One line.
+/// One line of a history. The module's table lists the fields of each operation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Record {
-    /// Whose it is. Lines of `log` have one as well: who read it.
+    /// The recording client; for `log`, the reader.
     pub client: String,
-    /// What happened.
     pub op: Op,
-    /// In which room.
     pub room: String,
-    /// See the page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// See the page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
     /// The first of a range.
@@ -90,7 +84,7 @@ pub struct Record {
 pub struct Finding {
     /// The promise's number in docs/verification.md.
     pub promise: u8,
-    /// Who saw what.
+    /// A description of the violation.
     pub story: String,
 }
 
@@ -100,10 +94,10 @@ impl fmt::Display for Finding {
     }
 }
 
-/// Reads a history, all of it into memory: a line of 150 bytes takes about as much.
+/// Parses a whole history into memory, at about 150 bytes per line.
 ///
 /// # Errors
-/// The number of the line that is none, and why.
+/// The number of the malformed line, and the reason.
 pub fn read(text: &str) -> Result<Vec<Record>, String> {
     let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty());
     lines

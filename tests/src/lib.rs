@@ -1,7 +1,7 @@
-//! What the tests of the whole product share: a node as its operator starts it, and people who talk.
+//! The harness for end-to-end tests: real nodes, servers and clients.
 //!
-//! A [`Node`] is the real program on a free loopback port with a data directory of its own; it is
-//! stopped by its process id, whatever the test does. Nothing here knows the insides of the product.
+//! A [`Node`] runs the binary on a free loopback port with its own data directory, and is killed when dropped. The
+//! harness uses only the product's public interfaces.
 
 pub mod archive;
 pub mod authority;
@@ -38,14 +38,14 @@ use hubbub_protocol::rest::SignedIn;
 use tempfile::TempDir;
 
 /// How long a node may take until it listens.
-const STARTS_WITHIN: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a cluster may take to form, or to be replaced.
-const READY_WITHIN: Duration = Duration::from_secs(120);
-/// How long a line may be on its way to the log.
-const SAYS_WITHIN: Duration = Duration::from_secs(20);
-/// Lines of a node that wait to be read; what comes when nobody reads any more is let go.
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long to wait for an expected log line.
+const READ_TIMEOUT: Duration = Duration::from_secs(20);
+/// The capacity of the channel for startup output. Further lines are dropped.
 const LINES_MAX: usize = 1_024;
-/// Bytes of a node's log that are kept for its test; the rest is let go.
+/// How much of a node's log is kept in memory. The rest is dropped.
 const LOG_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// A password that is long enough.
 pub const PASSWORD: &str = "correct horse battery";
@@ -58,23 +58,26 @@ pub struct Node {
     folder: PathBuf,
     said: Vec<String>,
     log: Arc<Mutex<String>>,
-    /// Removes the folder with the node that made it.
+    /// The temporary folder, if this node created it.
     owned: Option<TempDir>,
 }
 
-/// The program: what `$HUBBUB_BIN` names, or else as it was built beside this test.
+/// The binary under test: `$HUBBUB_BIN`, or the one built with this test.
 ///
 /// # Panics
-/// When it was not built: `cargo build --workspace` does it.
+/// If it has not been built.
 #[must_use]
 pub fn program() -> PathBuf {
     if let Some(named) = std::env::var_os("HUBBUB_BIN").filter(|named| !named.is_empty()) {
         return named.into();
     }
-    let test = std::env::current_exe().expect("a test knows its own file");
-    let built = test.ancestors().nth(2).expect("tests lie in target/…/deps");
+    let test = std::env::current_exe().expect("the test binary's path");
+    let built = test.ancestors().nth(2).expect("the test binary is in target/…/deps");
     let program = built.join("hubbub");
-    assert!(program.is_file(), "build the program first: cargo build --workspace");
+    assert!(
+        program.is_file(),
+        "the binary is missing: run the tests with --workspace and without selecting a target"
+    );
     program
 }
 
@@ -97,15 +100,14 @@ impl Node {
     pub fn configured(text: &str) -> Self {
         let folder = TempDir::new().expect("a temporary folder");
         let config = folder.path().join("hubbub.toml");
-        fs::write(&config, text).expect("our own folder");
+        fs::write(&config, text).expect("a writable folder");
         let mut node =
             Self::over(&folder.path().join("data"), free_port(), &["--config", &config.display().to_string()]);
         node.owned = Some(folder);
         node
     }
 
-    /// Starts a fresh node that keeps no index for searches, for whoever measures its memory: while new messages are
-    /// indexed, some 20 MB come and go.
+    /// Starts a fresh node without search, for memory measurements: indexing makes usage vary by about 20 MB.
     #[must_use]
     pub fn without_search() -> Self {
         Self::configured("[search]\nenabled = false\n")
@@ -114,13 +116,13 @@ impl Node {
     /// Starts a node over a data directory, on a port.
     ///
     /// # Panics
-    /// When it does not listen within half a minute; the panic tells what it said instead.
+    /// If it does not listen within 30 s.
     #[must_use]
     pub fn over(folder: &Path, port: u16, flags: &[&str]) -> Self {
         Self::start(folder, port, flags, secrets::levels())
     }
 
-    /// Starts a fresh node that logs by these levels.
+    /// Starts a fresh node with this log filter.
     #[must_use]
     pub fn logging(levels: &str, flags: &[&str]) -> Self {
         let folder = TempDir::new().expect("a temporary folder");
@@ -139,12 +141,12 @@ impl Node {
     /// Waits until `/readyz` says that it is ready.
     ///
     /// # Panics
-    /// When that takes too long.
+    /// On timeout.
     pub async fn ready(&self) {
         let begun = Instant::now();
         let rest = self.rest();
         while rest.get::<serde_json::Value>("/readyz").await.is_err() {
-            assert!(begun.elapsed() < READY_WITHIN, "the node is not ready: {}", self.log());
+            assert!(begun.elapsed() < READY_TIMEOUT, "the node is not ready: {}", self.log());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
@@ -152,14 +154,14 @@ impl Node {
     /// Waits until it ends by itself, and returns its exit code.
     ///
     /// # Panics
-    /// When that takes too long.
+    /// On timeout.
     pub async fn ended(&mut self) -> Option<i32> {
         let begun = Instant::now();
         loop {
-            if let Some(status) = self.child.try_wait().expect("a child can be waited for") {
+            if let Some(status) = self.child.try_wait().expect("wait for the child") {
                 return status.code();
             }
-            assert!(begun.elapsed() < READY_WITHIN, "the node goes on: {}", self.log());
+            assert!(begun.elapsed() < READY_TIMEOUT, "the node did not exit: {}", self.log());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
@@ -167,7 +169,7 @@ impl Node {
     fn start(folder: &Path, port: u16, flags: &[&str], levels: Option<&str>) -> Self {
         let (mut node, told) = Self::spawn(folder, port, flags, levels, &[]);
         while !node.said.iter().any(|line| line.starts_with("listening on http")) {
-            match told.recv_timeout(STARTS_WITHIN) {
+            match told.recv_timeout(START_TIMEOUT) {
                 Ok(line) => node.said.push(line),
                 Err(_) => panic!("the node did not start; it said {:#?}", node.said),
             }
@@ -204,51 +206,46 @@ impl Node {
                     // A full disk fails elsewhere.
                     let _ = writeln!(file, "{line}");
                 }
-                let mut kept = keep.lock().expect("nobody panics with it in hand");
+                let mut kept = keep.lock().expect("not poisoned");
                 if kept.len() < LOG_BYTES_MAX {
                     kept.push_str(&line);
                     kept.push('\n');
                 }
                 drop(kept);
-                // The test may have heard enough.
+                // The receiver is dropped after startup.
                 let _ = tell.try_send(line);
             }
         });
         (Self { child, port, folder: folder.to_owned(), said: Vec::new(), log, owned: None }, told)
     }
 
-    /// Where it is.
     #[must_use]
     pub fn url(&self) -> String {
         let tls = self.said.iter().any(|line| line.starts_with("listening on https://"));
         format!("{}://127.0.0.1:{}", if tls { "https" } else { "http" }, self.port)
     }
 
-    /// Its port.
     #[must_use]
     pub const fn port(&self) -> u16 {
         self.port
     }
 
-    /// What it said until it listened, by line.
+    /// The lines that it printed before it began listening.
     #[must_use]
     pub fn said(&self) -> &[String] {
         &self.said
     }
 
-    /// What it has said so far.
-    ///
-    /// # Panics
-    /// When the thread that reads it has.
+    /// Its log so far.
     #[must_use]
     pub fn log(&self) -> String {
-        self.log.lock().expect("nobody panics with it in hand").clone()
+        self.log.lock().expect("not poisoned").clone()
     }
 
-    /// The same, once it has said all of these.
+    /// Waits until the log contains all of `texts`, and returns it.
     ///
     /// # Panics
-    /// When it does not.
+    /// On timeout.
     pub async fn log_with(&self, texts: &[&str]) -> String {
         let begun = Instant::now();
         loop {
@@ -257,19 +254,16 @@ impl Node {
             if missing.is_empty() {
                 return log;
             }
-            assert!(begun.elapsed() < SAYS_WITHIN, "nothing was logged of {missing:?}: {log}");
+            assert!(begun.elapsed() < READ_TIMEOUT, "nothing was logged of {missing:?}: {log}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
-    /// Address and port of its listener for operators.
-    ///
-    /// # Panics
-    /// When it did not tell.
+    /// The address of its admin listener.
     #[must_use]
     pub fn admin(&self) -> &str {
         let announced = self.said.iter().find_map(|line| line.split_once("health and metrics on http://"));
-        announced.expect("it tells where operators reach it").1
+        announced.expect("the node logs its admin address").1
     }
 
     /// Its data directory.
@@ -278,19 +272,18 @@ impl Node {
         &self.folder
     }
 
-    /// Its process id.
     #[must_use]
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// REST as nobody.
+    /// An unauthenticated REST client.
     #[must_use]
     pub fn rest(&self) -> Rest {
         Rest::new(&self.url())
     }
 
-    /// Registers somebody.
+    /// Registers a user.
     ///
     /// # Panics
     /// When the node refuses.
@@ -300,7 +293,7 @@ impl Node {
         Person { rest: self.rest().with_token(&signed.access_token), signed, url: self.url() }
     }
 
-    /// Signs somebody in who has an account and the usual password.
+    /// Signs in an existing user with [`PASSWORD`].
     ///
     /// # Panics
     /// When the node refuses.
@@ -310,9 +303,9 @@ impl Node {
         Person { rest: self.rest().with_token(&signed.access_token), signed, url: self.url() }
     }
 
-    /// Ends it at once, as a loss of power would.
+    /// Sends SIGKILL.
     pub fn kill(&mut self) {
-        // One that has died already is as dead.
+        // It may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
@@ -321,7 +314,7 @@ impl Node {
         signal::send(self.pid(), name).expect("the node runs");
     }
 
-    /// Lets it do nothing while `meanwhile` runs. What clients say then, the system keeps for it.
+    /// Pauses the node while `meanwhile` runs. The kernel buffers what clients send.
     ///
     /// # Panics
     /// When it does not run.
@@ -332,25 +325,22 @@ impl Node {
         outcome
     }
 
-    /// Asks it to stop, and waits; returns its exit code.
-    ///
-    /// # Panics
-    /// When it cannot be asked.
+    /// Sends SIGTERM, waits, and returns the exit code.
     pub fn stop(&mut self) -> Option<i32> {
         self.signal("-TERM");
-        self.child.wait().expect("a child can be waited for").code()
+        self.child.wait().expect("wait for the child").code()
     }
 
     /// Kills it and starts it again over the same data, on the same port.
     #[must_use]
-    pub fn killed_and_started_again(mut self, flags: &[&str]) -> Self {
+    pub fn kill_and_restart(mut self, flags: &[&str]) -> Self {
         self.kill();
         let mut next = Self::over(&self.folder, self.port, flags);
         next.owned = self.owned.take();
         next
     }
 
-    /// Bytes of memory it occupies.
+    /// Its resident memory.
     ///
     /// # Panics
     /// When it does not run.
@@ -375,7 +365,7 @@ fn planted(signed: &SignedIn) {
     secrets::plant("refresh-token", &signed.refresh_token);
 }
 
-/// Somebody with an account.
+/// A signed-in user.
 #[derive(Debug)]
 pub struct Person {
     /// REST as this person.
@@ -386,12 +376,8 @@ pub struct Person {
 }
 
 impl Person {
-    /// Connects.
-    ///
-    /// # Panics
-    /// When the node refuses.
     pub async fn connects(&self) -> (Client, Updates) {
         let config = Config::new(&self.url, &self.signed.access_token);
-        Client::connect(config).await.expect("the node takes its own token")
+        Client::connect(config).await.expect("the token is accepted")
     }
 }

@@ -1,4 +1,4 @@
-//! Small disks for tests: mounting one needs root, and a test leaves that part out with a word where it is not allowed.
+//! Small file systems for tests. Mounting needs root; without it, tests print a notice and skip that part.
 
 use std::{
     fs,
@@ -10,12 +10,11 @@ use std::{
 /// A file system of a few megabytes, unmounted when dropped.
 #[derive(Debug)]
 pub struct Mount {
-    /// Where it is.
     pub path: PathBuf,
 }
 
 impl Mount {
-    /// Mounts one below `folder`; nothing where that is not allowed, which is said.
+    /// Mounts a tmpfs below `folder`. Prints a notice and returns `None` if that is not permitted.
     ///
     /// # Panics
     /// When `folder` cannot be written.

@@ -1,8 +1,7 @@
-//! Loopback ports that one test has to itself.
+//! Reserves loopback ports for a test.
 //!
-//! A node listens some time after its port was chosen, and may be started on it again, so a look at who listens does
-//! not tell what is free. A lock on a file of the port's name does: it is held until the test's process ends, and all
-//! tests of a user on this machine ask for it.
+//! A node binds its port some time after it is chosen, and may restart on it, so an unbound port is not necessarily
+//! free. Each port therefore has a lock file, shared by all of a user's tests and held until the process exits.
 
 use std::{
     fs::{self, File},
@@ -11,7 +10,7 @@ use std::{
     sync::Mutex,
 };
 
-/// Below 31000, where `tests/postgres` and `tests/redis` begin; from 32768 on the system hands out ports by itself.
+/// `tests/postgres` and `tests/redis` use ports from 31000, and ephemeral ports start at 32768.
 const PORTS: std::ops::Range<u16> = 20_000..31_000;
 
 /// The locks of this process.
@@ -22,14 +21,14 @@ fn folder() -> PathBuf {
     std::env::temp_dir().join(format!("hubbub-test-ports-{user}"))
 }
 
-/// Takes a port, unless somebody has it or listens there.
+/// Locks a port, unless it is locked or bound.
 fn take(port: u16) -> Option<File> {
     let file = File::create(folder().join(port.to_string())).ok()?;
     file.try_lock().ok()?;
     TcpListener::bind(("127.0.0.1", port)).ok().map(|_| file)
 }
 
-/// The first of `count` ports in a row that this process has to itself from now on.
+/// Reserves `count` consecutive ports for this process, and returns the first.
 ///
 /// # Panics
 /// When there are none.
@@ -41,14 +40,14 @@ pub fn free_ports(count: u16) -> u16 {
     for first in firsts.filter(|first| first + count <= PORTS.end) {
         let taken: Option<Vec<File>> = (first..first + count).map(take).collect();
         if let Some(taken) = taken {
-            KEPT.lock().expect("nobody panics with it in hand").extend(taken);
+            KEPT.lock().expect("not poisoned").extend(taken);
             return first;
         }
     }
     panic!("no {count} free ports in {PORTS:?}");
 }
 
-/// A port that this process has to itself from now on.
+/// Reserves a port for this process.
 ///
 /// # Panics
 /// When there is none.

@@ -1,8 +1,7 @@
 //! PostgreSQL servers for tests: real ones, started by `tests/postgres`.
 //!
-//! Most tests share one and take a database each: that of `$HUBBUB_TEST_POSTGRES`, which a setup script
-//! of nextest provides, or else one that this process starts for itself and that ends with it. A test
-//! that stops its server has a [`Server`] of its own.
+//! Most tests create a database on a shared server: `$HUBBUB_TEST_POSTGRES`, which a nextest setup script provides, or
+//! else one started for this process. A test that stops its server uses a private [`Server`].
 
 use std::{
     net::Ipv4Addr,
@@ -25,14 +24,14 @@ use crate::{authority::Authority, free_port, script};
 
 /// Names the server that tests share.
 const SHARED: &str = "HUBBUB_TEST_POSTGRES";
-/// Says that it was made for this run.
+/// Set if the shared server was started for this run.
 const TEMPORARY: &str = "HUBBUB_TEST_POSTGRES_TEMPORARY";
 
 /// Names a further address that a server listens on.
 const ALSO: &str = "HUBBUB_POSTGRES_ALSO";
 
-/// How long a server may take to do what it is told by its settings.
-const OBEYS_WITHIN: Duration = Duration::from_secs(10);
+/// How long a server may take to apply a setting.
+const SETTING_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn script(arguments: &[&str]) -> String {
     script::run("postgres", arguments, None)
@@ -52,14 +51,14 @@ pub fn shared() -> &'static str {
     script::shared(&URL, SHARED, "postgres")
 }
 
-/// Whether the shared server and all its databases go by themselves when the tests end.
+/// Whether the shared server is deleted when the tests end.
 #[must_use]
 pub fn shared_is_temporary() -> bool {
     let is_set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     !is_set(SHARED) || is_set(TEMPORARY)
 }
 
-/// The URL of a database of a server's, given another of its URLs.
+/// `url` with its database replaced by `name`.
 #[must_use]
 pub fn database_of(url: &str, name: &str) -> String {
     url.rsplit_once('/').map_or_else(|| url.to_owned(), |(server, _)| format!("{server}/{name}"))
@@ -86,7 +85,7 @@ pub fn sql(url: &str, sql: &str) -> String {
     script::stdout_of("psql", &done)
 }
 
-/// A server of one test's own.
+/// A server private to one test.
 #[derive(Debug)]
 pub struct Server {
     folder: TempDir,
@@ -94,15 +93,15 @@ pub struct Server {
     also: Option<Ipv4Addr>,
 }
 
-/// A folder that the server's user can enter, who is another than this one when this is root.
+/// A temporary folder that the server's user can enter.
 fn open_folder() -> TempDir {
     let folder = TempDir::with_prefix("hubbub-postgres-").expect("a temporary folder");
-    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o755)).expect("our own folder");
+    std::fs::set_permissions(folder.path(), PermissionsExt::from_mode(0o755)).expect("a writable folder");
     folder
 }
 
 impl Server {
-    /// Starts a fresh one, on a port that no other test takes while it is down.
+    /// Starts a new server, on a port that stays reserved while it is down.
     ///
     /// # Panics
     /// When none can be started; the panic says how to install one.
@@ -111,7 +110,7 @@ impl Server {
         Self::start_also_at(None)
     }
 
-    /// The same, on a further address, of whose network of 256 it takes connections.
+    /// Like [`Server::start`], but also listens on `also` and accepts clients from its /24 network.
     ///
     /// # Panics
     /// As [`Server::start`].
@@ -131,11 +130,11 @@ impl Server {
     /// Waits until `query` gives `wanted`.
     ///
     /// # Panics
-    /// When that takes too long.
+    /// On timeout.
     pub fn wait_for(&self, query: &str, wanted: &str) {
         let begun = Instant::now();
         while self.sql(query) != wanted {
-            assert!(begun.elapsed() < OBEYS_WITHIN, "`{query}` does not give `{wanted}`");
+            assert!(begun.elapsed() < SETTING_TIMEOUT, "`{query}` does not give `{wanted}`");
             self.sql("SELECT pg_sleep(0.02)");
         }
     }
@@ -170,23 +169,19 @@ impl Server {
         self.folder.path().display().to_string()
     }
 
-    /// Its URL by the further address, or by loopback where it has none.
+    /// Its URL at the additional address, or on loopback if there is none.
     #[must_use]
     pub fn url_from_elsewhere(&self) -> String {
         self.also.map_or_else(|| self.url.clone(), |also| self.url.replacen("127.0.0.1", &also.to_string(), 1))
     }
 
-    /// Its port.
-    ///
-    /// # Panics
-    /// Never: its URL names one.
     #[must_use]
     pub fn port(&self) -> u16 {
         let (_, rest) = self.url.rsplit_once(':').expect("a port");
         rest.split('/').next().and_then(|port| port.parse().ok()).expect("a port")
     }
 
-    /// The process that started all others of it; `None` while it does not run.
+    /// The postmaster's process id; `None` while it is stopped.
     #[must_use]
     pub fn pid(&self) -> Option<u32> {
         let noted = std::fs::read_to_string(self.folder.path().join("data/postmaster.pid")).ok()?;
@@ -198,7 +193,7 @@ impl Server {
         script(&["stop", &self.folder(), "fast"]);
     }
 
-    /// Ends it as a crash does.
+    /// Stops it immediately, simulating a crash.
     pub fn crash(&self) {
         script(&["stop", &self.folder(), "immediate"]);
     }
@@ -208,7 +203,7 @@ impl Server {
         script_with(&["start", &self.folder(), &self.port().to_string()], self.also);
     }
 
-    /// Where everything of it is; its user may look into it.
+    /// The server's folder, which its user can read.
     #[must_use]
     pub fn place(&self) -> &Path {
         self.folder.path()
@@ -228,7 +223,7 @@ impl Server {
         (data.uid(), data.gid())
     }
 
-    /// Bounds the size of the files that its sessions write, of those that begin from now on.
+    /// Limits the file size for new sessions.
     ///
     /// # Panics
     /// When the system refuses.
@@ -240,13 +235,10 @@ impl Server {
         if Path::new("/proc/self").metadata().is_ok_and(|own| own.uid() != user) {
             prlimit.uid(user).gid(group);
         }
-        assert!(prlimit.status().is_ok_and(|done| done.success()), "prlimit is a program of every Linux");
+        assert!(prlimit.status().is_ok_and(|done| done.success()), "prlimit failed");
     }
 
-    /// Lets it speak TLS, with the certificate that `authority` has signed, to those who ask for it.
-    ///
-    /// # Panics
-    /// When it does not.
+    /// Enables TLS with the certificate that `authority` has issued.
     pub fn speak_tls(&self, authority: &Authority) {
         let data = self.folder.path().join("data");
         for (from, to) in [("cert.pem", "server.crt"), ("key.pem", "server.key")] {

@@ -1,10 +1,10 @@
-//! The proxies of `deploy/` before a node: real ones, started by `tests/proxies`.
+//! Real proxies with the configurations of `deploy/`, started by `tests/proxies`.
 
 use tempfile::TempDir;
 
 use crate::{Node, authority::Authority, free_ports, script};
 
-/// A proxy of one test's own.
+/// A proxy private to one test.
 #[derive(Debug)]
 pub struct Proxy {
     folder: TempDir,
@@ -12,7 +12,7 @@ pub struct Proxy {
 }
 
 impl Proxy {
-    /// Starts `haproxy` or `nginx` before `node`, with a certificate of `authority`.
+    /// Starts `haproxy` or `nginx` in front of `node`, with a certificate from `authority`.
     ///
     /// # Panics
     /// When it does not start; the panic says what it said, or how to install it.
@@ -22,20 +22,20 @@ impl Proxy {
         for name in ["cert.pem", "key.pem"] {
             std::fs::copy(authority.file(name), folder.path().join(name)).expect("something was signed");
         }
-        // The next one is for clients without TLS.
+        // The second port is for plain HTTP.
         let port = free_ports(2);
         let path = folder.path().display().to_string();
         script::run("proxies", &["start", kind, &path, &port.to_string(), &node.port().to_string()], None);
         Self { folder, port }
     }
 
-    /// Where clients find it.
+    /// The URL for clients.
     #[must_use]
     pub fn url(&self) -> String {
         format!("https://127.0.0.1:{}", self.port)
     }
 
-    /// Where those find it who speak no TLS.
+    /// The plain HTTP URL.
     #[must_use]
     pub fn clear_url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port + 1)

@@ -1,4 +1,4 @@
-//! A WebSocket spoken by hand, so that anything can be sent, well-formed or not, read or left unread.
+//! A minimal WebSocket client that can send malformed frames and leave data unread.
 
 use std::{
     io::{self, Read, Write},
@@ -11,9 +11,8 @@ use tokio::net::TcpSocket;
 
 use crate::{Node, Person};
 
-/// How long the node may take to say something.
-const SAYS_WITHIN: Duration = Duration::from_secs(20);
-/// What a client with little room lets the system keep for it, in bytes.
+const READ_TIMEOUT: Duration = Duration::from_secs(20);
+/// The receive buffer size of [`Raw::narrow`].
 const NARROW_BYTES: u32 = 4_096;
 
 /// A connection to a node.
@@ -23,25 +22,21 @@ pub struct Raw {
     bytes: Vec<u8>,
 }
 
-/// What the node said.
+/// A frame from the node, or the end of the stream.
 #[derive(Debug, PartialEq)]
 pub enum Said {
     /// A text message.
     Json(Value),
     /// A binary message.
     Binary(Vec<u8>),
-    /// A pong.
     Pong(Vec<u8>),
-    /// Goodbye.
+    /// A close frame with its code.
     Close(u16),
-    /// The connection ended without a goodbye.
+    /// The connection ended without a close frame.
     End,
 }
 
-/// A frame of a client. The mask is nought, so the payload stands in it as it is.
-///
-/// # Panics
-/// Never: each arm has the lengths it writes.
+/// Encodes a client frame. The mask is zero, so the payload is unchanged.
 #[must_use]
 pub fn frame(first: u8, payload: &[u8]) -> Vec<u8> {
     let mut bytes = vec![first];
@@ -67,7 +62,7 @@ pub fn asking(request: &Value) -> Vec<u8> {
     frame(0x81, request.to_string().as_bytes())
 }
 
-/// The head of a good upgrade.
+/// A valid upgrade request.
 #[must_use]
 pub fn upgrade(node: &Node, subprotocol: &str) -> String {
     upgrade_at(node.port(), subprotocol)
@@ -82,7 +77,7 @@ fn upgrade_at(port: u16, subprotocol: &str) -> String {
     )
 }
 
-/// Head and body of what is at `path` of `address`, asked with one more header line, or none.
+/// Sends a GET request with an optional extra `header` line, and returns the response's head and body.
 ///
 /// # Panics
 /// When nobody answers there.
@@ -98,7 +93,7 @@ pub fn get(address: &str, path: &str, header: &str) -> (String, String) {
 }
 
 impl Raw {
-    /// A TCP connection on which nothing has been said.
+    /// Opens a TCP connection without sending anything.
     ///
     /// # Panics
     /// When the node does not listen.
@@ -107,7 +102,7 @@ impl Raw {
         Self::over(TcpStream::connect(("127.0.0.1", node.port())).expect("the node listens"))
     }
 
-    /// The same, of a client whose system keeps next to nothing for it.
+    /// Like [`Raw::silent`], with a tiny receive buffer.
     ///
     /// # Panics
     /// When the node does not listen.
@@ -120,13 +115,10 @@ impl Raw {
         Self::over(stream)
     }
 
-    /// Over a TCP connection of the caller's.
-    ///
-    /// # Panics
-    /// When the system does not let it wait.
+    /// Wraps an existing connection.
     #[must_use]
     pub fn over(stream: TcpStream) -> Self {
-        stream.set_read_timeout(Some(SAYS_WITHIN)).expect("a socket");
+        stream.set_read_timeout(Some(READ_TIMEOUT)).expect("a socket");
         Self { stream, bytes: Vec::new() }
     }
 
@@ -143,7 +135,7 @@ impl Raw {
         raw
     }
 
-    /// The same with whoever listens on a port of loopback, by JSON.
+    /// Connects to a loopback port with the JSON subprotocol, and reads the hello.
     ///
     /// # Panics
     /// When nobody does, or no hello comes.
@@ -201,7 +193,7 @@ impl Raw {
         session
     }
 
-    /// The head of an HTTP answer.
+    /// Reads the head of an HTTP response.
     ///
     /// # Panics
     /// When the connection ends before it.
@@ -215,7 +207,7 @@ impl Raw {
         }
     }
 
-    /// The body of an HTTP answer, of `length` bytes.
+    /// Reads `length` bytes of an HTTP response body.
     ///
     /// # Panics
     /// When the connection ends before it.
@@ -234,15 +226,14 @@ impl Raw {
                 read > 0
             }
             Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
-                panic!("the node said nothing for {SAYS_WITHIN:?}")
+                panic!("the node said nothing for {READ_TIMEOUT:?}")
             }
             Err(_) => false,
         }
     }
 
-    /// Sends bytes.
     pub fn send(&mut self, bytes: &[u8]) {
-        // The node may have closed already, which the test hears.
+        // If the node has closed the connection, the next read shows it.
         let _ = self.stream.write_all(bytes);
     }
 
@@ -251,7 +242,7 @@ impl Raw {
         self.send(&asking(request));
     }
 
-    /// The next thing the node says.
+    /// Reads the next frame.
     ///
     /// # Panics
     /// When it does not speak JSON in a text message.
@@ -285,7 +276,7 @@ impl Raw {
         Some((whole[0] & 0xF, whole[start..].to_vec()))
     }
 
-    /// The answer to request `re`; everything before it is passed over.
+    /// Skips to the response to request `re`.
     ///
     /// # Panics
     /// When it does not come.
@@ -299,7 +290,7 @@ impl Raw {
         }
     }
 
-    /// The next push named `ev`; everything before it is passed over.
+    /// Skips to the next push named `ev`.
     ///
     /// # Panics
     /// When it does not come.
@@ -313,7 +304,7 @@ impl Raw {
         }
     }
 
-    /// The close code; everything before it is passed over. None when there was none.
+    /// Skips to the close frame and returns its code; `None` if the connection ends without one.
     pub fn code(&mut self) -> Option<u16> {
         loop {
             match self.hear() {

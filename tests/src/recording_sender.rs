@@ -1,4 +1,4 @@
-//! Somebody who sends through a trouble of the store and writes down what came of it.
+//! Sends messages during a store outage, and records each outcome.
 
 use std::{
     collections::BTreeMap,
@@ -17,14 +17,14 @@ use crate::{
     raw::{Raw, get},
 };
 
-/// Longest until a send is answered: a lane asks for 5 s what became of a batch, and a room may be loaded first, for
-/// which reads wait 3 s for a store that is away, more than once.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(15);
-/// How long a node may take to notice a trouble, and its end.
-const NOTICES_WITHIN: Duration = Duration::from_secs(30);
+/// The time limit for a send. A lane spends up to 5 s resolving a batch, and loading the room may take several reads
+/// that each wait 3 s for the store.
+const SEND_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long a node may take to notice the start or end of an outage.
+const DETECTION_TIMEOUT: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// A sender in a room of its own, and what was said of each send.
+/// A sender with its own room, and the outcome of each send.
 #[derive(Debug)]
 pub struct RecordingSender {
     room: RoomId,
@@ -33,7 +33,7 @@ pub struct RecordingSender {
     refused: Vec<MessageKey>,
 }
 
-/// `bytes` that no compression makes much smaller, as text.
+/// Random text of `bytes` bytes, which compresses poorly.
 #[must_use]
 pub fn noise(bytes: usize) -> String {
     let mut text = String::with_capacity(bytes + 32);
@@ -45,13 +45,13 @@ pub fn noise(bytes: usize) -> String {
 }
 
 impl RecordingSender {
-    /// Of `person`, who makes a community.
+    /// Creates a community for `person`, and connects.
     ///
     /// # Panics
     /// When the node refuses.
     pub async fn of(node: &Node, person: &Person) -> Self {
-        let community = person.rest.create_community("c", true).await.expect("anyone may");
-        let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+        let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+        let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
         let raw = Raw::identified(node, person);
         Self { room, raw, acknowledged: Vec::new(), refused: Vec::new() }
     }
@@ -66,17 +66,17 @@ impl RecordingSender {
         let begun = Instant::now();
         self.raw.ask(&json!({"id": 9, "op": "send", "room": self.room, "key": key.0, "text": text, "retry": true}));
         let answer = self.raw.answer(9);
-        assert!(begun.elapsed() < ANSWERED_WITHIN, "answered after {:?}: {answer}", begun.elapsed());
+        assert!(begun.elapsed() < SEND_TIMEOUT, "answered after {:?}: {answer}", begun.elapsed());
         if let Some(seq) = answer["ok"]["seq"].as_u64() {
             self.acknowledged.push((key, Seq(seq)));
         }
         answer
     }
 
-    /// Sends a text; whether it was acknowledged.
+    /// Sends a text, and returns whether it was acknowledged.
     ///
     /// # Panics
-    /// When it is neither that nor refused for now, or hangs.
+    /// On a timeout, or any error but a retryable `unavailable`.
     pub fn sends(&mut self, text: &str) -> bool {
         let key = MessageKey(Uuid::now_v7());
         let answer = self.ask(key, text);
@@ -89,24 +89,24 @@ impl RecordingSender {
         false
     }
 
-    /// Sends until `refusals` were refused, and sees at most `max` acknowledged on the way.
+    /// Sends until `refusals` sends have been refused.
     ///
     /// # Panics
-    /// When more are.
+    /// If more than `max` sends succeed first.
     pub fn sends_until_refused(&mut self, text: &str, refusals: usize, max: usize) {
         let before = self.acknowledged.len();
         let wanted = self.refused.len() + refusals;
         while self.refused.len() < wanted {
-            assert!(self.acknowledged.len() - before <= max, "{max} sends went well in a trouble");
+            assert!(self.acknowledged.len() - before <= max, "more than {max} sends succeeded during the outage");
             self.sends(text);
         }
     }
 
-    /// Repeats what was refused, each until it is acknowledged.
+    /// Retries each refused send until it is acknowledged.
     ///
     /// # Panics
-    /// When that takes too long.
-    pub async fn repeats_the_refused(&mut self, text: &str) {
+    /// On timeout.
+    pub async fn retry_refused(&mut self, text: &str) {
         let begun = Instant::now();
         for key in std::mem::take(&mut self.refused) {
             loop {
@@ -114,23 +114,20 @@ impl RecordingSender {
                 if answer["ok"].is_object() {
                     break;
                 }
-                assert!(begun.elapsed() < NOTICES_WITHIN, "sends go on again, not {answer}");
+                assert!(begun.elapsed() < DETECTION_TIMEOUT, "sends still fail: {answer}");
                 tokio::time::sleep(PAUSE).await;
             }
         }
     }
 
-    /// Whether the room holds every acknowledged message once, and no other of this sender's; its log has no hole.
-    ///
-    /// # Panics
-    /// When it does not.
+    /// Asserts that the log has no gap, and holds exactly the acknowledged messages, once each.
     pub async fn assert_all_there(&self, person: &Person) {
         let mut stored: BTreeMap<MessageKey, Vec<Seq>> = BTreeMap::new();
         let mut after = Seq(0);
         loop {
-            let (pushes, next) = person.rest.events(self.room, after, 100).await.expect("a member may");
+            let (pushes, next) = person.rest.events(self.room, after, 100).await.expect("allowed for a member");
             for push in pushes {
-                let event = Event::decode(&push).expect("our own form");
+                let event = Event::decode(&push).expect("a valid event");
                 assert_eq!(event.seq, after.next(), "a hole in the log");
                 after = event.seq;
                 if let (EventBody::MessageCreated(_), Some(key)) = (&event.body, event.key) {
@@ -148,34 +145,34 @@ impl RecordingSender {
     }
 }
 
-/// Waits until the node says that it does not serve, and of the store what `remedy` says.
+/// Waits until `/readyz` returns 503 and mentions `remedy`.
 ///
 /// # Panics
-/// When it does not.
-pub async fn says_what_to_do(node: &Node, remedy: &str) {
+/// On timeout.
+pub async fn wait_until_unready(node: &Node, remedy: &str) {
     let begun = Instant::now();
     loop {
         let (head, body) = get(node.admin(), "/readyz", "");
         if head.starts_with("HTTP/1.1 503") && body.contains(remedy) {
             return;
         }
-        assert!(begun.elapsed() < NOTICES_WITHIN, "no 503 with {remedy:?} but {head} {body}");
+        assert!(begun.elapsed() < DETECTION_TIMEOUT, "no 503 with {remedy:?} but {head} {body}");
         tokio::time::sleep(PAUSE).await;
     }
 }
 
-/// Waits until the node says that it serves.
+/// Waits until `/readyz` returns 200.
 ///
 /// # Panics
-/// When it does not.
-pub async fn serves_again(node: &Node) {
+/// On timeout.
+pub async fn wait_until_ready(node: &Node) {
     let begun = Instant::now();
     loop {
         let (head, body) = get(node.admin(), "/readyz", "");
         if head.starts_with("HTTP/1.1 200") {
             return;
         }
-        assert!(begun.elapsed() < NOTICES_WITHIN, "it serves again, not {body}");
+        assert!(begun.elapsed() < DETECTION_TIMEOUT, "the node is still not ready: {body}");
         tokio::time::sleep(PAUSE).await;
     }
 }

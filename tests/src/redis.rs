@@ -1,7 +1,7 @@
 //! Redis servers for tests: real ones, started by `tests/redis`.
 //!
-//! Most tests share one: that of `$HUBBUB_TEST_REDIS`, which a setup script of nextest provides, or else one that this
-//! process starts for itself and that ends with it. A test that breaks its server has a [`Server`] of its own.
+//! Most tests share a server: `$HUBBUB_TEST_REDIS`, which a nextest setup script provides, or else one started for this
+//! process. A test that breaks its server uses a private [`Server`].
 
 use std::{
     io::{BufRead, BufReader, Write},
@@ -38,7 +38,7 @@ fn parts(url: &str) -> (&str, &str) {
     (password, rest.split('/').next().expect("a host and a port"))
 }
 
-/// Sends one command of plain words; gives the first line of the answer, without its line's end.
+/// Sends an inline command, and returns the first line of the response.
 ///
 /// # Panics
 /// When the server does not answer.
@@ -52,7 +52,7 @@ pub fn tell(url: &str, command: &str) -> String {
     line()
 }
 
-/// A server of one test's own.
+/// A server private to one test.
 #[derive(Debug)]
 pub struct Server {
     folder: TempDir,
@@ -60,7 +60,7 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts a fresh one, on a port that no other test takes while it is down.
+    /// Starts a new server, on a port that stays reserved while it is down.
     ///
     /// # Panics
     /// When none can be started; the panic says how to install one.
@@ -71,16 +71,11 @@ impl Server {
         Self { folder, url }
     }
 
-    /// Its URL.
     #[must_use]
     pub fn url(&self) -> &str {
         &self.url
     }
 
-    /// Its process id.
-    ///
-    /// # Panics
-    /// Never: the script wrote it.
     #[must_use]
     pub fn pid(&self) -> u32 {
         let text = std::fs::read_to_string(self.folder.path().join("pid")).expect("the script wrote it");
@@ -91,15 +86,12 @@ impl Server {
         signal::send(self.pid(), name).expect("the server runs");
     }
 
-    /// Ends it as a crash does.
+    /// Sends SIGKILL.
     pub fn kill(&self) {
         self.signal("-KILL");
     }
 
     /// Starts it again, empty, on the same port.
-    ///
-    /// # Panics
-    /// Never: its URL names a port.
     pub fn start_again(&self) {
         let port = parts(&self.url).1.rsplit_once(':').expect("a port").1;
         script(&["start", &self.folder.path().display().to_string(), port]);
@@ -113,12 +105,12 @@ impl Server {
         signal::pause(self.pid()).expect("the server runs");
     }
 
-    /// Lets it go on.
+    /// Resumes it after a pause.
     pub fn go_on(&self) {
         self.signal("-CONT");
     }
 
-    /// Forgets everything.
+    /// Deletes all keys.
     pub fn flush(&self) {
         assert_eq!(tell(&self.url, "FLUSHALL"), "+OK");
     }

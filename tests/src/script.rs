@@ -14,7 +14,7 @@ pub(crate) fn run(name: &str, arguments: &[&str], variable: Option<(&str, String
     stdout_of(&format!("tests/{name} {arguments:?}"), &done)
 }
 
-/// What `command` printed, which must have gone well.
+/// The standard output of `command`, which must have succeeded.
 pub(crate) fn stdout_of(command: &str, done: &Output) -> String {
     let said = String::from_utf8_lossy(&done.stderr);
     assert!(done.status.success(), "{command} failed: {said}");

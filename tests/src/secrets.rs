@@ -1,8 +1,8 @@
-//! Secrets that tests plant, and what nodes logged meanwhile: where both are kept, to be held against each other.
+//! Collects the tests' secrets and the nodes' logs, to check that no secret is logged.
 //!
-//! `tests/run` names a folder in `$HUBBUB_TEST_LOGS`. While it is set, every node that a test starts logs as much as it
-//! can into it, every password, token and text that is worth it is noted beside, and `tests/planted-secrets check` fails if
-//! one of them is in a log. Without it nothing is kept, and nodes log as they do for operators.
+//! If `$HUBBUB_TEST_LOGS` names a folder, as in `tests/run`, nodes log there at trace level and tests record their
+//! passwords, tokens and texts there. `tests/planted-secrets check` then searches the logs for them. Otherwise nothing
+//! is kept, and nodes use the default level.
 
 use std::{
     fs::{File, OpenOptions},
@@ -11,19 +11,19 @@ use std::{
     sync::atomic::{AtomicU32, Ordering},
 };
 
-/// What a text begins with that no log may hold.
+/// The prefix of message texts that must never be logged.
 pub const TEXT: &str = "canary-of-a-text-5e1d";
 
-/// Levels at which a node's own modules tell all they can.
+/// The most verbose log filter.
 pub const ALL_LEVELS: &str = "trace";
 
-/// The variable of a node's environment that sets its levels.
+/// The environment variable for a node's log filter.
 pub const LEVELS_VARIABLE: &str = "HUBBUB__LOG__FILTER";
 
-/// Logs of this process's nodes so far: each has a file of its own.
+/// Numbers this process's log files.
 static LOGS: AtomicU32 = AtomicU32::new(0);
 
-/// Where logs and secrets are kept, if they are.
+/// The folder for logs and secrets, if set.
 #[must_use]
 pub fn folder() -> Option<PathBuf> {
     std::env::var_os("HUBBUB_TEST_LOGS").filter(|folder| !folder.is_empty()).map(PathBuf::from)
@@ -53,5 +53,5 @@ pub fn plant(kind: &str, secret: &str) {
     let Some(folder) = folder() else { return };
     let file = folder.join(format!("{}.{kind}.secrets", std::process::id()));
     let mut file = OpenOptions::new().create(true).append(true).open(file).expect("the folder can be written to");
-    file.write_all(format!("{secret}\n").as_bytes()).expect("there is room");
+    file.write_all(format!("{secret}\n").as_bytes()).expect("enough disk space");
 }

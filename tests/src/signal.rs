@@ -11,7 +11,7 @@ use std::{
 use anyhow::ensure;
 
 /// How long the threads of a process may take to stop. One that is writing to a disk finishes that first.
-const STOPS_WITHIN: Duration = Duration::from_secs(30);
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Sends the signal `name`, such as `-TERM`.
 pub fn send(pid: impl Display, name: &str) -> anyhow::Result<()> {
@@ -27,7 +27,7 @@ pub fn pause(pid: impl Display) -> anyhow::Result<()> {
     send(&pid, "-STOP")?;
     let begun = Instant::now();
     while !is_paused(&pid)? {
-        ensure!(begun.elapsed() < STOPS_WITHIN, "process {pid} does not stop");
+        ensure!(begun.elapsed() < STOP_TIMEOUT, "process {pid} does not stop");
         thread::sleep(Duration::from_millis(2));
     }
     Ok(())

@@ -1,5 +1,4 @@
-//! What a client may do wrong, byte by byte: each gets the documented error or close code, and the
-//! node's other people notice nothing.
+//! Invalid client input gets the documented error or close code, and does not affect other clients.
 
 use std::{process::Command, time::Duration};
 
@@ -44,13 +43,13 @@ async fn malformed_frames_close_only_their_connection() {
     assert!(bystander.answer(9)["ok"]["time"].is_string(), "somebody else noticed");
 }
 
-/// Most libraries write an emoji as it is, but some with twelve letters: the longest text then takes 96 kB.
+/// Some JSON libraries escape an emoji as twelve characters, which makes the longest text 96 kB.
 #[tokio::test]
 async fn longest_text_is_accepted_with_json_escapes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let mut raw = Raw::identified(&node, &person);
     let text = r"\ud83d\ude00".repeat(8_000);
     let key = "018cc251-f400-7000-8000-000000000001";
@@ -65,8 +64,8 @@ async fn longest_text_is_accepted_with_json_escapes() {
 async fn invalid_requests_get_documented_codes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let mut raw = Raw::identified(&node, &person);
     let key = "018cc251-f400-7000-8000-000000000001";
     let send = |text: &str| json!({"op": "send", "room": room, "key": key, "text": text});
@@ -143,7 +142,7 @@ async fn sign_out_and_second_resume_close_older_connection() {
     second.ask(&resume);
     assert_eq!(second.answer(1)["ok"]["session"], session);
     assert_eq!(first.code(), Some(4011));
-    person.rest.post::<Value>("/v1/auth/logout", &json!({})).await.expect_err("answers nothing to read");
+    person.rest.post::<Value>("/v1/auth/logout", &json!({})).await.expect_err("the response has no body");
     assert_eq!(second.code(), Some(4010));
     let mut third = Raw::greeted(&node);
     third.ask(&resume);
@@ -154,8 +153,8 @@ async fn sign_out_and_second_resume_close_older_connection() {
 async fn request_flood_is_answered_in_bounded_memory() {
     let node = Node::without_search();
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let before = node.memory_bytes();
     let mut raw = Raw::identified(&node, &person);
     let mut burst = Vec::new();

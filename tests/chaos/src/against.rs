@@ -1,4 +1,4 @@
-//! People who talk at an address while a script breaks what is behind it.
+//! Runs clients against a URL while a script injects faults behind it.
 //!
 //! The script names each of its steps by a line on standard input, and ends the run by closing that.
 
@@ -26,7 +26,7 @@ use crate::{
     verdict::{Outcome, Verdict},
 };
 
-/// Sends a second of each person.
+/// Sends per second of each client.
 const RATE: f64 = 5.0;
 const PEOPLE: u64 = 6;
 const ROOMS: usize = 12;
@@ -34,7 +34,6 @@ const ROOMS: usize = 12;
 /// One step of the script.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Step {
-    /// Its name.
     pub(crate) name: String,
     /// The sends that began in it and were acknowledged.
     pub(crate) sends: u64,
@@ -71,9 +70,9 @@ pub(crate) async fn run(url: &str, folder: &Path) -> anyhow::Result<Verdict> {
     let seconds = (now_ms() - began_ms) / 1_000;
     end.send_replace(true);
     for person in &mut people {
-        person.falls_silent().await;
+        person.finish_sends().await;
     }
-    test_community.owner_anew(url).await?;
+    test_community.renew_owner_token(url).await?;
     let heads = ending::read_logs(&[url.to_owned()], &test_community, &shared).await?;
     ending::settle(&people, &heads).await;
     people.into_iter().for_each(|person| person.leaves(&shared, &test_community.rooms));

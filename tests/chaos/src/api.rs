@@ -8,7 +8,7 @@ use reqwest::RequestBuilder;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-const CALL_WITHIN: Duration = Duration::from_secs(20);
+const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A response with an error's status.
 #[derive(Debug)]
@@ -54,7 +54,7 @@ pub(crate) struct Api {
 
 impl Api {
     pub(crate) fn new(urls: Vec<String>) -> Result<Self> {
-        let http = hubbub_client::trust::http().no_proxy().timeout(CALL_WITHIN).build()?;
+        let http = hubbub_client::trust::http().no_proxy().timeout(CALL_TIMEOUT).build()?;
         Ok(Self { http, urls: urls.into(), node: None, token: String::new(), user: String::new() })
     }
 

@@ -1,5 +1,5 @@
-//! The end of a run: every node has to serve every room, the people have to be handed what there
-//! is, and every node has to tell the same log.
+//! The final checks of a round: every node serves every room, clients have all events, and all nodes return the same
+//! log.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -18,20 +18,17 @@ use uuid::Uuid;
 
 use crate::{people::Person, recorder::record, shared::Shared};
 
-/// How long the cluster may take to serve again when nothing is broken any more: a node that was away rejoins, and what
-/// it owns is moved at most 5 s late.
-const HEALS_WITHIN: Duration = Duration::from_secs(60);
-/// How long people may take to be handed the last event.
-const SEEN_WITHIN: Duration = Duration::from_secs(60);
-/// Pause before a try is made again.
-const AGAIN: Duration = Duration::from_millis(200);
-/// Events of a page of a log.
+/// Time limit for recovery after the last fault: a node rejoins, and its shards move at most 5 s later.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
+/// Time limit for clients to receive the last event.
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(60);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 const PAGE: usize = 100;
 
-/// Sends one message to every room by every node.
+/// Sends one message to every room through every node.
 ///
 /// # Errors
-/// Which node refuses which room, still.
+/// If a node keeps refusing a room.
 pub(crate) async fn every_node_serves_every_room(
     members: &Members,
     test_community: &TestCommunity,
@@ -40,7 +37,7 @@ pub(crate) async fn every_node_serves_every_room(
     for node in 0..members.len() {
         let rest = test_community.owner_at(&members.url(node));
         for room in &test_community.rooms {
-            let (key, until) = (MessageKey(Uuid::now_v7()), Instant::now() + HEALS_WITHIN);
+            let (key, until) = (MessageKey(Uuid::now_v7()), Instant::now() + RECOVERY_TIMEOUT);
             shared
                 .recorder
                 .note(&Record { key: Some(key.to_string()), ..record("owner", Op::Send, &room.to_string()) });
@@ -48,7 +45,7 @@ pub(crate) async fn every_node_serves_every_room(
                 if Instant::now() >= until {
                     return Err(error).with_context(|| format!("n{node} does not serve {room} again"));
                 }
-                sleep(AGAIN).await;
+                sleep(RETRY_INTERVAL).await;
             }
         }
     }
@@ -58,7 +55,7 @@ pub(crate) async fn every_node_serves_every_room(
 /// Reads every room's log from every node into the history; returns the heads.
 ///
 /// # Errors
-/// When a node cannot tell a log, or tells another than the node before.
+/// If a node cannot return a log.
 pub(crate) async fn read_logs(
     urls: &[String],
     test_community: &TestCommunity,
@@ -75,7 +72,7 @@ pub(crate) async fn read_logs(
                 None => first = Some(log),
                 Some(first) if keys(first) == keys(&log) => {}
                 Some(first) => shared.trouble(format!(
-                    "n{node} tells a log of {room} with {} events, and n0 one with {}, or other ones",
+                    "the logs of {room} differ: n{node} has {} events, and n0 has {}",
                     log.len(),
                     first.len()
                 )),
@@ -90,7 +87,7 @@ async fn log(rest: &Rest, node: usize, room: RoomId) -> anyhow::Result<Vec<Recor
     let (mut lines, mut after) = (Vec::new(), Seq(0));
     loop {
         let page = rest.events(room, after, PAGE).await;
-        let (pushes, next) = page.with_context(|| format!("n{node} does not tell the log of {room}"))?;
+        let (pushes, next) = page.with_context(|| format!("n{node} does not return the log of {room}"))?;
         for push in &pushes {
             let event = Event::decode(push).with_context(|| format!("an event of {room} after {after}"))?;
             let key = event.key.filter(|_| matches!(event.body, EventBody::MessageCreated(_)));
@@ -104,10 +101,10 @@ async fn log(rest: &Rest, node: usize, room: RoomId) -> anyhow::Result<Vec<Recor
     }
 }
 
-/// Waits until everybody was handed everything; who was not is found by the checker, and named here.
+/// Waits until every client has received all events. After a timeout, the history checker reports what is missing.
 pub(crate) async fn settle(people: &[Person], heads: &BTreeMap<RoomId, Seq>) {
-    let until = Instant::now() + SEEN_WITHIN;
+    let until = Instant::now() + DELIVERY_TIMEOUT;
     while Instant::now() < until && !people.iter().all(|person| person.has_seen(heads)) {
-        sleep(AGAIN).await;
+        sleep(RETRY_INTERVAL).await;
     }
 }

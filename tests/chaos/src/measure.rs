@@ -1,6 +1,6 @@
-//! Figures of a cluster that loses, restarts and moves nodes, each with the count of broken promises beside it.
+//! Measures failover, restarts and shard moves, and counts the violations during each.
 //!
-//! Every figure is a client's: from the moment the operator or the fault acts, to an answer that a client got.
+//! Times are measured at the client, from the operator's command or the fault to a response.
 
 pub(crate) use self::ground::Orders;
 
@@ -9,7 +9,6 @@ mod kill;
 mod planned;
 mod spread;
 
-/// What is measured.
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub(crate) enum Figure {
     /// From the death of a room's owner to the first send that is accepted.

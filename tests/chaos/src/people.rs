@@ -1,12 +1,12 @@
-//! People who talk while things break: each sends, follows every room, reads history, and writes down what it sees.
+//! Simulated users. During faults each sends, follows every room, reads history, and records what it sees.
 //!
 //! Half of them sit behind a [`LoadBalancer`] and move to another node now and then; the other half stay with one node whatever
 //! happens to it.
 //!
 //! # Invariants
 //!
-//! * A line is written before what it tells of can have an effect (`send`, `read`), or after it has happened.
-//! * Every try of a send is a line of its own, since a repeat may be stored on either side of what was sent meanwhile.
+//! * `send` and `read` are recorded before they can take effect; everything else after it has happened.
+//! * Each attempt of a send is recorded, since a retry may be stored before or after messages sent in between.
 
 use std::{
     collections::BTreeMap,
@@ -45,22 +45,22 @@ use uuid::Uuid;
 use crate::{recorder::record, shared::Shared};
 
 /// How long a send is tried, as the client's own default.
-const SEND_WITHIN: Duration = Duration::from_secs(60);
+const SEND_TIMEOUT: Duration = Duration::from_secs(60);
 /// Pause before a send is tried again, in milliseconds.
-const AGAIN_MS: std::ops::Range<u64> = 50..400;
-/// Most messages that somebody sends without waiting for answers.
+const RETRY_DELAY_MS: std::ops::Range<u64> = 50..400;
+/// The maximum number of pipelined sends.
 const BURST_MAX: usize = 16;
-/// One of so many things a person does is to read history.
+/// One action in this many reads history.
 const READS_ONE_IN: u32 = 6;
 /// How long a person stays at a node, in milliseconds.
 const STAYS_MS: std::ops::Range<u64> = 4_000..15_000;
-/// Messages of a page of history.
+/// Messages per history page.
 const PAGE: usize = 50;
 
-/// Newest seq that somebody was handed, by room.
+/// The newest seq received, by room.
 type Seen = Arc<Mutex<BTreeMap<RoomId, Seq>>>;
 
-/// How somebody talks.
+/// A simulated user's seed and send rate.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Habits {
     pub(crate) seed: u64,
@@ -68,16 +68,15 @@ pub(crate) struct Habits {
     pub(crate) rate: f64,
 }
 
-/// Somebody.
 #[derive(Debug)]
 pub(crate) struct Person {
     name: String,
-    /// Kept, since a client without handles ends.
+    /// Held because dropping the last handle ends the client.
     _client: Client,
     seen: Seen,
     follows: JoinHandle<()>,
     talks: Option<JoinHandle<Option<LoadBalancer>>>,
-    /// Stays while the person does, so that what is still to come has a way.
+    /// Kept alive so that outstanding events still arrive.
     load_balancer: Option<LoadBalancer>,
 }
 
@@ -85,7 +84,7 @@ impl Person {
     /// Makes an account, connects at `node` and begins to follow and to talk until `over`.
     ///
     /// # Errors
-    /// What a node refused.
+    /// If a request is refused.
     pub(crate) async fn begin(
         members: &Members,
         test_community: &TestCommunity,
@@ -100,7 +99,7 @@ impl Person {
         let nodes: Vec<SocketAddr> = (0..members.len())
             .map(|node| SocketAddr::from((members.lab.address(node), members.lab.ports(node).public)))
             .collect();
-        // One of each two, at every node.
+        // Half of each node's clients move between nodes.
         let moves = (number / members.len()) % 2 == 1;
         let load_balancer =
             if moves { Some(LoadBalancer::before(nodes, node, health.clone()).await?) } else { None };
@@ -111,7 +110,7 @@ impl Person {
     /// Connects to `url`, follows every room, and talks until `over`.
     ///
     /// # Errors
-    /// What the node refused.
+    /// If a request is refused.
     pub(crate) async fn at(
         (url, load_balancer): (&str, Option<LoadBalancer>),
         signed: SignedIn,
@@ -143,25 +142,22 @@ impl Person {
         Ok(Self { name, _client: client, seen, follows, talks, load_balancer: None })
     }
 
-    /// Waits until the person has the answers to all it sent.
-    pub(crate) async fn falls_silent(&mut self) {
+    /// Waits until all of this user's sends have completed.
+    pub(crate) async fn finish_sends(&mut self) {
         if let Some(talks) = self.talks.take() {
-            // A panic there is told by the default hook and fails the run, since its sends lack their answers.
+            // A panic is printed by the default hook, and fails the run through its unanswered sends.
             self.load_balancer = talks.await.ok().flatten();
         }
     }
 
-    /// Whether the person was handed everything up to `heads`.
-    ///
-    /// # Panics
-    /// Never: nobody panics with the map in hand.
+    /// Whether this user has received all events up to `heads`.
     #[must_use]
     pub(crate) fn has_seen(&self, heads: &BTreeMap<RoomId, Seq>) -> bool {
-        let seen = self.seen.lock().expect("nobody panics with the map in hand");
+        let seen = self.seen.lock().expect("not poisoned");
         heads.iter().all(|(room, head)| *head == Seq(0) || seen.get(room).is_some_and(|seq| seq >= head))
     }
 
-    /// Notes that all is quiet, and leaves.
+    /// Records `quiet` for each room, and disconnects.
     pub(crate) fn leaves(self, shared: &Shared, rooms: &[RoomId]) {
         self.follows.abort();
         for room in rooms {
@@ -170,7 +166,7 @@ impl Person {
     }
 }
 
-/// Writes down what comes.
+/// Records incoming updates.
 async fn follow(name: String, mut updates: Updates, shared: Arc<Shared>, seen: Seen) {
     let mut connections = 0_u64;
     while let Some(update) = updates.next().await {
@@ -182,7 +178,7 @@ async fn follow(name: String, mut updates: Updates, shared: Arc<Shared>, seen: S
                 ..record(&name, What::Event, &room.to_string())
             });
             shared.tally.events.fetch_add(1, Ordering::Relaxed);
-            seen.lock().expect("nobody panics with the map in hand").insert(room, seq);
+            seen.lock().expect("not poisoned").insert(room, seq);
         };
         match update {
             Update::Event(event, _) => {
@@ -200,7 +196,7 @@ async fn follow(name: String, mut updates: Updates, shared: Arc<Shared>, seen: S
                 connections += 1;
                 if connections > 1 {
                     let at: Vec<_> = {
-                        let seen = seen.lock().expect("nobody panics with the map in hand");
+                        let seen = seen.lock().expect("not poisoned");
                         seen.iter().map(|(room, seq)| (*room, *seq)).collect()
                     };
                     for (room, seq) in at {
@@ -222,16 +218,16 @@ async fn follow(name: String, mut updates: Updates, shared: Arc<Shared>, seen: S
     }
 }
 
-/// What became of a send.
+/// The outcome of a send.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Became {
+pub(crate) enum SendOutcome {
     /// It is stored.
     Acked(Seq),
     /// The last try was refused, or not answered.
     Nothing(RequestError),
 }
 
-/// Sends a message until it is answered or `within` is over; each try is a line.
+/// Retries a send until it is acknowledged or `within` has passed, and records each attempt.
 pub(crate) async fn send(
     shared: &Shared,
     name: &str,
@@ -239,7 +235,7 @@ pub(crate) async fn send(
     room: RoomId,
     text: &str,
     within: Duration,
-) -> Became {
+) -> SendOutcome {
     let (key, until) = (MessageKey(Uuid::now_v7()), Instant::now() + within);
     let line = |what| Record { key: Some(key.to_string()), ..record(name, what, &room.to_string()) };
     for tries in 0_u32.. {
@@ -259,7 +255,7 @@ pub(crate) async fn send(
             Ok(sent) => {
                 shared.recorder.note(&Record { seq: Some(sent.seq.0), ..line(What::Ack) });
                 shared.tally.acks.fetch_add(1, Ordering::Relaxed);
-                return Became::Acked(sent.seq);
+                return SendOutcome::Acked(sent.seq);
             }
             Err(error) => error,
         };
@@ -271,14 +267,14 @@ pub(crate) async fn send(
         shared.recorder.note(&line(what));
         if last || Instant::now() >= until {
             shared.trouble(format!("{name} sent {key} to {room} {} times, and at last: {error}", tries + 1));
-            return Became::Nothing(error);
+            return SendOutcome::Nothing(error);
         }
-        sleep(Duration::from_millis(rand::random_range(AGAIN_MS))).await;
+        sleep(Duration::from_millis(rand::random_range(RETRY_DELAY_MS))).await;
     }
-    Became::Nothing(RequestError::Late)
+    SendOutcome::Nothing(RequestError::Late)
 }
 
-/// The half of a person that does things.
+/// The sending and reading half of a [`Person`].
 struct Talker {
     name: String,
     client: Client,
@@ -306,9 +302,9 @@ impl Talker {
                         format!("{} {} says {said}", secrets::TEXT, self.name)
                     })
                     .collect();
-                // They are handed to the connection in this order, and each is tried by itself from there.
+                // The sends are queued in this order, and retried independently.
                 join_all(
-                    texts.iter().map(|text| send(&self.shared, &self.name, &self.client, room, text, SEND_WITHIN)),
+                    texts.iter().map(|text| send(&self.shared, &self.name, &self.client, room, text, SEND_TIMEOUT)),
                 )
                 .await;
                 sleep_until(next).await;
@@ -325,7 +321,7 @@ impl Talker {
         Instant::now() + Duration::from_millis(self.random.random_range(STAYS_MS))
     }
 
-    /// Reads the newest page; one that does not come is nothing to complain about while things break.
+    /// Reads the newest page. Failures are expected during faults.
     async fn read(&mut self, room: RoomId) {
         let line = |what| record(&self.name, what, &room.to_string());
         self.shared.recorder.note(&line(What::Read));

@@ -25,7 +25,7 @@ pub(crate) fn now_ms() -> u64 {
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// A line without its particulars.
+/// A record without its optional fields.
 #[must_use]
 pub(crate) fn record(client: &str, op: Op, room: &str) -> Record {
     Record {
@@ -42,7 +42,7 @@ pub(crate) fn record(client: &str, op: Op, room: &str) -> Record {
 }
 
 impl Recorder {
-    /// Begins a file.
+    /// Creates the history file.
     ///
     /// # Errors
     /// When it cannot be made.
@@ -54,11 +54,11 @@ impl Recorder {
     /// Adds a line. The lines of one client are in the order of its calls.
     ///
     /// # Panics
-    /// When the disk takes no more: a history with a hole would accuse the product.
+    /// If the write fails, since an incomplete history would show false violations.
     pub(crate) fn note(&self, record: &Record) {
         let mut line = serde_json::to_vec(record).expect("a record is JSON");
         line.push(b'\n');
-        let mut file = self.file.lock().expect("nobody panics while writing a line");
+        let mut file = self.file.lock().expect("not poisoned");
         file.write_all(&line).expect("the history can be written");
     }
 
@@ -67,7 +67,7 @@ impl Recorder {
     /// # Errors
     /// When the file cannot be read.
     pub(crate) fn read(&self) -> anyhow::Result<Vec<Record>> {
-        self.file.lock().expect("nobody panics while writing a line").flush()?;
+        self.file.lock().expect("not poisoned").flush()?;
         hubbub_tests::history::read(&std::fs::read_to_string(&self.path)?).map_err(anyhow::Error::msg)
     }
 }

@@ -88,9 +88,9 @@ pub(crate) async fn run(setup: Setup, programs: Programs, plan: &[Step], habits:
         end.send_replace(true);
         phase.send_replace(Phase::Healed);
         for person in &mut people {
-            person.falls_silent().await;
+            person.finish_sends().await;
         }
-        community.owner_anew(&members.url(0)).await?;
+        community.renew_owner_token(&members.url(0)).await?;
         ending::every_node_serves_every_room(members, &community, &shared).await?;
         let heads = ending::read_logs(&members.urls(), &community, &shared).await?;
         ending::settle(&people, &heads).await;
@@ -112,7 +112,7 @@ pub(crate) async fn run(setup: Setup, programs: Programs, plan: &[Step], habits:
     if let Err(error) = checked.await {
         shared.trouble(format!("{error:#}"));
     }
-    outcome.violations.extend(shared.take_troubles().into_iter().chain(internals::alarms(&site)));
+    outcome.violations.extend(shared.take_violations().into_iter().chain(internals::alarms(&site)));
     outcome.seconds = begun.elapsed().as_secs();
     outcome.load = std::fs::read_to_string("/proc/loadavg")?.trim().to_owned();
     Ok(outcome)

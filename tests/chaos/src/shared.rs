@@ -74,14 +74,14 @@ impl Shared {
         self.troubles.lock().push(story + " (" + &self.after_what() + ")");
     }
 
-    pub(crate) fn take_troubles(&self) -> Vec<String> {
+    pub(crate) fn take_violations(&self) -> Vec<String> {
         std::mem::take(&mut self.troubles.lock())
     }
 
     /// Checks the history, which must end with the rooms' logs, and returns it.
     pub(crate) fn check(&self, outcome: &mut Outcome) -> Result<Vec<Record>> {
         let (records, Tally { acks, events, reads, .. }) = (self.recorder.read()?, &self.tally);
-        outcome.violations.extend(self.take_troubles());
+        outcome.violations.extend(self.take_violations());
         outcome.violations.extend(history::check(&records).iter().map(ToString::to_string));
         for (what, count) in [(Outcome::SENDS, acks), ("delivered events", events), ("reads of history", reads)] {
             outcome.count(what, count.load(Ordering::Relaxed));

@@ -1,4 +1,4 @@
-//! A session without a client library, which would hide a node's mistakes by mending them.
+//! A raw session. The client library would hide a node's mistakes by recovering from them.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ use tokio_tungstenite::{
 
 use crate::api::{Api, text};
 
-const RESPONDS_WITHIN: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Small, so that a node soon notices a client that does not read.
 const RECEIVE_BUFFER_BYTES: u32 = 16 * 1024;
 
@@ -34,8 +34,8 @@ impl Socket {
         request.headers_mut().insert("sec-websocket-protocol", "hubbub.v1.json".parse()?);
         let socket = TcpSocket::new_v4()?;
         socket.set_recv_buffer_size(RECEIVE_BUFFER_BYTES)?;
-        let stream = timeout(RESPONDS_WITHIN, socket.connect(address.parse()?)).await??;
-        let (stream, _) = timeout(RESPONDS_WITHIN, client_async(request, stream)).await??;
+        let stream = timeout(RESPONSE_TIMEOUT, socket.connect(address.parse()?)).await??;
+        let (stream, _) = timeout(RESPONSE_TIMEOUT, client_async(request, stream)).await??;
         Ok(Self { stream, requests: 0, pushes: Vec::new(), session: String::new() })
     }
 
@@ -72,7 +72,7 @@ impl Socket {
                 self.pushes.push(frame);
             }
         };
-        timeout(RESPONDS_WITHIN, responded).await?
+        timeout(RESPONSE_TIMEOUT, responded).await?
     }
 
     /// Sends a heartbeat, and takes what has been pushed until its response.

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fmt, process::ExitCode};
 
 use serde::{Deserialize, Serialize};
 
-/// Findings that are printed of those that begin alike; one fault can cause thousands.
+/// How many findings with the same prefix are printed; one fault can cause thousands.
 const ALIKE_MAX: usize = 3;
 const ALIKE_LETTERS: usize = 16;
 
@@ -50,7 +50,7 @@ pub(crate) struct Outcome {
 impl Outcome {
     pub(crate) const SENDS: &str = "acknowledged sends";
 
-    /// Notes a count, which is a doubt if nothing was checked.
+    /// Records a count. Zero makes the round inconclusive.
     pub(crate) fn count(&mut self, what: &str, count: u64) {
         self.checked.insert(what.to_owned(), count);
         if count == 0 {

@@ -1,4 +1,4 @@
-//! What the targets share: the inputs that a run begins with.
+//! Seed inputs for the fuzz targets.
 
 use std::{env, fs, path::PathBuf};
 

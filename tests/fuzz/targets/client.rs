@@ -1,7 +1,7 @@
 //! Payloads that a client may send, JSON or MessagePack: the first byte says which.
 //!
-//! A finding is a panic, a request that says something else once it is written and read again, in either format, or an
-//! answer that cannot be written.
+//! A finding is a panic, a request that changes in a round trip through either format, or a response that cannot be
+//! encoded.
 #![no_main]
 
 use hubbub_protocol::{

@@ -1,6 +1,6 @@
 //! Bytes that another node may send: streams and the messages on them, hellos, join requests, and parts of a snapshot.
 //!
-//! A finding is a panic, a value that is not written as it was read, or memory beyond libFuzzer's limit.
+//! A finding is a panic, a value that changes in a round trip, or memory beyond libFuzzer's limit.
 #![no_main]
 
 use hubbub_actors::peers::{samples, wire};

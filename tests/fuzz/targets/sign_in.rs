@@ -1,5 +1,4 @@
-//! What strangers and providers send for a sign-in: tokens, key sets, and passkeys. A finding is a panic, or a token that
-//! counts as signed by a key that nobody has.
+//! Untrusted sign-in input: tokens, key sets and passkeys. A finding is a panic, or a forged token that verifies.
 #![no_main]
 
 use hubbub_identity::{

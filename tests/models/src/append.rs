@@ -1,13 +1,13 @@
 //! The fence, the activation of a shard, the append, and the retry under a key.
 //!
-//! One shard with one room. The control plane gives the shard to one node after the other, each time at a new epoch.
-//! A node raises the fence to its epoch, loads the log, and appends what clients send, one statement at a
-//! time. Clients send any message to any node at any time, as often as they like: that is loss, delay, doubling and
-//! retry at once. A statement that was sent may reach the store at any later time, any number of times, or
-//! never, also after its node has crashed. Its answer may get lost: then the node resolves what became of it from the
-//! fence's epoch and head, and the store sees to it that what was not committed by then never is.
+//! The model has one shard with one room. The control plane assigns the shard to successive nodes, each time at a new
+//! epoch. A node raises the fence to its epoch, loads the log, and appends messages one statement at a time. Clients
+//! send any message to any node any number of times, which covers loss, delay, duplication and retries. A statement may
+//! reach the store at any later time, repeatedly or never, even after its node has crashed. If the response is lost,
+//! the node resolves the outcome from the fence's epoch and head, and the store guarantees that a statement not
+//! committed by then never commits.
 //!
-//! The next place of the shard is [`ShardPlacement::moved_to`], the product's own.
+//! Placement uses the product's [`ShardPlacement::moved_to`].
 //!
 //! # Bounds
 //!
@@ -44,74 +44,71 @@ pub const ONCE: &str = "a key is stored at most once";
 pub const SAME_ANSWER: &str = "a repeat is given the first number";
 /// Promise 12.
 pub const WHOLE_HEAD: &str = "an owner at the fence's epoch knows every append accepted before";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const BOTH_ACKED: &str = "both messages are acknowledged";
-/// Shows that the fence is put to work.
+/// Shows that the fence is exercised.
 pub const FENCE_REFUSED: &str = "an append of a former owner reaches the store and is refused";
 
-/// A design with one thing changed.
+/// A variant of the design with one change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mutant {
     /// The design as it is.
     None,
-    /// Acknowledges when a message is taken in.
+    /// Acknowledges a message on receipt.
     AckBeforeCommit,
-    /// Does not look whether a key is there already.
+    /// Does not check for an existing key.
     NoDedupe,
     /// The store compares the head alone.
     NoEpochCheck,
-    /// A node that starts again goes on at the epoch it had.
+    /// A restarted node reuses its epoch.
     SameEpoch,
     /// The store compares the epoch alone.
     NoHeadCheck,
-    /// An owner reads the log before it raises the fence, and hears what became of each append.
+    /// An owner reads the log before it raises the fence, and no response is lost.
     StaleHead,
-    /// The same, and it may have to resolve what became of one.
+    /// As `StaleHead`, but responses may be lost and need resolving.
     StaleHeadResolved,
-    /// What was resolved as not committed may still land.
+    /// A statement resolved as not committed may still commit.
     LateStatement,
 }
 
-/// A node, as far as the shard goes.
+/// A node's state with respect to the shard.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Node {
     /// Does not own it.
     Idle,
-    /// Has read the log but not raised the fence: what a mutant does.
+    /// Has read the log before raising the fence. Only mutants do this.
     Read { head: u8, keys: [u8; KEYS as usize] },
     /// Has raised the fence to its epoch.
     Raised { epoch: u8 },
-    /// Orders it. `keys` holds the number of each stored message, 0 for none; `sent` the key under way.
+    /// Owns the shard. `keys` holds each stored message's seq, or 0; `sent` is the key in flight.
     Owner { epoch: u8, head: u8, keys: [u8; KEYS as usize], sent: Option<u8> },
 }
 
 /// A statement on its way: store `key` as number `seq`, if the fence is at `epoch` and the head at `seq - 1`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Statement {
-    /// Who sent it, and the number of that node's start: an answer reaches no other process.
+    /// The sending node.
     pub node: u8,
-    /// See `node`.
+    /// The sender's incarnation, which alone can receive the response.
     pub start: u8,
     /// The owner's epoch.
     pub epoch: u8,
-    /// What to store.
     pub key: u8,
-    /// As which number.
     pub seq: u8,
 }
 
-/// Everything there is.
+/// The complete model state.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct State {
     /// The owner and the epoch that the control plane has decided on; epoch 0 before the first.
     pub place: (u8, u8),
     /// Which node each epoch was given to, by `epoch - 1`.
     pub given: Vec<u8>,
-    /// The nodes.
     pub nodes: [Node; NODES as usize],
-    /// How often each has started again.
+    /// Each node's restart count.
     pub starts: [u8; NODES as usize],
-    /// Epochs up to this one are not for this start of a node.
+    /// The highest epoch that each node may no longer use.
     pub floor: [u8; NODES as usize],
     /// The fence's epoch.
     pub fence: u8,
@@ -155,7 +152,6 @@ pub enum Step {
 /// The model of one design.
 #[derive(Debug, Clone)]
 pub struct Append {
-    /// Which.
     pub mutant: Mutant,
 }
 

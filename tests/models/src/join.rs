@@ -63,7 +63,7 @@ pub enum Mutant {
 /// The complete model state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct State {
-    /// The product's facts.
+    /// The product's control plane state.
     pub control: Control,
     /// Entries so far that changed something.
     pub changes: u8,

@@ -1,10 +1,9 @@
 //! The lease: which heartbeats a leader may confirm, and when it may call a node dead.
 //!
-//! Voters elect leaders, term by term; one that was deposed may not know for ever. A member beats to whichever voter
-//! it takes for the leader; beats travel as long as they like. A leader collects beats and asks the voters whether it
-//! still leads; when a majority says so, what was collected *before it asked* is confirmed, and the lease holds for
-//! [`LEASE`] ticks from when the beat was sent. A leader calls the member dead when it has led, and heard nothing,
-//! for as long as a lease.
+//! Voters elect a leader in each term; a deposed leader may never find out. A member sends heartbeats to the voter it
+//! believes leads, with arbitrary delay. A leader collects heartbeats and then checks its leadership with a quorum.
+//! That confirms the heartbeats collected *before the check began*, and the lease holds for [`LEASE`] ticks from when
+//! the heartbeat was sent. A leader declares the member dead after leading for a whole lease without a heartbeat.
 //!
 //! This is the design of `cluster/src/runtime/acks.rs`, which is interwoven with tasks and openraft, so the steps here
 //! are the model's own.
@@ -30,52 +29,49 @@ pub const BEATS: u8 = 3;
 
 /// Promise 13.
 pub const CONFIRMED: &str = "no beat is confirmed by a leader that was deposed before it arrived";
-/// What a lease is for.
+/// The lease's safety property.
 pub const NOT_DEAD: &str = "nobody is called dead while its lease holds";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const EXTENDED: &str = "a beat is confirmed in the second term";
 /// Shows that a silent node is found.
 pub const FOUND_DEAD: &str = "a silent member is called dead";
 
-/// A design with one thing changed.
+/// A variant of the design with one change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mutant {
     /// The design as it is.
     None,
-    /// A leader confirms what it hears without asking.
+    /// A leader confirms heartbeats without a quorum round.
     NoRound,
-    /// What is heard while the voters are asked is confirmed with the rest.
+    /// Heartbeats that arrive during a round are confirmed by that round.
     JoinsRunningRound,
     /// A lease counts from its confirmation.
     CountsFromAnswer,
-    /// A new leader calls dead at once whom it has not heard.
+    /// A new leader declares the member dead without waiting for a lease.
     HastyLeader,
 }
 
-/// A beat that has arrived: when it was sent, and the newest term anybody led in then.
+/// A received heartbeat: its send time, and the highest term at its arrival.
 type Beat = (u8, u8);
 
-/// A voter.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Voter {
     /// The newest term it knows.
     pub term: u8,
-    /// The term it believes to lead in, and when that began.
+    /// The term in which it believes it leads, and since when.
     pub leads: Option<(u8, u8)>,
-    /// When it heard a beat last.
+    /// When it last received a heartbeat.
     pub heard: Option<u8>,
     /// Beats that wait for the next round.
     pub waiting: BTreeSet<Beat>,
-    /// The round under way: the beats it is for, and who has said yes.
+    /// The current quorum round: its heartbeats, and the voters that have agreed.
     pub round: Option<(BTreeSet<Beat>, BTreeSet<u8>)>,
 }
 
-/// Everything there is.
+/// The complete model state.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct State {
-    /// The clock.
     pub now: u8,
-    /// The voters.
     pub voters: [Voter; VOTERS as usize],
     /// Beats sent so far.
     pub beats: u8,
@@ -104,9 +100,9 @@ pub enum Step {
     Beat,
     /// A beat arrives.
     Arrive { sent: u8, at: u8 },
-    /// A leader begins to ask.
+    /// A leader starts a quorum round.
     Ask { leader: u8 },
-    /// A voter is asked: it says yes, or the leader learns that it leads no more.
+    /// A voter agrees, or the leader learns that it was deposed.
     Say { voter: u8, to: u8 },
     /// A majority has said yes.
     Confirm { leader: u8 },
@@ -117,7 +113,6 @@ pub enum Step {
 /// The model of one design.
 #[derive(Debug, Clone)]
 pub struct Lease {
-    /// Which.
     pub mutant: Mutant,
 }
 

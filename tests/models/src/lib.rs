@@ -1,9 +1,8 @@
-//! What the cluster's safety rests on, small enough to try every order of events there can be.
+//! Models of the cluster's safety mechanisms, small enough to check every interleaving.
 //!
-//! Each module is a model: a state, the steps that may come next, and what must always hold. Its test in `tests/`
-//! searches all states that can be reached, breadth first, so what it finds is found on a shortest way. A
-//! model takes a mutant, a design with one thing left out, and the tests show which of the promises falls with
-//! it: a model that finds no fault in a broken design proves nothing about the sound one.
+//! Each module defines a state, its steps and its invariants. The tests search all reachable states breadth first. Each
+//! model also has mutants, which omit one part of the design. The tests show which promise each mutant breaks, and so
+//! that the model can detect faults.
 //!
 //! * [`append`] the fence, the activation of a shard, the append and the retry under a key.
 //! * [`handoff`] moving a shard under a session that sends.

@@ -1,13 +1,11 @@
-//! Whether the room of [`append`](crate::append) looks to its clients like one log that a single thread keeps.
+//! Checks that the room of [`append`](crate::append) is linearizable.
 //!
-//! Each message is an operation that begins with the first try and ends with the first answer, however often it was
-//! tried, and wherever; whoever reads sees the whole log at once. Stateright's [`LinearizabilityTester`] looks for an
-//! order of all operations that such a log could have had, and in which none that had ended before another began
-//! comes after it.
+//! A send is one operation from its first attempt to its first response, and a read returns the whole log. Stateright's
+//! [`LinearizabilityTester`] looks for a sequential order of the operations that respects real time.
 //!
 //! # Bounds
 //!
-//! Those of `append`, but for [`EPOCHS`] epochs, [`CRASHES`] crash and [`READS`] read: a state is also its history.
+//! As in `append`, but only [`EPOCHS`] epochs, [`CRASHES`] crash and [`READS`] read, since states include history.
 
 use stateright::{
     Model, Property,
@@ -22,28 +20,26 @@ pub const EPOCHS: usize = 2;
 pub const CRASHES: u8 = 1;
 /// Reads in all.
 pub const READS: u8 = 1;
-/// Who reads; messages are the other threads.
+/// The reader's thread id. Each message is another thread.
 const READER: u8 = u8::MAX;
 
 /// The history can be put in one order.
 pub const LINEAR: &str = "answers and reads are those of one log";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const READ_BOTH: &str = "both messages are read";
 
-/// The log as one thread would keep it: keys in their order.
+/// The sequential reference log: keys in order.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Log(Vec<u8>);
 
-/// What is asked of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum LogRequest {
     /// Store a message, unless it is there.
     Send(u8),
-    /// Tell all.
+    /// Read the whole log.
     Read,
 }
 
-/// What it answers.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum LogReply {
     /// The message's number.
@@ -66,7 +62,7 @@ impl SequentialSpec for Log {
     }
 }
 
-/// Everything there is, and what clients have lived through.
+/// The append model's state, with the clients' history.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct ModelState {
     state: State,
@@ -80,7 +76,7 @@ pub struct ModelState {
 /// What may happen next.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ModelAction {
-    /// As in the other model.
+    /// A step of the append model.
     Step(Step),
     /// Somebody reads the log.
     Read,
@@ -89,7 +85,6 @@ pub enum ModelAction {
 /// The model of one design.
 #[derive(Debug, Clone)]
 pub struct Linear {
-    /// Which.
     pub mutant: Mutant,
 }
 
@@ -99,7 +94,7 @@ impl Linear {
     }
 }
 
-/// Takes down that a message is tried for the first time.
+/// Records the first attempt to send a message.
 fn tried(lived: &mut ModelState, step: &Step) {
     if let Step::Send { key, .. } = step
         && lived.tried & (1 << key) == 0
@@ -109,7 +104,7 @@ fn tried(lived: &mut ModelState, step: &Step) {
     }
 }
 
-/// Takes down the answers that are new. A second answer to a message is that to another try.
+/// Records each message's first response. Later ones belong to retries.
 fn answered(lived: &mut ModelState, before: &State) {
     for (key, (numbers, known)) in (0..).zip(lived.state.acked.iter().zip(&before.acked)) {
         for number in numbers.difference(known) {

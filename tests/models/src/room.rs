@@ -1,11 +1,10 @@
-//! One room's rules through crashes, retries and the passing of time. The rules are the product's:
-//! every decision is [`RoomCore::decide_post`], every number [`RoomCore::apply`], every memory of keys [`KeyWindow`].
+//! One room under crashes, retries and key expiry, using the product's [`RoomCore::decide_post`], [`RoomCore::apply`]
+//! and [`KeyWindow`].
 //!
-//! One owner, of one room. Clients send any message at any time, as often as they like. What is accepted is on its way
-//! to the disk, in order; what was not stored when the owner crashes, or an append fails, may have been stored
-//! all the same, from its first event on. The successor begins from the log, with the keys of the last ten minutes.
-//! A key that is older is looked for in the log; the log is read at one time, the answer comes at a later one. Neither that
-//! nor an append takes as long as a room remembers keys, since the store is given up after seconds.
+//! Clients send any message any number of times to the room's one owner. Accepted messages are written in order. After
+//! a crash or a failed append, any prefix of those in flight may have been stored. The successor loads the keys of the
+//! last ten minutes from the log. An older key is looked up in the log, and the result arrives some time after the
+//! read. Store calls time out within seconds, so neither a lookup nor an append outlasts the key window.
 //!
 //! # Bounds
 //!
@@ -32,9 +31,9 @@ use stateright::{Model, Property};
 pub const KEYS: u8 = 3;
 /// Crashes in all.
 pub const CRASHES: u8 = 2;
-/// Times there are.
+/// The number of clock values.
 pub const TIMES: u8 = 3;
-/// From one to the next: eleven minutes.
+/// The clock's step: eleven minutes.
 pub const STEP_MS: i64 = 660_000;
 
 const NOON: Timestamp = Timestamp(1_800_000_000_000);
@@ -46,27 +45,27 @@ pub const ONCE: &str = "a key of an author is stored at most once";
 pub const SAME_ANSWER: &str = "a repeat is given the first number";
 /// Promise 1.
 pub const READABLE: &str = "what was acknowledged is stored under its number";
-/// The log's times.
+/// Timestamps are monotonic.
 pub const FORWARD: &str = "times never go back";
-/// Shows that the model can do what it is for.
+/// Shows that the model can reach its goal.
 pub const ALL_ACKED: &str = "all messages are acknowledged";
-/// Shows that the window is put to work.
+/// Shows that the key window is exercised.
 pub const FOUND: &str = "a repeat that was forgotten is found in the log";
 
-/// A design with one thing changed, beside the rules.
+/// A variant of the design with one change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mutant {
     /// The design as it is.
     None,
-    /// A successor does not read the keys of the log's end.
+    /// A successor does not load recent keys.
     NoKeysLoaded,
-    /// A key that may be older than what is remembered is not looked for.
+    /// A key older than the window is not looked up.
     NoSearch,
     /// A message is acknowledged when it is accepted.
     AckAtAccept,
-    /// A repeat of what is on its way is acknowledged at once.
+    /// A retry of a message in flight is acknowledged immediately.
     AckRepeatAtOnce,
-    /// What is on its way, or looked for, may take longer than a room remembers.
+    /// An append or a lookup may outlast the key window.
     NoTimeout,
 }
 
@@ -77,20 +76,20 @@ pub struct Stored {
     ts: i64,
 }
 
-/// A search for a key: from which time on, and what was found, once the log was read.
+/// A key lookup: its lower time bound, and its result once the log has been read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Search {
     since: i64,
     read: Option<Option<u8>>,
 }
 
-/// Everything there is.
+/// The complete model state.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct State {
     time: u8,
     crashes: u8,
     log: Vec<Stored>,
-    /// How much of the log there was when the owner began, and when that was.
+    /// The log's length when the owner loaded it.
     loaded: usize,
     loaded_at: u8,
     /// Accepted, and not on disk.
@@ -109,18 +108,17 @@ pub enum Step {
     Send { key: u8 },
     /// The log is read for a key.
     Look { key: u8 },
-    /// The owner hears what was found.
+    /// The owner receives a lookup's result.
     Hear { key: u8 },
-    /// The first event on its way is on disk.
+    /// The oldest event in flight is committed.
     Commit,
-    /// The owner crashes, or an append fails; so many events on their way are on disk.
+    /// The owner crashes or an append fails, after `landed` events in flight were stored.
     Crash { landed: u8 },
 }
 
 /// The model of one design.
 #[derive(Debug, Clone)]
 pub struct Room {
-    /// Which.
     pub mutant: Mutant,
 }
 
@@ -199,7 +197,7 @@ impl Room {
         }
     }
 
-    /// A repeat of what is on its way is answered when it is on disk.
+    /// A retry of a message in flight is acknowledged only after the commit.
     fn repeat(&self, state: &mut State, key: u8, number: u8) {
         let on_disk = usize::from(number) <= state.log.len();
         if on_disk || self.mutant == Mutant::AckRepeatAtOnce {
@@ -245,7 +243,7 @@ impl Model for Room {
         if state.time + 1 < TIMES && (!waits || self.mutant == Mutant::NoTimeout) {
             steps.push(Step::Later);
         }
-        // Twice as many as there are would be a fault already, and is shown by then.
+        // Bound the log: one more entry than there are keys already shows a duplicate.
         if state.log.len() + state.flying.len() < usize::from(KEYS) + 1 {
             steps.extend((0..KEYS).map(|key| Step::Send { key }));
         }

@@ -1,10 +1,10 @@
-//! Searching a model to its end, and what came out.
+//! Exhaustive search of a model.
 
 use std::{fmt::Debug, hash::Hash};
 
 use stateright::{Checker, HasDiscoveries, Model};
 
-/// Most visits of states in one search, repeats counted. One that runs away ends here, and proves nothing.
+/// The limit on state visits in one search, including repeats. Reaching it fails the test.
 pub const VISITS_MAX: usize = 30_000_000;
 
 /// What a search of all states has found.
@@ -12,9 +12,9 @@ pub const VISITS_MAX: usize = 30_000_000;
 pub struct Found {
     /// States that can be reached.
     pub states: usize,
-    /// Steps on the way to the state that is farthest away.
+    /// The greatest depth reached.
     pub depth: usize,
-    /// The properties that some state breaks, for an `always`, or shows, for a `sometimes`; in order of their names.
+    /// The sorted names of violated `always` properties and satisfied `sometimes` properties.
     pub names: Vec<&'static str>,
 }
 
@@ -39,15 +39,15 @@ where
     found
 }
 
-/// The steps of a shortest way to a state that breaks or shows `property`, and prints them.
+/// Prints and returns a shortest path to a state that violates or satisfies `property`.
 ///
-/// The checker keeps the last way it meets, not the first, so the search is repeated with ever deeper bounds.
+/// The checker keeps the last path it finds, so this uses iterative deepening.
 ///
 /// # Panics
-/// When no way has at most `steps_max` steps.
+/// If there is no such path within `steps_max` steps.
 #[must_use]
-#[expect(clippy::print_stdout, reason = "a way to a fault is read by whoever wonders how it comes about")]
-pub fn shortest_way<M>(model: &M, property: &'static str, steps_max: usize) -> Vec<String>
+#[expect(clippy::print_stdout, reason = "prints the counterexample")]
+pub fn shortest_path<M>(model: &M, property: &'static str, steps_max: usize) -> Vec<String>
 where
     M: Model + Clone + Debug + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
@@ -70,7 +70,7 @@ where
     M::State: Clone + Debug + PartialEq + Hash + Send + Sync + 'static,
     M::Action: Clone + Debug + PartialEq,
 {
-    // Ends when no state is left, also where every property has its way already.
+    // Keep searching even after every property has a discovery.
     let to_the_end = HasDiscoveries::AllOf(["no property has this name"].into());
     let checker = model.clone().checker().finish_when(to_the_end).target_state_count(VISITS_MAX);
     // The checker counts the first state as one, and does not look at those that reach its bound.

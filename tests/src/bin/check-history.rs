@@ -1,7 +1,6 @@
 //! Checks recorded histories: `check-history FILE…`. The files of one run are read as one history.
 //!
-//! Prints each broken promise, then one line that counts; ends with 1 when there is a finding, 2 when a file cannot be
-//! read.
+//! Prints each violation and a summary. Exits with 1 if there is a violation, and 2 if a file cannot be read.
 
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 

@@ -1,4 +1,4 @@
-//! What people meet in: one community, its rooms, and an account for each.
+//! A community with rooms and members for cluster tests.
 
 use std::{sync::Arc, time::Duration};
 
@@ -12,16 +12,12 @@ use hubbub_protocol::{
 use super::members::Members;
 use crate::PASSWORD;
 
-/// The longest wait of a client between two connections. The product's own, 30 s, would leave clients out of most of
-/// what happens: faults last seconds.
-const LONGEST_WAIT: Duration = Duration::from_secs(2);
+/// The maximum reconnect backoff. With the default of 30 s, clients would miss most faults, which last seconds.
+const BACKOFF_MAX: Duration = Duration::from_secs(2);
 
-/// The place.
 #[derive(Debug, Clone)]
 pub struct TestCommunity {
-    /// The community.
     pub id: CommunityId,
-    /// Its rooms.
     pub rooms: Vec<RoomId>,
     owner: SignedIn,
 }
@@ -30,7 +26,7 @@ impl TestCommunity {
     /// Makes a community with `rooms` rooms at the node at `url`.
     ///
     /// # Errors
-    /// What the node refused.
+    /// If a request is refused.
     pub async fn set(url: &str, rooms: usize) -> anyhow::Result<Self> {
         let rest = Rest::new(url);
         let owner = rest.register("owner", PASSWORD).await.context("register")?;
@@ -53,8 +49,8 @@ impl TestCommunity {
     /// Signs the owner in anew, for a run that outlasts a token.
     ///
     /// # Errors
-    /// What the node refused.
-    pub async fn owner_anew(&mut self, url: &str) -> anyhow::Result<()> {
+    /// If a request is refused.
+    pub async fn renew_owner_token(&mut self, url: &str) -> anyhow::Result<()> {
         self.owner = Rest::new(url).login("owner", PASSWORD).await?;
         Ok(())
     }
@@ -62,7 +58,7 @@ impl TestCommunity {
     /// Makes an account that is a member.
     ///
     /// # Errors
-    /// What the node refused.
+    /// If a request is refused.
     pub async fn person(&self, url: &str, name: &str) -> anyhow::Result<SignedIn> {
         let rest = Rest::new(url);
         let signed = rest.register(name, PASSWORD).await.context("register")?;
@@ -71,19 +67,19 @@ impl TestCommunity {
     }
 }
 
-/// How somebody connects to `url`, which may be that of a load balancer.
+/// The client configuration for `url`, which may be a load balancer's.
 #[must_use]
 pub fn config(url: &str, signed: SignedIn) -> Config {
     let account = Account::new(Rest::new(url), signed);
     let mut config = Config::with_source(url, Arc::new(account));
-    config.backoff = Backoff { longest: LONGEST_WAIT, ..Backoff::default() };
+    config.backoff = Backoff { longest: BACKOFF_MAX, ..Backoff::default() };
     config
 }
 
-/// The clients of people who only follow or only send, each at a node.
+/// Connects a new member to a node.
 ///
 /// # Errors
-/// What a node refused.
+/// If a request is refused.
 pub async fn connect(
     members: &Members,
     test_community: &TestCommunity,

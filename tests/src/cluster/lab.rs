@@ -1,14 +1,13 @@
 //! Where a cluster runs: a network of namespaces that can be cut, or loopback where those are not permitted.
 //!
-//! A namespace for each node, one for the switch between them; the database and the people are in the namespace of the
-//! rig, at addresses of their own, so that a node can lose the one and keep the other. Cuts are pairs of addresses in a
-//! set of the switch's firewall.
+//! Each node has a network namespace, and so does the switch between them. The database and the clients are in the
+//! test's namespace at separate addresses, so a node can lose one and keep the other. A cut is a pair of addresses in
+//! the switch's firewall.
 //!
 //! # Invariants
 //!
-//! * Every name starts with [`PREFIX`] and the rig's process id: [`Lab::open`] removes what rigs that are gone left,
-//!   the processes in it first, and touches nothing else.
-//! * A cut is tried before a run relies on it: [`Lab::open`] fails over to loopback when it does not bite.
+//! * Every name starts with [`PREFIX`] and the test's process id. [`Lab::open`] cleans up only after dead processes.
+//! * [`Lab::open`] verifies that cuts work, and otherwise falls back to loopback.
 
 use std::{
     io::Write as _,
@@ -20,15 +19,14 @@ use std::{
 
 use anyhow::{Context as _, bail};
 
-/// Begins the name of everything that is made outside this process.
+/// The prefix of all namespace names.
 const PREFIX: &str = "hubbub-lab";
-/// Most nodes of a lab.
 pub const NODES_MAX: usize = 9;
-/// Where the people are, and the database, in the lab's network of 256.
+/// The last octets of the clients' and the database's addresses.
 const PEOPLE: u8 = 254;
 const DATABASE: u8 = 253;
-/// How long a connection is tried that may be cut: a packet inside one machine takes a millisecond.
-const TRIED_FOR: Duration = Duration::from_millis(700);
+/// The timeout of a probe connection. A local packet takes a millisecond.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(700);
 /// Ports of a node in the lab's network; each has an address of its own.
 const PORTS: Ports = Ports { public: 18_080, admin: 18_081, cluster: 17_400 };
 /// The firewall of the switch.
@@ -43,7 +41,6 @@ const FIREWALL: &str = "table bridge lab {
 pub enum Place {
     /// A node, from 0.
     Node(usize),
-    /// The database.
     Database,
 }
 
@@ -58,7 +55,6 @@ pub struct Ports {
     pub cluster: u16,
 }
 
-/// A lab.
 #[derive(Debug)]
 pub struct Lab {
     nodes: usize,
@@ -67,11 +63,11 @@ pub struct Lab {
     loopback: u16,
 }
 
-/// Its namespaces.
+/// A lab's namespaces.
 #[derive(Debug)]
 struct Network {
     name: String,
-    /// Third part of its addresses.
+    /// The third octet of its addresses.
     number: u8,
 }
 
@@ -92,9 +88,9 @@ fn run(program: &str, arguments: &[&str]) -> anyhow::Result<String> {
 }
 
 impl Lab {
-    /// Makes a lab for so many nodes; says on standard error why it is on loopback when it is.
+    /// Creates a lab for `nodes` nodes. Prints the reason if it falls back to loopback.
     #[must_use]
-    #[expect(clippy::print_stderr, reason = "whoever reads a verdict has to know that nothing was cut")]
+    #[expect(clippy::print_stderr, reason = "reports the fallback to loopback")]
     pub fn open(nodes: usize, loopback: bool) -> Self {
         assert!((1..=NODES_MAX).contains(&nodes), "a lab has 1 to {NODES_MAX} nodes");
         let loopback_from = free_block();
@@ -105,7 +101,7 @@ impl Lab {
         remove_leftovers();
         lab.network = Some(Network::of_this_process());
         let laid_out = lab.lay_out().and_then(|()| lab.firewall(FIREWALL));
-        if let Err(error) = laid_out.and_then(|()| lab.cuts_bite()) {
+        if let Err(error) = laid_out.and_then(|()| lab.verify_cuts()) {
             lab.remove();
             lab.network = None;
             eprintln!("no namespaces here, so nothing is cut; nodes are on loopback ports ({error:#})");
@@ -113,7 +109,7 @@ impl Lab {
         lab
     }
 
-    /// Makes a lab of machines with addresses and all ports of their own, which is never cut.
+    /// Creates a lab with a namespace for each node, but no firewall.
     ///
     /// # Errors
     /// Where namespaces are not permitted.
@@ -131,7 +127,6 @@ impl Lab {
         self.network.is_some()
     }
 
-    /// How many nodes it has.
     #[must_use]
     pub const fn nodes(&self) -> usize {
         self.nodes
@@ -157,7 +152,7 @@ impl Lab {
         let uplink = self.uplink();
         ip(&format!("link add {uplink} type veth peer name uplink netns {switch}"))?;
         plug("uplink")?;
-        // The first address is where connections of the people come from.
+        // The first address is the source of client connections.
         ip(&format!("addr add 10.77.{number}.{PEOPLE}/24 dev {uplink}"))?;
         ip(&format!("addr add 10.77.{number}.{DATABASE}/24 dev {uplink}"))?;
         ip(&format!("link set {uplink} up"))?;
@@ -187,9 +182,8 @@ impl Lab {
         Ok(())
     }
 
-    /// Tries a cut between the database's place and the first node's: a connection there is refused, since nobody
-    /// listens, and finds nobody when it is cut.
-    fn cuts_bite(&self) -> anyhow::Result<()> {
+    /// Verifies that a cut blocks traffic from the first node to the database, and that healing restores it.
+    fn verify_cuts(&self) -> anyhow::Result<()> {
         let listener = TcpListener::bind((self.database(), 0)).context("the lab's address cannot be used")?;
         let port = listener.local_addr()?.port();
         let reached = || {
@@ -206,12 +200,12 @@ impl Lab {
         let cut = !reached();
         self.heal()?;
         if !cut || !reached() {
-            bail!("a cut does not bite");
+            bail!("a cut does not block traffic");
         }
         let nobody = (self.address(0), PORTS.public).into();
-        match TcpStream::connect_timeout(&nobody, TRIED_FOR) {
+        match TcpStream::connect_timeout(&nobody, PROBE_TIMEOUT) {
             Err(error) if error.kind() == std::io::ErrorKind::ConnectionRefused => Ok(()),
-            other => bail!("the people do not reach the first node: {other:?}"),
+            other => bail!("clients cannot reach the first node: {other:?}"),
         }
     }
 
@@ -222,7 +216,6 @@ impl Lab {
         self.network.as_ref().map_or(Ipv4Addr::LOCALHOST, |network| Ipv4Addr::new(10, 77, network.number, host))
     }
 
-    /// The ports of a node.
     #[must_use]
     pub fn ports(&self, node: usize) -> Ports {
         if self.can_cut() {
@@ -232,13 +225,13 @@ impl Lab {
         Ports { public: first, admin: first + 1, cluster: first + 2 }
     }
 
-    /// Where the database is to be.
+    /// The database's address.
     #[must_use]
     pub fn database(&self) -> Ipv4Addr {
         self.network.as_ref().map_or(Ipv4Addr::LOCALHOST, |network| Ipv4Addr::new(10, 77, network.number, DATABASE))
     }
 
-    /// A command that runs where a node is; its process id is that of `program`.
+    /// A command that runs in a node's namespace. Its process id is that of `program`.
     #[must_use]
     pub fn command(&self, node: usize, program: &Path) -> Command {
         match &self.network {
@@ -251,7 +244,7 @@ impl Lab {
         }
     }
 
-    /// The address of the people, which is never cut off.
+    /// The clients' address, which is never cut off.
     #[must_use]
     pub fn people(&self) -> Ipv4Addr {
         self.network.as_ref().map_or(Ipv4Addr::LOCALHOST, |network| Ipv4Addr::new(10, 77, network.number, PEOPLE))
@@ -272,7 +265,7 @@ impl Lab {
     /// How many packets all cuts have dropped.
     ///
     /// # Errors
-    /// When the firewall does not say.
+    /// If the firewall's counter cannot be read.
     pub fn dropped(&self) -> anyhow::Result<u64> {
         let rules =
             run("ip", &["netns", "exec", &self.switch(), "nft", "list", "chain", "bridge", "lab", "cross"])?;
@@ -280,7 +273,6 @@ impl Lab {
         Ok(count.context("the firewall has no counter")?.parse()?)
     }
 
-    /// The address of a place.
     #[must_use]
     pub fn at(&self, place: Place) -> Ipv4Addr {
         match place {
@@ -289,7 +281,7 @@ impl Lab {
         }
     }
 
-    /// Lets nothing through any more from the first of each pair to the second.
+    /// Drops all packets from the first of each pair to the second.
     ///
     /// # Errors
     /// When the firewall refuses.
@@ -309,7 +301,7 @@ impl Lab {
 
     fn remove(&self) {
         if let Some(Network { name, .. }) = &self.network {
-            // What was not made cannot be removed; the other end of a pair goes with its namespace.
+            // The link may not exist. Its peer is removed with the namespace.
             let _ = run("ip", &["link", "del", &self.uplink()]);
             remove_spaces(|space| space.starts_with(&format!("{name}-")));
         }
@@ -322,7 +314,7 @@ impl Drop for Lab {
     }
 }
 
-/// Removes namespaces, and ends the processes in them first: nodes whose rig was killed.
+/// Removes the matching namespaces, after killing any nodes left in them.
 fn remove_spaces(of: impl Fn(&str) -> bool) {
     let spaces = run("ip", &["netns", "list"]).unwrap_or_default();
     for space in spaces.lines().filter_map(|line| line.split_whitespace().next()).filter(|space| of(space)) {
@@ -340,9 +332,9 @@ fn remove_leftovers() {
     });
 }
 
-/// The first of as many free loopback ports below 32768 as a lab may need.
+/// Reserves consecutive loopback ports for the largest lab, and returns the first.
 fn free_block() -> u16 {
-    crate::free_ports(3 * u16::try_from(NODES_MAX).expect("a few"))
+    crate::free_ports(3 * u16::try_from(NODES_MAX).expect("a small number"))
 }
 
 #[cfg(test)]
@@ -373,10 +365,10 @@ mod tests {
         assert!(meet(), "a program runs where the node is");
         if lab.can_cut() {
             assert_ne!(lab.address(0), lab.address(1));
-            lab.cut(&[(Place::Node(0), Place::Database)]).expect("the firewall takes it");
-            assert!(lab.cuts_bite().is_err(), "the first node does not reach the database's address");
-            lab.heal().expect("the firewall takes it");
-            lab.cuts_bite().expect("all is well again");
+            lab.cut(&[(Place::Node(0), Place::Database)]).expect("the firewall accepts the rule");
+            assert!(lab.verify_cuts().is_err(), "the first node does not reach the database's address");
+            lab.heal().expect("the firewall accepts the rule");
+            lab.verify_cuts().expect("the link is restored");
         } else {
             assert_eq!(lab.address(0), Ipv4Addr::LOCALHOST);
         }

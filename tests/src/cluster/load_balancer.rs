@@ -1,7 +1,6 @@
-//! A load balancer for one client: it stands before the nodes, leads to one that is well, and can be told to lead to
-//! another, which ends the connections over it.
+//! A load balancer for one client. It forwards to a healthy node, and closes its connections when it switches nodes.
 //!
-//! The client always asks the same address, so its session moves between nodes as behind a balancer of an operator's.
+//! The client always uses the same address, so its session moves between nodes as it would in production.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -23,12 +22,11 @@ use tokio::{
 use crate::free_port;
 
 /// How long a node may take to accept.
-const ACCEPTS_WITHIN: Duration = Duration::from_millis(500);
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Which nodes answered well when last asked.
+/// Which nodes passed their last health check.
 pub type Health = watch::Receiver<Vec<bool>>;
 
-/// The load balancer.
 #[derive(Debug)]
 pub struct LoadBalancer {
     address: SocketAddr,
@@ -38,7 +36,7 @@ pub struct LoadBalancer {
 }
 
 impl LoadBalancer {
-    /// Begins to lead to `nodes`, to number `first` if it is well.
+    /// Starts forwarding to `nodes`, preferring `first`.
     ///
     /// # Errors
     /// When no port can be had.
@@ -51,13 +49,13 @@ impl LoadBalancer {
         Ok(Self { address, first, moves, task })
     }
 
-    /// Where the client finds it.
+    /// The URL for clients.
     #[must_use]
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
     }
 
-    /// Leads to the node after the one it prefers now; every connection ends.
+    /// Prefers the next node, and closes all connections.
     pub fn move_on(&self) {
         self.first.fetch_add(1, Ordering::Relaxed);
         self.moves.send_modify(|moves| *moves += 1);
@@ -95,7 +93,7 @@ async fn lead(
     }
 }
 
-/// The nodes that are well, the preferred one first; all of them when none is.
+/// The healthy nodes, the preferred one first; all nodes if none is healthy.
 fn order(first: usize, health: &[bool]) -> Vec<usize> {
     let turned = (0..health.len()).map(|step| (first + step) % health.len());
     let well: Vec<usize> = turned.clone().filter(|node| health[*node]).collect();
@@ -104,8 +102,8 @@ fn order(first: usize, health: &[bool]) -> Vec<usize> {
 
 async fn reach(nodes: &[SocketAddr], order: &[usize]) -> Option<(usize, TcpStream)> {
     for number in order {
-        if let Ok(Ok(stream)) = timeout(ACCEPTS_WITHIN, TcpStream::connect(nodes[*number])).await {
-            // Small frames wait for nothing, as with a balancer of an operator's.
+        if let Ok(Ok(stream)) = timeout(CONNECT_TIMEOUT, TcpStream::connect(nodes[*number])).await {
+            // Disable Nagle's algorithm, as production balancers do.
             let _ = stream.set_nodelay(true);
             return Some((*number, stream));
         }

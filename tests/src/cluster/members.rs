@@ -28,25 +28,23 @@ mod founding;
 
 /// How long a node may take to become ready. An election and settling as a member take 5 s; the rest allows for a
 /// busy machine.
-pub const READY_WITHIN: Duration = Duration::from_secs(60);
+pub const READY_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a node may take to hand everything over and exit.
-const ENDS_WITHIN: Duration = Duration::from_secs(90);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(90);
 /// The interval and timeout of health checks.
-const ASKED_EVERY: Duration = Duration::from_millis(250);
-const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long an operator command may take.
-const COMMAND_WITHIN: Duration = Duration::from_secs(60);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How a node and its commands are started.
 #[derive(Debug, Clone)]
 pub struct Launch {
-    /// The program.
     pub program: PathBuf,
     /// Its environment variables; of two with one name, the later counts.
     pub environment: Vec<(String, String)>,
 }
 
-/// The nodes.
 #[derive(Debug)]
 pub struct Members {
     /// Where they run. Its places beyond [`Members::len`] are spare.
@@ -131,7 +129,7 @@ impl Members {
         let mut command = self.command(node);
         command.args(arguments);
         let mut command = tokio::process::Command::from(command);
-        let done = timeout(COMMAND_WITHIN, command.kill_on_drop(true).output()).await;
+        let done = timeout(COMMAND_TIMEOUT, command.kill_on_drop(true).output()).await;
         Ok(done.with_context(|| format!("hubbub {arguments:?} did not end"))??)
     }
 
@@ -155,7 +153,6 @@ impl Members {
         self.nodes
     }
 
-    /// Whether there are no nodes, which no lab is meant for.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.nodes == 0
@@ -184,7 +181,7 @@ impl Members {
     }
 
     fn child(&self, node: usize) -> std::sync::MutexGuard<'_, Option<Child>> {
-        self.children[node].lock().expect("nobody panics with a child in hand")
+        self.children[node].lock().expect("not poisoned")
     }
 
     /// Starts a stopped node.
@@ -251,7 +248,7 @@ impl Members {
     pub async fn stop(&self, node: usize) -> anyhow::Result<()> {
         let Some(mut child) = self.child(node).take() else { bail!("n{node} does not run") };
         signal(&child, "-TERM")?;
-        let until = Instant::now() + ENDS_WITHIN;
+        let until = Instant::now() + EXIT_TIMEOUT;
         while Instant::now() < until {
             if let Some(status) = child.try_wait()? {
                 if status.success() {
@@ -263,7 +260,7 @@ impl Members {
         }
         child.kill()?;
         child.wait()?;
-        bail!("n{node} did not end within {} s of SIGTERM", ENDS_WITHIN.as_secs())
+        bail!("n{node} did not end within {} s of SIGTERM", EXIT_TIMEOUT.as_secs())
     }
 
     /// Waits until a node is serving.
@@ -277,7 +274,7 @@ impl Members {
                 return Ok(());
             }
             if !self.runs(node) {
-                if !self.ended_for_want_of_database(node) {
+                if !self.exited_without_database(node) {
                     bail!("n{node} ended by itself; it said:\n{}", self.last_words(node));
                 }
                 self.start(node)?;
@@ -290,7 +287,7 @@ impl Members {
     /// Whether a node aborted its startup because the database was unavailable; its service would restart it
     /// (`deploy/systemd`). A node that is already serving must not exit for that reason.
     #[must_use]
-    pub fn ended_for_want_of_database(&self, node: usize) -> bool {
+    pub fn exited_without_database(&self, node: usize) -> bool {
         let said = std::fs::read_to_string(self.log(node)).unwrap_or_default();
         // Every start logs the first phrase, and logs the second once the node is serving.
         let since_start = said.rsplit("clients may hold").next().unwrap_or_default();
@@ -316,7 +313,7 @@ impl Members {
             stream.read_exact(&mut begun).await?;
             Ok::<_, std::io::Error>(begun.ends_with(b" 200"))
         };
-        timeout(ANSWERS_WITHIN, request).await.is_ok_and(|answered| answered.unwrap_or(false))
+        timeout(RESPONSE_TIMEOUT, request).await.is_ok_and(|answered| answered.unwrap_or(false))
     }
 
     /// Polls the health of all nodes, as a load balancer does. Stops when the last receiver is dropped.
@@ -335,7 +332,7 @@ impl Members {
                     *known = health;
                     news
                 });
-                sleep(ASKED_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
         });
         health

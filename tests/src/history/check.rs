@@ -1,4 +1,4 @@
-//! The rules of [`super`]: one pass for what the end of the run knows, one pass along each client's lines.
+//! The checks of [`super`]: one pass over the final logs, and one over each client's records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub fn check(records: &[Record]) -> Vec<Finding> {
         lines.entry((&record.client, &record.room)).or_default().push(record);
     }
     for ((client, room), line) in lines {
-        check.what_was_seen_stays(client, room, &line);
+        check.observations_match_log(client, room, &line);
         check.sends_keep_their_order(client, room, &line);
         check.reads_contain_acks(client, room, &line);
         check.events_are_contiguous(client, room, &line);
@@ -72,8 +72,8 @@ impl<'a> Check<'a> {
         self.logs.get(room)?.get(&seq).copied()
     }
 
-    /// Promises 1, 2 and 8: what one client was told, against the log and against itself.
-    fn what_was_seen_stays(&mut self, client: &str, room: &str, line: &[&'a Record]) {
+    /// Promises 1, 2 and 8: a client's observations agree with the log and with each other.
+    fn observations_match_log(&mut self, client: &str, room: &str, line: &[&'a Record]) {
         let mut acked: BTreeMap<&str, u64> = BTreeMap::new();
         for record in line {
             let told: Vec<(u64, Option<&str>)> = match record.op {
@@ -102,7 +102,7 @@ impl<'a> Check<'a> {
         }
     }
 
-    /// Promise 3. A key that was sent again after another's first sending may be stored on either side of it.
+    /// Promise 3. A key that is retried after another key was first sent may be stored before or after it.
     fn sends_keep_their_order(&mut self, client: &str, room: &str, line: &[&'a Record]) {
         let Some(log) = self.logs.get(room) else { return };
         let seq_of: BTreeMap<&str, u64> = log.iter().filter_map(|(seq, key)| key.map(|key| (key, *seq))).collect();
@@ -115,7 +115,7 @@ impl<'a> Check<'a> {
         {
             spans.entry(key).and_modify(|span| span.1 = at).or_insert((at, at));
         }
-        // Along the log: a message whose last sending came before the first sending of one that is stored already.
+        // In log order, find a message whose last attempt preceded the first attempt of an earlier entry.
         let mut by_seq: Vec<_> =
             spans.iter().filter_map(|(key, span)| seq_of.get(key).map(|seq| (*seq, *key, *span))).collect();
         by_seq.sort_unstable();

@@ -59,11 +59,12 @@ async fn password_reset_and_owner_handover_work() {
         let output = command(&[arguments, &["--data-dir", &data]].concat()).output().expect("the program starts");
         (String::from_utf8_lossy(&output.stdout).trim().to_owned(), ended(&output))
     };
-    let _lab = ada.rest.create_community("Lab", true).await.expect("anyone may");
+    let _lab = ada.rest.create_community("Lab", true).await.expect("allowed for any user");
     let (once, (exit, said)) = run(&["user", "reset-password", "ADA"]);
     assert_eq!(exit, Some(0), "{said}");
     assert!(said.contains(&format!("{}/reset#ada:{once}", node.url())), "{said}");
-    let refused = node.rest().login("ada", &once).await.expect_err("it only opens the way to the next");
+    let refused =
+        node.rest().login("ada", &once).await.expect_err("the temporary password only allows setting a new one");
     assert!(refused.to_string().contains("password_change_required"), "{refused}");
     let body = serde_json::json!({"name": "ada", "password": once, "new_password": PASSWORD});
     let _signed: Value = node.rest().post("/v1/auth/password", &body).await.expect("her next password");

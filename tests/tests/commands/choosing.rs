@@ -1,4 +1,4 @@
-//! Which of several nodes, rooms, communities and people a command means, in the words that people have for them.
+//! How commands select a node, room, community or user.
 
 use std::{fs, process::Output};
 
@@ -35,7 +35,7 @@ async fn config_for_other_node_is_followed_or_reported() {
     let rooms = run("other.toml", &["chat", "rooms", "--token", &bob.signed.access_token]);
     let (exit, said) = ended(&rooms);
     assert!(exit == Some(0) && text(&rooms).contains("Sea"), "{said}");
-    assert!(said.contains(&other.url()), "it was a choice, and is told: {said}");
+    assert!(said.contains(&other.url()), "the chosen node is reported: {said}");
     for line in [&["user", "list"][..], &["doctor"], &["search", "status"]] {
         let (exit, said) = ended(&run("other.toml", line));
         assert_eq!(exit, Some(0), "{line:?}: {said}");

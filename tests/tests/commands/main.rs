@@ -1,4 +1,4 @@
-//! The command line of the real program: what it prints, what it takes, and how it ends.
+//! The binary's command line: arguments, output and exit codes.
 
 mod accounts;
 mod choosing;
@@ -14,7 +14,7 @@ use std::{
 
 use hubbub_tests::program;
 
-/// A command of the program that finds nothing in its environment or on standard input.
+/// A command without Hubbub's environment variables or standard input.
 fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(program());
     command.args(arguments).stdin(Stdio::null());
@@ -24,12 +24,12 @@ fn command(arguments: &[&str]) -> Command {
     command
 }
 
-/// How a command ends, and what it says on standard error.
+/// A command's exit code and standard error.
 fn ended(output: &Output) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
-/// What a command in the folder `at` prints, that ends well.
+/// The output of a command that must succeed, run in the folder `at`.
 fn printed(at: &Path, arguments: &[&str]) -> String {
     let output = command(arguments).current_dir(at).output().expect("the program starts");
     assert_eq!(output.status.code(), Some(0), "{arguments:?}: {}", ended(&output).1);

@@ -1,4 +1,4 @@
-//! Standard output that takes no more: a reader that has gone is nobody's fault, a full disk is told.
+//! Failing output streams: a closed pipe is ignored, and a full disk is reported.
 
 use std::{fs::OpenOptions, process::Stdio};
 
@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use crate::{command, ended, printed};
 
 /// Commands that print without a node, and many that print their help.
-fn that_print(data: &str) -> Vec<Vec<&str>> {
+fn printing_commands(data: &str) -> Vec<Vec<&str>> {
     let words = ["serve", "init", "join", "top", "user", "token", "import", "export", "config", "chat"];
     let helps = words.into_iter().map(|word| vec![word, "--help"]);
     let mut all = vec![
@@ -30,7 +30,7 @@ fn closed_stdout_ends_command_quietly() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data").display().to_string();
     printed(folder.path(), &["user", "create", "ada", "--data-dir", &data]);
-    for arguments in that_print(&data) {
+    for arguments in printing_commands(&data) {
         let (reader, writer) = std::io::pipe().expect("a pipe");
         drop(reader);
         let output = command(&arguments).stdout(writer).output().expect("the program starts");

@@ -1,4 +1,4 @@
-//! Which node a command is for, and as whom: found in one way, told where it was a choice.
+//! How commands find their node and credentials, and report the choice.
 
 use std::{
     fs::{self, Permissions},
@@ -19,7 +19,7 @@ use tempfile::TempDir;
 
 use crate::{command, ended, printed};
 
-/// The user who owns nothing.
+/// The uid of `nobody`.
 const NOBODY: u32 = 65_534;
 
 /// A person with a community and its room `general`, and a token of theirs that lasts.
@@ -46,7 +46,7 @@ async fn chat_finds_node_by_data_directory_or_config() {
     let output = chat.current_dir(folder.path()).output().expect("the program starts");
     let (exit, said) = ended(&output);
     assert_eq!(exit, Some(0), "{said}");
-    assert!(said.contains(&other.url()), "it was a choice, and is told: {said}");
+    assert!(said.contains(&other.url()), "the chosen node is reported: {said}");
     assert!(String::from_utf8_lossy(&output.stdout).contains("Sea"));
 
     let plain = format!("localhost:{}/", one.port());
@@ -94,7 +94,7 @@ async fn token_lifetime_and_expiry_are_reported() {
     let rooms = format!("/v1/communities/{}/rooms", communities["items"][0]["id"].as_str().expect("an id"));
     let rooms: Value = ada.rest.with_token(&long).get(&rooms).await.expect("its rooms");
     let general = rooms["items"][0]["id"].as_str().expect("an id");
-    // By its id, the first thing that is asked is the WebSocket.
+    // With a room id, the first request is the WebSocket upgrade.
     for talk in [&["chat", "rooms"][..], &["chat", "live", general], &["chat", "send", general, "late"]] {
         let all = [talk, &["--data-dir", &data, "--token", &short]].concat();
         let (exit, said) = ended(&command(&all).stdin(Stdio::piped()).output().expect("the program starts"));
@@ -167,11 +167,11 @@ fn foreign_data_directory_is_reported_and_root_backup_is_chowned() {
     assert!(exit == Some(4) && said.contains("as the user that the node runs as"), "{said}");
 
     if is_root {
-        chown(&data, Some(NOBODY), Some(NOBODY)).expect("root may");
+        chown(&data, Some(NOBODY), Some(NOBODY)).expect("allowed for root");
     }
     let made = printed(folder.path(), &["backup", "create", "--data-dir", &place]);
     let file = made.split(": ").next().expect("its name").to_owned();
-    let user = |path: &Path| fs::metadata(path).expect("it is there").uid();
+    let user = |path: &Path| fs::metadata(path).expect("the file exists").uid();
     assert_eq!([user(&data.join("backups")), user(Path::new(&file))], [user(&data); 2]);
 }
 
@@ -197,7 +197,7 @@ fn folder_given_as_file_is_reported() {
     );
 }
 
-/// The log of a node that goes on when nobody reads it: each line of it ended the task that wrote it.
+/// Regression: with standard error closed, each log line ended the task that wrote it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_survives_closed_log_pipe() {
     let folder = TempDir::new().expect("a temporary folder");
@@ -217,8 +217,8 @@ async fn node_survives_closed_log_pipe() {
         printed(folder.path(), &["user", "create", level]);
     }
     let asked = std::process::Command::new("kill").args(["-TERM", &node.id().to_string()]).status();
-    assert!(asked.expect("kill is a program").success(), "it runs");
-    assert_eq!(node.wait().expect("a child can be waited for").code(), Some(0));
+    assert!(asked.expect("kill runs").success(), "it runs");
+    assert_eq!(node.wait().expect("wait for the child").code(), Some(0));
 }
 
 /// A firewall, or a server whose process is stopped.

@@ -1,4 +1,4 @@
-//! Commands that only read make nothing: no data directory, no file, wherever they are typed.
+//! Read-only commands create no files or directories.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use crate::{command, ended};
 
-/// Where a command that finds no node here looks for one: nobody listens there.
+/// Points commands at an address where nothing listens.
 fn nowhere() -> (&'static str, String) {
     ("HUBBUB__LISTEN__PUBLIC", format!("127.0.0.1:{}", free_port()))
 }

@@ -1,4 +1,4 @@
-//! What is changed of accounts through one node, seen from another.
+//! Account changes made on one node take effect on another.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ async fn revocations_and_handover_apply_on_other_node() {
 
     let token: Value = ada.post("/v1/auth/tokens", &json!({"name": "bot"})).await.expect("a token");
     let text = |field: &str| token[field].as_str().expect("a text").to_owned();
-    me(&text("access_token")).await.expect("it is good everywhere");
+    me(&text("access_token")).await.expect("the token is valid on both nodes");
     nodes.tell(0, &["token", "revoke", &text("id")]).await.expect("it is revoked");
     assert!(me(&text("access_token")).await.is_err(), "from the next request on");
 
@@ -47,9 +47,9 @@ async fn revocations_and_handover_apply_on_other_node() {
         changed.map(drop)
     };
     let (former, next) = (test_community.owner_at(&nodes.url(1)), there.with_token(&laptop.access_token));
-    rename(&former).await.expect("it is theirs");
+    rename(&former).await.expect("allowed for the current owner");
     assert!(rename(&next).await.is_err());
     nodes.tell(0, &["community", "hand-over", "the lab", "--to", "ada"]).await.expect("it is handed over");
     assert!(rename(&former).await.is_err(), "from the next event on");
-    rename(&next).await.expect("it is hers");
+    rename(&next).await.expect("allowed for the new owner");
 }

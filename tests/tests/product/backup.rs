@@ -1,4 +1,4 @@
-//! Backups as an operator makes and needs them: of a node at work, restored elsewhere, with its clients coming back.
+//! Creating, verifying and restoring backups, including with connected clients.
 
 use std::{
     collections::BTreeMap,
@@ -22,8 +22,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use uuid::Uuid;
 
-/// Longest wait for what must come.
-const SOON: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) fn hubbub(data_dir: &Path, arguments: &[&str]) -> Output {
     let done = Command::new(program()).arg("--data-dir").arg(data_dir).args(arguments).output();
@@ -37,23 +36,23 @@ pub(crate) fn json(data_dir: &Path, arguments: &[&str]) -> Value {
     serde_json::from_slice(&done.stdout).expect("JSON")
 }
 
-/// Exit code and sentence of a command that must fail.
+/// The exit code and standard error of a command that must fail.
 pub(crate) fn refused(data_dir: &Path, arguments: &[&str]) -> (i32, String) {
     let done = hubbub(data_dir, arguments);
     let said = String::from_utf8_lossy(&done.stderr).into_owned();
-    assert!(!done.status.success(), "{arguments:?} went well: {said}");
+    assert!(!done.status.success(), "{arguments:?} unexpectedly succeeded: {said}");
     (done.status.code().expect("it ended by itself"), said)
 }
 
 pub(crate) fn text(path: &Path) -> &str {
-    path.to_str().expect("a path of the test's own")
+    path.to_str().expect("a UTF-8 path")
 }
 
 /// All events of a room, by seq.
 async fn log(person: &Person, room: RoomId) -> BTreeMap<Seq, Bytes> {
     let (mut log, mut after) = (BTreeMap::new(), Seq(0));
     loop {
-        let (pushes, next) = person.rest.events(room, after, 100).await.expect("a member may");
+        let (pushes, next) = person.rest.events(room, after, 100).await.expect("allowed for a member");
         for push in pushes {
             after = after.next();
             log.insert(after, push);
@@ -64,7 +63,7 @@ async fn log(person: &Person, room: RoomId) -> BTreeMap<Seq, Bytes> {
     }
 }
 
-/// Reads updates until one is what is looked for; events go into `seen`, which no event may enter twice.
+/// Reads updates until `wanted` matches one. Records events in `seen`, and fails on a duplicate.
 async fn until<T>(
     updates: &mut Updates,
     seen: &mut BTreeMap<Seq, Bytes>,
@@ -72,7 +71,7 @@ async fn until<T>(
 ) -> T {
     let reading = async {
         loop {
-            let update = updates.next().await.expect("the client lives");
+            let update = updates.next().await.expect("the client is running");
             if let Update::Event(event, bytes) = &update {
                 assert!(seen.insert(event.seq, bytes.clone()).is_none(), "{} came twice", event.seq);
             }
@@ -81,7 +80,7 @@ async fn until<T>(
             }
         }
     };
-    tokio::time::timeout(SOON, reading).await.expect("it comes")
+    tokio::time::timeout(TIMEOUT, reading).await.expect("an update before the timeout")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -90,16 +89,19 @@ async fn clients_rewind_to_restored_backup_without_duplicates() {
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("first"), free_port(), &[]);
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("c", true).await.expect("anyone may");
-    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = ada.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = ada.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let (client, mut updates) = ada.connects().await;
-    client.subscribe(room, Some(Seq(0)), Mode::Live).await.expect("a member may");
+    client.subscribe(room, Some(Seq(0)), Mode::Live).await.expect("allowed for a member");
     let mut seen = BTreeMap::new();
     let sending = tokio::spawn({
         let client = client.clone();
         async move {
             for number in 0..200 {
-                client.send(room, &format!("during {number}"), None).await.expect("nobody is held up");
+                client
+                    .send(room, &format!("during {number}"), None)
+                    .await
+                    .expect("sends succeed during the backup");
             }
         }
     });
@@ -108,12 +110,12 @@ async fn clients_rewind_to_restored_backup_without_duplicates() {
     let made = tokio::task::spawn_blocking(move || json(&data, &["backup", "create", text(&backups), "--json"]));
     let made = made.await.expect("no panic");
     sending.await.expect("no panic");
-    client.send(room, "after the cut", None).await.expect("a member may");
-    let last = client.send(room, "the last", None).await.expect("a member may");
+    client.send(room, "after the cut", None).await.expect("allowed for a member");
+    let last = client.send(room, "the last", None).await.expect("allowed for a member");
     until(&mut updates, &mut seen, |_, seen| seen.contains_key(&last.seq).then_some(())).await;
     node.kill();
     let file = made["file"].as_str().expect("a file").to_owned();
-    assert_eq!(fs::metadata(&file).expect("it is there").permissions().mode() & 0o777, 0o600);
+    assert_eq!(fs::metadata(&file).expect("the file exists").permissions().mode() & 0o777, 0o600);
     let verified = json(&at("nowhere"), &["backup", "verify", &file, "--json"]);
     assert_eq!(verified["rows"], made["rows"]);
     assert!(!at("nowhere").exists(), "a look at a backup makes no data directory");
@@ -130,7 +132,7 @@ async fn clients_rewind_to_restored_backup_without_duplicates() {
     assert!(Seq(20) < head && head < last.seq, "{head}");
     let gone = seen.split_off(&head.next());
     assert!(!gone.is_empty());
-    // Her token of the first node is good for the second.
+    // Her token from the first node is valid on the second.
     assert_eq!(log(&ada, room).await, seen, "all that was before the cut, to the byte, and no more");
     let next = client.send(room, "a new beginning", None).await.expect("she is signed in still");
     assert_eq!(next.seq, head.next());
@@ -144,11 +146,11 @@ fn killed(data_dir: &Path, arguments: &[&str], begun: impl Fn() -> bool) {
     command.arg("--data-dir").arg(data_dir).args(arguments).stdout(Stdio::null()).stderr(Stdio::null());
     let mut child = command.spawn().expect("the program starts");
     let since = Instant::now();
-    while !begun() && child.try_wait().expect("a child of ours").is_none() {
-        assert!(since.elapsed() < SOON, "it never begins");
+    while !begun() && child.try_wait().expect("wait for the child").is_none() {
+        assert!(since.elapsed() < TIMEOUT, "it never begins");
         std::thread::yield_now();
     }
-    // One that was faster is whole.
+    // It may have exited already.
     let _ = child.kill();
     let _ = child.wait();
 }
@@ -182,13 +184,13 @@ async fn damaged_backup_is_reported_and_leaves_no_files() {
     json(&target, &["backup", "verify", file, "--passphrase-file", text(&secret), "--json"]);
 
     let plain = json(&at("data"), &["backup", "create", text(&backups), "--json"]);
-    let whole = fs::read(plain["file"].as_str().expect("a file")).expect("it is there");
+    let whole = fs::read(plain["file"].as_str().expect("a file")).expect("the file exists");
     let mut changed = whole.clone();
     changed[whole.len() / 2] ^= 1;
     let mut newer = GzEncoder::new(Vec::new(), Compression::none());
     newer.write_all(b"hubbub backup 9\nand so on").expect("memory");
     let newer = newer.finish().expect("memory");
-    let mut resealed = fs::read(file).expect("it is there");
+    let mut resealed = fs::read(file).expect("the file exists");
     *resealed.last_mut().expect("it is not empty") ^= 1;
     fs::write(at("resealed"), resealed).expect("a writable folder");
     let changed_end =
@@ -228,11 +230,11 @@ async fn restore_rebuilds_search_and_public_pages() {
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("data"), free_port(), &[]);
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("Sea", true).await.expect("anyone may").id;
-    let room = ada.rest.rooms(community).await.expect("one's own")[0].id;
+    let community = ada.rest.create_community("Sea", true).await.expect("allowed for any user").id;
+    let room = ada.rest.rooms(community).await.expect("visible to the owner")[0].id;
     let say = async |text: &str| {
         let key = MessageKey(Uuid::now_v7());
-        ada.rest.send_message(room, key, text).await.expect("a member may")
+        ada.rest.send_message(room, key, text).await.expect("allowed for a member")
     };
     let found = async |word: &str| {
         let answer: Value = ada.rest.get(&format!("/v1/search?q={word}")).await.expect("she may search");
@@ -246,9 +248,9 @@ async fn restore_rebuilds_search_and_public_pages() {
     say("a shark").await;
     assert_eq!((found("whale").await, found("shark").await), (1, 1));
     node.stop();
-    // What is left there, the index of the search, knows of messages that there are no more.
+    // Keep the search index, which has messages that the backup lacks.
     for name in names(&at("data")).into_iter().filter(|name| name.starts_with("hubbub.sqlite")) {
-        fs::remove_file(at("data").join(name)).expect("it is there");
+        fs::remove_file(at("data").join(name)).expect("the file exists");
     }
     json(&at("data"), &["backup", "restore", file, "--json"]);
     let node = Node::over(&at("data"), node.port(), &[]);
@@ -271,12 +273,12 @@ fn interrupted_verify_cleans_up_and_partial_restore_is_not_served() {
     let mut verify = Command::new(program());
     verify.args(["backup", "verify", &file]).env("TMPDIR", at("scratch"));
     let mut child = verify.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the program starts");
-    while names(&at("scratch")).is_empty() && child.try_wait().expect("a child of ours").is_none() {
+    while names(&at("scratch")).is_empty() && child.try_wait().expect("wait for the child").is_none() {
         std::thread::yield_now();
     }
-    // One that was faster has ended by itself, and has left nothing either.
+    // It may have exited already.
     let _ = Command::new("kill").args(["-INT", &child.id().to_string()]).stderr(Stdio::null()).status();
-    child.wait().expect("a child of ours");
+    child.wait().expect("wait for the child");
     assert!(names(&at("scratch")).is_empty(), "keys and password hashes would be in it");
 
     fs::create_dir(at("half")).expect("a writable folder");
@@ -284,7 +286,7 @@ fn interrupted_verify_cleans_up_and_partial_restore_is_not_served() {
     let (code, said) = refused(&at("half"), &["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"]);
     assert!(code == 7 && said.contains("repeat `hubbub backup restore`"), "{code} {said}");
     json(&at("half"), &["backup", "restore", &file, "--json"]);
-    // Nobody has used that of the first node: another backup may take its place.
+    // The first node's store is unused, so a restore may replace it.
     json(&at("data"), &["backup", "restore", &file, "--json"]);
 }
 
@@ -303,7 +305,7 @@ fn heavy_backup_reserves_disk_space_for_store() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=48m") else { return };
     let data = mount.path.join("data");
-    // Nothing that packing makes small.
+    // Text that compresses poorly.
     let text = |_| -> String { (0..200).map(|_| Uuid::new_v4().simple().to_string()).collect() };
     let line = |number: usize| serde_json::json!({"id": number.to_string(), "room": "r", "user": "u", "ts": "2020-01-01T00:00:00Z", "text": text(number)});
     let archive = folder.path().join("archive");
@@ -317,7 +319,7 @@ fn heavy_backup_reserves_disk_space_for_store() {
         text.split_whitespace().map(|number| number.parse::<usize>().expect("a number")).product::<usize>()
     };
     let left = 6 * 1024 * 1024;
-    fs::write(mount.path.join("ballast"), vec![0; free() - left]).expect("there is so much room");
+    fs::write(mount.path.join("ballast"), vec![0; free() - left]).expect("enough disk space");
     let (code, said) = refused(&data, &["backup", "create"]);
     assert!(code == 1 && said.contains("beside what the store needs"), "{code} {said}");
     assert!(free() > left * 3 / 4 && names(&data.join("backups")).is_empty(), "nothing is left of it");
@@ -335,12 +337,12 @@ fn scheduled_backup_reports_failed_hook() {
     loop {
         let report = json(&at("data"), &["doctor", "--json"]);
         let findings = report["findings"].as_array().expect("findings");
-        let found = findings.iter().find(|finding| finding["check"] == "backups").expect("it is looked at");
+        let found = findings.iter().find(|finding| finding["check"] == "backups").expect("doctor has this check");
         if found["found"].as_str().expect("a sentence").contains("no way") {
             assert_eq!(found["state"], "warning");
             break;
         }
-        assert!(since.elapsed() < SOON, "{found}");
+        assert!(since.elapsed() < TIMEOUT, "{found}");
         std::thread::park_timeout(Duration::from_millis(100));
     }
     assert_eq!(names(&at("backups")).len(), 1, "it is there all the same");
@@ -357,7 +359,7 @@ fn unwritable_backup_target_reports_remedy() {
     let (code, said) = refused(&data, &["backup", "create", text(&folder.path().join("file"))]);
     assert!(code == 1 && said.contains("is no folder"), "{code} {said}");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=8k") else { return };
-    fs::write(mount.path.join("ballast"), [0; 8 * 1024]).expect("there is so much room");
+    fs::write(mount.path.join("ballast"), [0; 8 * 1024]).expect("enough disk space");
     let (code, said) = refused(&data, &["backup", "create", text(&mount.path)]);
     assert!(code == 1 && said.contains("is full: free up space"), "{code} {said}");
     assert_eq!(names(&mount.path), ["ballast"]);

@@ -25,7 +25,7 @@ fn configure(folder: &Path, more: &str) -> String {
 fn backups_finding(data: &Path) -> Value {
     let report = json(data, &["doctor", "--json"]);
     let findings = report["findings"].as_array().expect("findings");
-    findings.iter().find(|finding| finding["check"] == "backups").expect("it is looked at").clone()
+    findings.iter().find(|finding| finding["check"] == "backups").expect("doctor has this check").clone()
 }
 
 #[test]
@@ -50,14 +50,14 @@ fn manual_backup_uses_schedule_settings() {
     let stopped = create(&["--config", &config]);
 
     let _node = Node::over(&at("data"), free_port(), &["--config", &config]);
-    // The running node knows its settings, whatever the command was told.
+    // The running node uses its own settings, even without `--config`.
     let running = create(&[]);
     assert_eq!(names(&at("offsite")).len(), 2, "the schedule has counted {stopped}");
     let file = running["file"].as_str().expect("a file");
     json(&at("data"), &["backup", "verify", file, "--config", &config, "--json"]);
     assert!(!at("data").join("backups").exists());
 
-    fs::remove_dir_all(at("offsite")).expect("our own folder");
+    fs::remove_dir_all(at("offsite")).expect("a writable folder");
     std::os::unix::fs::symlink("/nonexistent/offsite", at("offsite")).expect("a writable folder");
     let (code, said) = refused(&at("data"), &["backup", "create"]);
     assert!(code == 1 && said.contains("the backup is made, but `backup.command` failed"), "{code} {said}");
@@ -130,10 +130,10 @@ fn heavy_large_export_and_verify_avoid_tmpfs() {
         let done = done.expect("the program starts");
         assert!(done.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&done.stderr));
     };
-    // A file with a second name is written elsewhere first.
+    // Output to a hard-linked file goes through a temporary file.
     fs::write(at("out"), "").and_then(|()| fs::hard_link(at("out"), at("link"))).expect("a writable folder");
     run(&["export", "jsonl", "--community", "c", "--output", text(&at("out"))]);
-    assert!(fs::metadata(at("link")).expect("it is there").len() > 64 << 20);
+    assert!(fs::metadata(at("link")).expect("the file exists").len() > 64 << 20);
     let made = json(&at("data"), &["backup", "create", "--json"]);
     run(&["backup", "verify", made["file"].as_str().expect("a file")]);
 }

@@ -1,5 +1,5 @@
-//! What does not fit, end to end: a client that wants too much, and an operator whose disk, directory,
-//! port or file is not as it must be. The others notice nothing; who caused it gets one clear sentence.
+//! Excessive subscriptions, and unusable directories, ports and configuration files. Each gets a clear error, and does
+//! not affect others.
 
 use std::{
     fs,
@@ -19,19 +19,19 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use uuid::Uuid;
 
-/// Rooms that the greedy client wants to follow, of which half are there.
-const WANTED: usize = 2_000;
+/// Subscriptions to request; half of the rooms exist.
+const SUBSCRIPTIONS: usize = 2_000;
 /// Memory that a room in use may cost: its actor, its relay and what one follower adds.
 const ROOM_BYTES_MAX: u64 = 24 * 1024;
 
-/// Exit code and what was said by a command that should fail.
+/// The exit code and standard error of a command that must fail.
 fn refused(arguments: &[&str]) -> (Option<i32>, String) {
     let done = Command::new(program()).args(arguments).output().expect("the program starts");
     (done.status.code(), String::from_utf8_lossy(&done.stderr).into_owned())
 }
 
-/// The same of a `serve` on free ports; of what it says one line tells why it ends, and is the last.
-fn not_served(data_dir: &Path, further: &[&str]) -> (Option<i32>, String) {
+/// Runs a `serve` that must fail, with exactly one error line at the end of its output.
+fn failed_serve(data_dir: &Path, further: &[&str]) -> (Option<i32>, String) {
     let data_dir = data_dir.display().to_string();
     let begin = ["serve", "--data-dir", &data_dir, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];
     let (exit, said) = refused(&[&begin, further].concat());
@@ -41,17 +41,17 @@ fn not_served(data_dir: &Path, further: &[&str]) -> (Option<i32>, String) {
 }
 
 async fn room_of(owner: &Person) -> RoomId {
-    let community = owner.rest.create_community("c", true).await.expect("anyone may");
-    owner.rest.rooms(community.id).await.expect("one's own")[0].id
+    let community = owner.rest.create_community("c", true).await.expect("allowed for any user");
+    owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id
 }
 
-/// Sends a text by the socket; the whole answer.
+/// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
     raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
-/// Brings in a public community with one message in each of `rooms` rooms, by its owner.
+/// Imports a public community with one message in each of `rooms` rooms.
 fn import_rooms(node: &Node, rooms: usize) {
     let data_dir = node.folder().display().to_string();
     let mut import = Command::new(program())
@@ -68,32 +68,32 @@ fn import_rooms(node: &Node, rooms: usize) {
         writeln!(archive, "{line}").expect("it reads to the end");
     }
     drop(archive);
-    assert!(import.wait().expect("it ends").success(), "the archive is taken in");
+    assert!(import.wait().expect("it terminates").success(), "the archive is taken in");
 }
 
 #[tokio::test]
 async fn heavy_thousand_subscriptions_use_bounded_memory() {
     let node = Node::without_search();
     let greedy = owner(&node).await;
-    import_rooms(&node, WANTED / 2);
+    import_rooms(&node, SUBSCRIPTIONS / 2);
     let person = node.person("bob").await;
     let quiet = room_of(&person).await;
     let mut raw = Raw::greeted(&node);
     raw.ask(&json!({"id": 1, "op": "identify", "token": greedy.signed.access_token, "device": "greedy"}));
     let answer = raw.answer(1);
-    let rooms = answer["ok"]["rooms"].as_array().expect("one's own");
+    let rooms = answer["ok"]["rooms"].as_array().expect("visible to the owner");
     let rooms: Vec<&str> = rooms.iter().filter_map(|room| room["room"].as_str()).collect();
     let before = node.memory_bytes();
     let (mut followed, mut unknown) = (0, 0);
-    // What is there first, then rooms that nobody ever made.
+    // Existing rooms first, then unknown ones.
     let wanted = rooms.iter().map(|room| (*room).to_owned()).chain((0..).map(|at| format!("{:013}", at + 1)));
-    let wanted: Vec<String> = wanted.take(WANTED).collect();
+    let wanted: Vec<String> = wanted.take(SUBSCRIPTIONS).collect();
     for (at, some) in wanted.chunks(32).enumerate() {
         for (beside, room) in some.iter().enumerate() {
             raw.ask(&json!({"id": at * 32 + beside + 10, "op": "subscribe", "room": room}));
         }
         for _ in some {
-            let answer = next_answer(&mut raw);
+            let answer = next_response(&mut raw);
             match answer["error"]["code"].as_str() {
                 None => followed += 1,
                 Some("not_found") => unknown += 1,
@@ -101,8 +101,8 @@ async fn heavy_thousand_subscriptions_use_bounded_memory() {
             }
         }
     }
-    assert!(followed >= WANTED / 2, "{followed}");
-    assert_eq!((followed, followed + unknown), (rooms.len(), WANTED));
+    assert!(followed >= SUBSCRIPTIONS / 2, "{followed}");
+    assert_eq!((followed, followed + unknown), (rooms.len(), SUBSCRIPTIONS));
     let grown = node.memory_bytes().saturating_sub(before);
     assert!(grown < followed as u64 * ROOM_BYTES_MAX, "{grown} bytes for {followed} rooms");
     let mut other = Raw::identified(&node, &person);
@@ -112,7 +112,7 @@ async fn heavy_thousand_subscriptions_use_bounded_memory() {
     assert!(get(node.admin(), "/readyz", "").0.starts_with("HTTP/1.1 200"));
 }
 
-fn next_answer(raw: &mut Raw) -> Value {
+fn next_response(raw: &mut Raw) -> Value {
     loop {
         match raw.hear() {
             Said::Json(value) if value["re"].is_u64() => return value,
@@ -122,7 +122,7 @@ fn next_answer(raw: &mut Raw) -> Value {
     }
 }
 
-/// The installation's owner, whose imported communities are.
+/// Creates the installation's owner, who owns imported communities.
 async fn owner(node: &Node) -> Person {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("password");
@@ -140,20 +140,20 @@ fn newer_data_directory_is_refused_unchanged() {
     let data = folder.path().join("data");
     drop(Node::over(&data, free_port(), &[]));
     let store = data.join("hubbub.sqlite");
-    // A schema of the future in a directory whose layout we know: byte 60 of an SQLite file counts it.
+    // Fake a future schema version: SQLite stores `user_version` at byte 60.
     let mut bytes = fs::read(&store).expect("the store");
     bytes[60..64].copy_from_slice(&9_999_u32.to_be_bytes());
     fs::write(&store, &bytes).expect("a writable folder");
     for journal in ["hubbub.sqlite-wal", "hubbub.sqlite-shm"] {
-        // A store that was closed well has none.
+        // They are absent after a clean shutdown.
         let _ = fs::remove_file(data.join(journal));
     }
-    let (exit, said) = not_served(&data, &[]);
+    let (exit, said) = failed_serve(&data, &[]);
     assert_eq!(exit, Some(7), "{said}");
     assert!(said.contains("newer version") && said.contains("start that version"), "{said}");
     assert_eq!(fs::read(&store).expect("the store"), bytes, "not a byte was changed");
     fs::write(data.join("format"), "99\n").expect("a writable folder");
-    let (exit, said) = not_served(&data, &[]);
+    let (exit, said) = failed_serve(&data, &[]);
     assert_eq!(exit, Some(7), "{said}");
     assert!(said.contains("newer version") && said.contains("start that version"), "{said}");
 }
@@ -161,15 +161,15 @@ fn newer_data_directory_is_refused_unchanged() {
 #[test]
 fn unwritable_data_directory_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
-    // Nobody, not even root, makes a directory below a file.
+    // Even root cannot create a directory below a file.
     fs::write(folder.path().join("file"), "").expect("a writable folder");
     for path in ["file", "file/data"] {
-        let (exit, said) = not_served(&folder.path().join(path), &[]);
+        let (exit, said) = failed_serve(&folder.path().join(path), &[]);
         assert_eq!(exit, Some(1), "{said}");
         assert!(said.contains("data directory") && said.contains("--data-dir"), "{said}");
     }
-    // A process file system takes no directory from anyone.
-    let (exit, said) = not_served(Path::new("/proc/hubbub-data"), &[]);
+    // No user can create a directory in procfs.
+    let (exit, said) = failed_serve(Path::new("/proc/hubbub-data"), &[]);
     assert_eq!(exit, Some(1), "{said}");
     assert!(said.contains("/proc/hubbub-data"), "{said}");
 }
@@ -192,7 +192,7 @@ fn port_in_use_reports_remedy() {
 #[test]
 fn second_node_on_same_data_leaves_first_serving() {
     let node = Node::fresh(&[]);
-    let (exit, said) = not_served(node.folder(), &[]);
+    let (exit, said) = failed_serve(node.folder(), &[]);
     assert_eq!(exit, Some(6), "{said}");
     assert!(said.contains(&format!("process {}", node.pid())), "{said}");
     assert!(said.contains("stop that node first, or choose another --data-dir"), "{said}");
@@ -210,7 +210,7 @@ fn malformed_config_reports_location_and_remedy() {
         (b"{\"edge\": {}}", "line 1"),
     ] {
         fs::write(&file, garbage).expect("a writable folder");
-        let (exit, said) = not_served(&folder.path().join("data"), &["--config", &file.display().to_string()]);
+        let (exit, said) = failed_serve(&folder.path().join("data"), &["--config", &file.display().to_string()]);
         assert_eq!(exit, Some(2), "{said}");
         assert!(said.contains("hubbub.toml") && said.contains(place), "{said}");
         assert!(said.contains("`hubbub config reference`"), "{said}");

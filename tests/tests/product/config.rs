@@ -1,4 +1,4 @@
-//! `hubbub config` as an operator meets it: the reference, a check with its exit code, and what is set.
+//! `hubbub config reference`, `check` and `show`.
 
 use std::{fs, path::Path, process::Command};
 

@@ -1,4 +1,4 @@
-//! The bound on connections: who finds no place is told so, and operators always find one.
+//! The connection limit refuses excess clients, and does not apply to the admin listener.
 
 use std::{net::TcpStream, time::Duration};
 
@@ -17,10 +17,10 @@ async fn connection_limit_returns_503_until_slot_frees() {
     let address = format!("127.0.0.1:{}", node.port());
     let person = node.person("ada").await;
     let (client, updates) = person.connects().await;
-    // Whatever REST left open is closed; the WebSocket keeps the place it was accepted with.
+    // Close the REST connections. The WebSocket keeps its slot.
     drop(person);
     let others: Vec<TcpStream> =
-        (0..3).map(|_| TcpStream::connect(&address).expect("the backlog takes it")).collect();
+        (0..3).map(|_| TcpStream::connect(&address).expect("the connection is queued")).collect();
     wait_for("all places are taken", || gauge(&node, "hubbub_connections_public") == 3).await;
     let (head, body) = get(&address, "/healthz", "");
     assert!(head.starts_with("HTTP/1.1 503"), "{head}");

@@ -25,7 +25,7 @@ impl Drop for Running {
     }
 }
 
-/// An authority that issues certificates for twelve seconds, and looks for every name at port `http` of loopback.
+/// An ACME server that issues twelve-second certificates, and validates every name at loopback port `http`.
 struct Pebble {
     own: Authority,
     ports: u16,
@@ -45,7 +45,7 @@ impl Pebble {
             "listenAddress": at(0), "managementListenAddress": at(1), "httpPort": http, "tlsPort": http,
             "certificate": own.file("cert.pem"), "privateKey": own.file("key.pem"), "certificateValidityPeriod": 12,
         }});
-        std::fs::write(own.file("pebble.json"), config.to_string()).expect("our folder");
+        std::fs::write(own.file("pebble.json"), config.to_string()).expect("a writable folder");
         let run = |name: &str, arguments: &[&str]| {
             let mut command = Command::new(folder.join(name));
             command.args(arguments).envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_WFE_NONCEREJECT", "0")]);
@@ -148,14 +148,14 @@ async fn unreachable_challenge_port_is_reported() {
 async fn certbot_folder_reloads_when_symlinks_change() {
     let authority = Authority::new();
     let (live, root) = (authority.file("live"), std::fs::read(authority.file("ca.pem")).expect("a root"));
-    std::fs::create_dir(&live).expect("our folder");
+    std::fs::create_dir(&live).expect("a writable folder");
     let renew = |number: u64| {
         authority.sign(number);
         for (made, name) in [("cert", "fullchain"), ("key", "privkey")] {
             std::fs::rename(authority.file(&format!("{made}.pem")), authority.file(&format!("{name}{number}.pem")))
-                .expect("our folder");
+                .expect("a writable folder");
             drop(std::fs::remove_file(live.join(format!("{name}.pem"))));
-            symlink(format!("../{name}{number}.pem"), live.join(format!("{name}.pem"))).expect("our folder");
+            symlink(format!("../{name}{number}.pem"), live.join(format!("{name}.pem"))).expect("a writable folder");
         }
     };
     renew(1);

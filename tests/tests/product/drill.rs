@@ -34,7 +34,7 @@ struct Drill {
 impl Drill {
     fn start(node: &Node, flags: &[&str]) -> Self {
         let output = TempDir::new().expect("a temporary folder");
-        let file = |name| fs::File::create(output.path().join(name)).expect("our own folder");
+        let file = |name| fs::File::create(output.path().join(name)).expect("a writable folder");
         let mut command = Command::new(program());
         command.args(["drill", "--json", "--data-dir"]).arg(node.folder()).args(flags);
         let child = command.stdout(file("verdict")).stderr(file("progress")).spawn().expect("the program starts");
@@ -47,7 +47,8 @@ impl Drill {
 
     /// The verdict, once the drill has ended with `code`.
     async fn verdict(mut self, code: i32) -> Value {
-        let status = eventually("the drill's end", async || self.child.try_wait().expect("our own child")).await;
+        let status =
+            eventually("the drill's end", async || self.child.try_wait().expect("wait for the child")).await;
         assert_eq!(status.code(), Some(code), "{}{}", self.read("progress"), self.read("verdict"));
         serde_json::from_str(&self.read("verdict")).expect("JSON")
     }
@@ -128,7 +129,7 @@ async fn single_node_drill_passes_and_detects_tampering() {
     let changed = "CAST(replace(CAST(body AS text), 'drill', 'grill') AS blob)";
     sqlite(&node, &format!("UPDATE message SET body = {changed} WHERE {event} = 2"));
     fs::remove_file(&uploads(&files)[0]).expect("our own file");
-    signal::send(drill.child.id(), "-INT").expect("our own child");
+    signal::send(drill.child.id(), "-INT").expect("wait for the child");
     let verdict = drill.verdict(8).await;
     assert_eq!(checks(&verdict, "failed"), ["storage", "files", "restore"], "{verdict}");
     assert!(

@@ -1,4 +1,4 @@
-//! Frames as other programs send them: cut, in fragments, between pings, in both formats.
+//! WebSocket framing: split reads, fragments, interleaved pings, and both formats.
 
 use hubbub_protocol::{frame::Format, limits::FRAME_BYTES_MAX, op::Op};
 use hubbub_tests::{

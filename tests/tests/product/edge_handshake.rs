@@ -1,5 +1,4 @@
-//! The upgrade, as it goes over the wire: who is let in, who is told why not, and that nothing sent
-//! early is lost.
+//! The WebSocket upgrade: validation, error responses, and pipelined frames.
 
 use hubbub_tests::{
     Node,

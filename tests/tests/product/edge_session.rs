@@ -1,4 +1,4 @@
-//! A connection's session: its token is renewed, and it is told when the node goes away.
+//! Token renewal, resuming, and shutdown notices on a connection.
 
 use std::time::{Duration, Instant};
 
@@ -52,7 +52,7 @@ async fn abandoned_resume_does_not_take_over_session() {
         given_up.ask(&json!({"id": 1, "op": "resume", "token": token, "session": session, "cursors": {}}));
         drop(given_up);
     });
-    // Far longer than the node takes to read what waits for it.
+    // Allow ample time for the node to read the buffered resume.
     for id in 10..30 {
         newer.ask(&json!({"id": id, "op": "heartbeat"}));
         assert!(newer.answer(id)["ok"].is_object());

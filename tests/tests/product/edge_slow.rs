@@ -1,5 +1,5 @@
-//! Clients who do not read: they lose nothing without being told, nobody waits for them, and they cost
-//! the node a bounded amount of memory. That who never reads is closed is shown where time can be moved, in the edge.
+//! Slow readers are notified of gaps, block nobody, and use bounded memory. The edge's unit tests, which control the
+//! clock, check that a client that never reads is closed.
 
 use std::time::{Duration, Instant};
 
@@ -11,17 +11,17 @@ use hubbub_tests::{
 use serde_json::json;
 use uuid::Uuid;
 
-/// What the systems on both sides keep for a connection at most, and then some.
+/// More than both kernel socket buffers can hold.
 const SYSTEM_BYTES: usize = 6 * 1024 * 1024;
 /// Characters of the texts that are sent to fill queues.
 const LONG: usize = 7_000;
 
 async fn room_of(owner: &Person) -> RoomId {
-    let community = owner.rest.create_community("c", true).await.expect("anyone may");
-    owner.rest.rooms(community.id).await.expect("one's own")[0].id
+    let community = owner.rest.create_community("c", true).await.expect("allowed for any user");
+    owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id
 }
 
-async fn who_does_not_read(node: &Node, person: &Person) -> Raw {
+async fn slow_reader(node: &Node, person: &Person) -> Raw {
     let mut raw = Raw::narrow(node).await;
     raw.send(upgrade(node, "hubbub.v1.json").as_bytes());
     assert!(raw.head().starts_with("HTTP/1.1 101"));
@@ -79,7 +79,7 @@ async fn slow_reader_gets_gap_and_does_not_block_senders() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let room = room_of(&person).await;
-    let mut slow = who_does_not_read(&node, &person).await;
+    let mut slow = slow_reader(&node, &person).await;
     follow(&mut slow, room);
     let mut sender = Raw::identified(&node, &person);
     let count = SYSTEM_BYTES / LONG + 200;
@@ -104,9 +104,9 @@ async fn heavy_unread_responses_apply_backpressure() {
     let room = room_of(&person).await;
     for _ in 0..60 {
         let text = "y".repeat(8_000);
-        person.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("its owner may");
+        person.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("allowed for the owner");
     }
-    let mut greedy = who_does_not_read(&node, &person).await;
+    let mut greedy = slow_reader(&node, &person).await;
     let before = node.memory_bytes();
     // Each wave asks for fifteen megabytes.
     let waves = 20_u64;

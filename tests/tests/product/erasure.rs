@@ -70,7 +70,7 @@ async fn plant(node: &Node, ada: &Person, eve: &Person) -> Vec<String> {
     let folder = TempDir::new().expect("a temporary folder");
     let upload = async |name: &str| {
         let path = folder.path().join(format!("{MARKER}-{name}.txt"));
-        fs::write(&path, m(name)).expect("our own folder");
+        fs::write(&path, m(name)).expect("a writable folder");
         eve.rest.upload(&path, None, Some(m("description")), |_, _| {}).await.expect("an upload").id
     };
     upload("unsent").await;

@@ -1,4 +1,4 @@
-//! A store that goes back in time behind the nodes' backs, and one that fails over without a loss.
+//! Database failovers and rollbacks, with and without data loss.
 
 use std::{fs, process::Command, time::Duration};
 
@@ -34,7 +34,7 @@ impl Screen {
         let mut config = hubbub_client::Config::new(url, &person.signed.access_token);
         config.backoff.longest = Duration::from_secs(1);
         let (client, updates) = hubbub_client::Client::connect(config).await.expect("its own token");
-        client.subscribe(room, None, Mode::Live).await.expect("a member may");
+        client.subscribe(room, None, Mode::Live).await.expect("allowed for a member");
         Self { _client: client, updates, shown: Vec::new(), disconnections: 0 }
     }
 
@@ -42,7 +42,10 @@ impl Screen {
     pub(crate) async fn up_to(&mut self, last: &str) -> Vec<&str> {
         while self.shown.last().is_none_or(|(_, text)| text != last) {
             let update = tokio::time::timeout(Duration::from_secs(120), self.updates.next()).await;
-            match update.unwrap_or_else(|_| panic!("no `{last}` after {:?}", self.shown)).expect("it lives") {
+            match update
+                .unwrap_or_else(|_| panic!("no `{last}` after {:?}", self.shown))
+                .expect("the client is running")
+            {
                 Update::Rewound { head, .. } => self.shown.retain(|(seq, _)| *seq <= head.0),
                 Update::Disconnected => self.disconnections += 1,
                 Update::Event(event, _) => {
@@ -163,7 +166,7 @@ async fn heavy_rollback_of_embedded_store_is_detected() {
         screen.up_to("lost").await;
         node.stop();
         assert!(!node.log().contains("back in time"), "{}", node.log());
-        fs::remove_file(data.join("hubbub.sqlite")).expect("our own folder");
+        fs::remove_file(data.join("hubbub.sqlite")).expect("a writable folder");
         cp(&format!("{}/{put_back}", text(&copy)), text(&data));
 
         // At another port first, so that the log has grown past the client's cursor when it comes back.

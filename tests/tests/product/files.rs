@@ -34,7 +34,7 @@ impl Sender {
 
     async fn upload(&self, name: &str, bytes: &[u8]) -> Result<File, UploadError> {
         let folder = TempDir::new().expect("a temporary folder");
-        fs::write(folder.path().join(name), bytes).expect("our own folder");
+        fs::write(folder.path().join(name), bytes).expect("a writable folder");
         self.person.rest.upload(&folder.path().join(name), None, Some("about it".to_owned()), |_, _| {}).await
     }
 

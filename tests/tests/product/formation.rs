@@ -1,4 +1,4 @@
-//! Nodes that have only a database and a secret.
+//! Cluster formation from only a database URL and a shared secret.
 
 use std::{
     fs,
@@ -17,7 +17,7 @@ use crate::backup::{hubbub, json};
 
 const SECRET: &str = "a secret of the test's own, long enough";
 
-/// Where a node runs, and how it is set.
+/// A node's folder, port and environment.
 #[derive(Clone)]
 pub(crate) struct Place {
     pub(crate) folder: PathBuf,
@@ -60,7 +60,7 @@ pub(crate) async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Op
         if let Some(value) = check().await {
             return value;
         }
-        assert!(Instant::now() < deadline, "never: {what}");
+        assert!(Instant::now() < deadline, "timed out waiting for: {what}");
         sleep(Duration::from_millis(200)).await;
     }
 }
@@ -68,8 +68,8 @@ pub(crate) async fn eventually<T>(what: &str, mut check: impl AsyncFnMut() -> Op
 /// An account with a community, and its first room.
 pub(crate) async fn founder(node: &Node) -> (Person, RoomId) {
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("Lab", true).await.expect("anyone may");
-    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = ada.rest.create_community("Lab", true).await.expect("allowed for any user");
+    let room = ada.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     (ada, room)
 }
 
@@ -102,7 +102,7 @@ async fn heavy_cluster_forms_and_survives_lost_disk_and_majority() {
 
     let before = members(&nodes[0]).0;
     nodes[2].kill();
-    fs::remove_dir_all(&places[2].folder).expect("our own folder");
+    fs::remove_dir_all(&places[2].folder).expect("a writable folder");
     nodes[2] = places[2].start();
     nodes[2].ready().await;
     let (after, voters) = members(&nodes[2]);
@@ -134,9 +134,9 @@ async fn heavy_node_with_damaged_journal_exits_or_rejoins_by_secret() {
     let (before, journal) = (members(&first).0, places[1].folder.join("cluster/raft/raft.journal"));
     let without_secret = places[1].clone().with("HUBBUB__CLUSTER__SECRET", "");
 
-    fs::write(&journal, [7; 100]).expect("our own folder");
+    fs::write(&journal, [7; 100]).expect("a writable folder");
     assert_eq!(without_secret.start().ended().await, Some(7));
-    fs::remove_file(&journal).expect("our own folder");
+    fs::remove_file(&journal).expect("a writable folder");
     let mut refused = without_secret.start();
     assert_eq!(refused.ended().await, Some(7));
     refused.log_with(&["raft.journal is missing: remove this node"]).await;
@@ -150,7 +150,7 @@ async fn node_without_database_serves_waiting_page() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     server.stop();
     let secret = folder.path().join("secret");
-    fs::write(&secret, format!("{SECRET}\n")).expect("our own folder");
+    fs::write(&secret, format!("{SECRET}\n")).expect("a writable folder");
     let mut place =
         Place::new(folder.path(), server.url()).with("HUBBUB__CLUSTER__SECRET_FILE", crate::backup::text(&secret));
     place.variables.retain(|(name, _)| *name != "HUBBUB__CLUSTER__SECRET");

@@ -1,7 +1,6 @@
-//! A disk that is full or may not be written: nothing acknowledged is lost, everyone is told, and what
-//! stopped goes on by itself when there is room.
+//! On a full or read-only disk, a node reports the problem, loses nothing acknowledged, and recovers by itself.
 //!
-//! Parts that mount a small disk need root, and are left out with a word where that is not allowed.
+//! Tests that mount a file system need root, and otherwise print a notice and return.
 
 use std::{
     fs,
@@ -21,8 +20,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use uuid::Uuid;
 
-/// Exit code and what was said by a `serve` that should not start.
-fn not_served(data_dir: &Path) -> (Option<i32>, String) {
+/// The exit code and standard error of a `serve` that must fail.
+fn failed_serve(data_dir: &Path) -> (Option<i32>, String) {
     let data_dir = data_dir.display().to_string();
     let free = ["--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];
     let done = Command::new(program()).args(["serve", "--data-dir", &data_dir]).args(free).output();
@@ -31,17 +30,17 @@ fn not_served(data_dir: &Path) -> (Option<i32>, String) {
 }
 
 async fn room_of(owner: &Person) -> RoomId {
-    let community = owner.rest.create_community("c", true).await.expect("anyone may");
-    owner.rest.rooms(community.id).await.expect("one's own")[0].id
+    let community = owner.rest.create_community("c", true).await.expect("allowed for any user");
+    owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id
 }
 
-/// Sends a text by the socket; the whole answer.
+/// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
     raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
-/// Fills the disk below a running node, frees it, and looks at every promise on the way.
+/// Fills a running node's disk and frees it again, checking errors, readiness and durability.
 async fn survives_a_full_disk(node: Node, make_room: impl FnOnce()) {
     let person = node.person("ada").await;
     let room = room_of(&person).await;
@@ -63,7 +62,7 @@ async fn survives_a_full_disk(node: Node, make_room: impl FnOnce()) {
     let (head, body) = get(node.admin(), "/readyz", "");
     assert!(head.starts_with("HTTP/1.1 503"), "{head} {body}");
     assert!(body.contains("free up space"), "{body}");
-    let newest = person.rest.history(room, "limit=1").await.expect("reading goes on");
+    let newest = person.rest.history(room, "limit=1").await.expect("reads still work");
     assert_eq!(newest.messages.len(), 1);
     make_room();
     let key = refused[0];
@@ -73,13 +72,13 @@ async fn survives_a_full_disk(node: Node, make_room: impl FnOnce()) {
         if answer["ok"].is_object() {
             break answer;
         }
-        assert!(since.elapsed() < Duration::from_secs(10), "sends work again, not {answer}");
+        assert!(since.elapsed() < Duration::from_secs(10), "sends still fail: {answer}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     };
     let last = again["ok"]["seq"].as_u64().expect("a seq");
     assert!(get(node.admin(), "/readyz", "").0.starts_with("HTTP/1.1 200"), "it serves again");
     assert_all_there(&person, room, &acknowledged, last).await;
-    let node = node.killed_and_started_again(&[]);
+    let node = node.kill_and_restart(&[]);
     let person = node.signs_in("ada").await;
     assert_all_there(&person, room, &acknowledged, last).await;
 }
@@ -88,7 +87,7 @@ async fn survives_a_full_disk(node: Node, make_room: impl FnOnce()) {
 async fn assert_all_there(person: &Person, room: RoomId, acknowledged: &[u64], last: u64) {
     let (mut found, mut after) = (Vec::new(), 0);
     loop {
-        let page = person.rest.history(room, &format!("limit=100&after={after}")).await.expect("reading goes on");
+        let page = person.rest.history(room, &format!("limit=100&after={after}")).await.expect("reads still work");
         found.extend(page.messages.iter().map(|message| message.seq.0));
         after = *found.last().expect("there is one");
         if !page.more_after {
@@ -115,7 +114,7 @@ async fn heavy_node_recovers_from_file_size_limit_without_loss() {
     let limit = |bytes: &str| {
         let limit = format!("--fsize={bytes}:unlimited");
         let done = Command::new("prlimit").args(["--pid", &pid, &limit]).status();
-        assert!(done.is_ok_and(|done| done.success()), "prlimit is a program of every Linux");
+        assert!(done.is_ok_and(|done| done.success()), "prlimit failed");
     };
     limit("3000000");
     survives_a_full_disk(node, || limit("unlimited")).await;
@@ -153,8 +152,8 @@ fn heavy_import_resumes_after_full_disk() {
 fn full_disk_at_startup_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=64k") else { return };
-    fs::write(mount.path.join("ballast"), vec![0; 60 * 1024]).expect("there is so much room");
-    let (exit, said) = not_served(&mount.path.join("data"));
+    fs::write(mount.path.join("ballast"), vec![0; 60 * 1024]).expect("enough disk space");
+    let (exit, said) = failed_serve(&mount.path.join("data"));
     assert_eq!(exit, Some(1), "{said}");
     assert!(said.contains("is full: free up space and start again"), "{said}");
 }
@@ -164,7 +163,7 @@ fn read_only_disk_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=4m") else { return };
     mount.again("ro");
-    let (exit, said) = not_served(&mount.path.join("data"));
+    let (exit, said) = failed_serve(&mount.path.join("data"));
     assert_eq!(exit, Some(1), "{said}");
     assert!(said.contains("make it writable"), "{said}");
 }

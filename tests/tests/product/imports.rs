@@ -1,4 +1,4 @@
-//! What operators are told by imports: the reason for a refusal, and what became of rooms whose names read the same.
+//! Import diagnostics: reasons for refusals, and renamed rooms.
 
 use std::{
     fs,

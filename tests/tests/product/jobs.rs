@@ -13,7 +13,7 @@ use tokio::{
 
 use super::{backup::json as command, metrics::metrics};
 
-const WITHIN: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Speaks SMTP until it has taken one mail, and returns that.
 async fn receive(listener: &TcpListener) -> String {
@@ -39,7 +39,7 @@ async fn receive(listener: &TcpListener) -> String {
     mail.expect("a mail")
 }
 
-/// The jobs of a kind, once they are as wanted.
+/// Waits until the jobs of `kind` satisfy `wanted`.
 async fn jobs_when(data: &Path, kind: &str, wanted: impl Fn(&Value) -> bool) -> Value {
     let listed = async {
         loop {
@@ -50,7 +50,7 @@ async fn jobs_when(data: &Path, kind: &str, wanted: impl Fn(&Value) -> bool) -> 
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
-    tokio::time::timeout(WITHIN, listed).await.expect("the jobs come to that")
+    tokio::time::timeout(TIMEOUT, listed).await.expect("the jobs reach the expected state")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -76,7 +76,7 @@ async fn mail_job_survives_smtp_outage_and_crash() {
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
     };
-    tokio::time::timeout(WITHIN, counted).await.expect("the metrics count both");
+    tokio::time::timeout(TIMEOUT, counted).await.expect("the metrics count both");
 
     node.kill();
     let cancelled = command(&data, &["job", "cancel", jobs[1]["id"].as_str().expect("an id"), "--json"]);
@@ -84,7 +84,7 @@ async fn mail_job_survives_smtp_outage_and_crash() {
     let listener = TcpListener::bind(("127.0.0.1", smtp_port)).await.expect("a free port");
     let node = Node::over(&data, free_port(), &flags);
     command(&data, &["job", "retry", "--kind", "mail", "--json"]);
-    let mail = tokio::time::timeout(WITHIN, receive(&listener)).await.expect("the mail arrives");
+    let mail = tokio::time::timeout(TIMEOUT, receive(&listener)).await.expect("the mail arrives");
     assert!(mail.contains("To: ada@lab.example"), "{mail}");
     let token = mail.split("/mail#confirm.").nth(1).and_then(|rest| rest.lines().next()).expect("a link");
     let confirm =
@@ -128,5 +128,5 @@ async fn heavy_push_is_retried_once_root_certificates_load() {
 
     node.log_with(&["no root certificates"]).await;
     fs::copy(authority.file("ca.pem"), roots).expect("a copy");
-    tokio::time::timeout(WITHIN, service.accept()).await.expect("the push is sent again").expect("a connection");
+    tokio::time::timeout(TIMEOUT, service.accept()).await.expect("the push is sent again").expect("a connection");
 }

@@ -1,5 +1,4 @@
-//! Losing power in the middle of a bulk import: what is imported again afterwards is neither lost nor
-//! doubled, and an export has the bytes of an import that nothing disturbed.
+//! A bulk import that is killed and repeated exports the same bytes as an uninterrupted one.
 
 use std::{
     path::{Path, PathBuf},
@@ -12,9 +11,9 @@ use tempfile::TempDir;
 
 /// Lines of the archive: five batches.
 const LINES: usize = 10_000;
-/// Kills in the middle that a test must have seen.
+/// How many mid-import kills to aim for.
 const KILLS: usize = 2;
-/// Tries to hit the middle, of one import and of several.
+/// The limit on kills per import, and on imports.
 const TRIES_MAX: u32 = 20;
 
 struct Archive {
@@ -38,11 +37,11 @@ impl Archive {
     }
 
     fn import(&self, data: &Path) {
-        let status = self.importing(data).wait().expect("a child can be waited for");
+        let status = self.importing(data).wait().expect("wait for the child");
         assert!(status.success(), "an import that nothing disturbs: {status}");
     }
 
-    /// What an import that nothing disturbs exports, and how long it takes.
+    /// The export and the duration of an uninterrupted import.
     fn undisturbed(&self) -> (Vec<u8>, Duration) {
         let folder = TempDir::new().expect("a temporary folder");
         let data = folder.path().join("data");
@@ -71,25 +70,25 @@ fn messages(export: &[u8]) -> usize {
     export.iter().filter(|byte| **byte == b'\n').count()
 }
 
-/// How much of the archive is there; nothing when the community is not there yet.
+/// The number of messages imported so far; 0 if the community does not exist yet.
 fn so_far(data: &Path) -> usize {
     messages(&exported(data).stdout)
 }
 
-/// Whether a kill that left `now` of the archive, where `before` was there before, hit the middle.
+/// Whether the killed import made progress without finishing.
 const fn in_the_middle(before: usize, now: usize) -> bool {
     before < now && now < LINES
 }
 
-/// Somebody's data directory with an import that was killed in the middle.
+/// A data directory with a partial import.
 struct Killed {
     _folder: TempDir,
     data: PathBuf,
     kills: usize,
 }
 
-/// Has imports killed, each going on where the last one ended, until some were hit in the middle. `import` begins one, kills
-/// it after so long, and tells how much is there. That time is found out here: a machine is not as fast all the time.
+/// Kills successive imports until some were interrupted midway. `import` starts one, kills it after the given delay,
+/// and returns the message count. The delay adapts to the machine's speed.
 fn killed_in_the_middle(whole: Duration, mut import: impl FnMut(&Path, Duration) -> usize) -> Killed {
     let mut after = whole / 4;
     for _ in 0..TRIES_MAX {
@@ -124,12 +123,12 @@ fn offline_import_resumes_after_kill() {
     let Killed { _folder, data, kills } = killed_in_the_middle(whole, |data, after| {
         let mut import = archive.importing(data);
         std::thread::park_timeout(after);
-        import.kill().expect("a child can be killed");
-        import.wait().expect("a child can be waited for");
+        import.kill().expect("kill the child");
+        import.wait().expect("wait for the child");
         so_far(data)
     });
     archive.import(&data);
-    assert!(export(&data) == wanted, "after {kills} kills the export is another");
+    assert!(export(&data) == wanted, "the export differs after {kills} kills");
     archive.import(&data);
     assert!(export(&data) == wanted, "importing what is there changed it");
 }
@@ -144,16 +143,16 @@ fn heavy_online_import_resumes_after_node_is_killed() {
         let mut import = archive.importing(data);
         std::thread::park_timeout(after);
         node.kill();
-        let done = import.wait().expect("a child can be waited for").success();
+        let done = import.wait().expect("wait for the child").success();
         let now = so_far(data);
-        assert!(!done || now == LINES, "an import that told of success is not all there: {now}");
+        assert!(!done || now == LINES, "a successful import stored only {now} messages");
         now
     });
     let mut node = Node::over(&data, port, &[]);
     archive.import(&data);
-    assert!(export(&data) == wanted, "after {kills} kills the export of the running node is another");
+    assert!(export(&data) == wanted, "the running node's export differs after {kills} kills");
     assert_eq!(node.stop(), Some(0));
-    assert!(export(&data) == wanted, "the stopped node's export is another");
+    assert!(export(&data) == wanted, "the stopped node's export differs");
 }
 
 #[test]
@@ -167,12 +166,12 @@ fn heavy_online_import_resumes_after_command_is_killed() {
         }
         let mut import = archive.importing(data);
         std::thread::park_timeout(after);
-        import.kill().expect("a child can be killed");
-        import.wait().expect("a child can be waited for");
+        import.kill().expect("kill the child");
+        import.wait().expect("wait for the child");
         so_far(data)
     });
     archive.import(&data);
-    assert!(export(&data) == wanted, "after {kills} kills the export is another");
-    // Its folder goes after it.
+    assert!(export(&data) == wanted, "the export differs after {kills} kills");
+    // Stop the node before its folder is removed.
     drop(running);
 }

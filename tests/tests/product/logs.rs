@@ -1,5 +1,4 @@
-//! The log of a node: levels by module that change while it runs, lines for people or for programs, and never what
-//! people wrote or what signs them in.
+//! Logging: runtime level changes, both formats, and no user text or credentials.
 
 use std::{
     process::{Command, Output},
@@ -13,10 +12,10 @@ use hubbub_tests::{
 };
 use serde_json::{Value, json};
 
-/// What every secret of these tests has in it.
+/// A marker contained in every secret of these tests.
 const CANARY: &str = "canary-of-";
 
-/// Waits until the log has `what` so many times.
+/// Waits until `what` occurs `times` times in the log.
 async fn until_logged_again(node: &Node, what: &str, times: usize) {
     let begun = Instant::now();
     while node.log().matches(what).count() < times {
@@ -56,8 +55,8 @@ fn requests(room: &str, token: &str) -> Vec<Value> {
     ]
 }
 
-/// Asks for everything by REST that may carry a secret: in a path, a query, a header, a body.
-async fn asks_by_rest(node: &Node, room: &str, token: &str) {
+/// Sends REST requests with secrets in paths, queries, headers and bodies.
+async fn send_rest_requests(node: &Node, room: &str, token: &str) {
     let client = reqwest::Client::new();
     let (url, text) = (node.url(), format!("{CANARY}a-text"));
     let bodies = [
@@ -94,8 +93,8 @@ async fn logs_contain_no_user_text_or_credentials() {
         std::fs::write(&file, format!("log.format = \"{format}\"\n")).expect("a writable folder");
         let mut node = Node::logging(secrets::ALL_LEVELS, &["--config", &file.display().to_string()]);
         let ada = node.person("ada").await;
-        let community = ada.rest.create_community("testers", true).await.expect("anyone may");
-        let room = ada.rest.create_room(community.id, "lab", false).await.expect("its owner may");
+        let community = ada.rest.create_community("testers", true).await.expect("allowed for any user");
+        let room = ada.rest.create_room(community.id, "lab", false).await.expect("allowed for the owner");
         let (room, token) = (room.id.to_string(), ada.signed.access_token.clone());
         let mut raw = Raw::greeted(&node);
         let session = raw.identify(&ada);
@@ -104,7 +103,7 @@ async fn logs_contain_no_user_text_or_credentials() {
             raw.ask(&request);
             raw.answer(id);
         }
-        asks_by_rest(&node, &room, &token).await;
+        send_rest_requests(&node, &room, &token).await;
         let mut back = Raw::greeted(&node);
         back.ask(&json!({"id": 2, "op": "resume", "token": token, "session": session, "cursors": {}}));
         assert!(back.answer(2)["ok"].is_object());
@@ -113,7 +112,7 @@ async fn logs_contain_no_user_text_or_credentials() {
             .ask(&json!({"id": 1, "op": "identify", "token": "canary-of-a-token", "device": "canary-of-a-device"}));
         strangers[1].send(&frame(0x81, b"canary-of-a-frame"));
         assert!(strangers.iter_mut().all(|raw| raw.code().is_some()), "both are sent away");
-        // Told when it is stopped, so all of it has been read by then.
+        // "stopped" is the last line, so the log is then complete.
         assert_eq!(node.stop(), Some(0));
         let log = node.log_with(&["stopped"]).await;
         for told in ["send", "resume", "NotFound", "client"] {

@@ -1,4 +1,4 @@
-//! The program as its users meet it: real processes, real sockets, and servers beside them.
+//! End-to-end tests with real processes, sockets and servers.
 
 mod accounts;
 mod backup;

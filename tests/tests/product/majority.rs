@@ -1,4 +1,4 @@
-//! A cluster's node that is alone: what its operator is told, and how soon.
+//! Operator commands on a node that has lost its majority.
 
 use std::{
     process::Output,
@@ -12,10 +12,10 @@ use hubbub_tests::{
 };
 use tempfile::TempDir;
 
-/// What an operator is promised.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(9);
+/// The promised 5 s, plus a margin for a busy machine.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(9);
 
-/// Lines of a node's log that operators see unless they ask for more.
+/// The log lines at the default level.
 fn lines(log: &str) -> Vec<&str> {
     let levels = [" INFO ", " WARN ", "ERROR "];
     log.lines().filter(|line| levels.iter().any(|level| line.contains(level))).collect()
@@ -39,16 +39,16 @@ async fn heavy_node_without_majority_names_missing_peers() {
     for node in 0..3 {
         nodes.kill(node);
     }
-    let stopped = nodes.run(1, &["user", "list"]).await.expect("it ends");
+    let stopped = nodes.run(1, &["user", "list"]).await.expect("it terminates");
     assert_eq!(stopped.status.code(), Some(3), "a member that does not run: {}", told(&stopped));
     nodes.start(0).expect("the program starts");
     let begun = Instant::now();
     while !folder.path().join("n0/admin.sock").exists() {
-        assert!(begun.elapsed() < ANSWERS_WITHIN, "it listens to its operator at once");
+        assert!(begun.elapsed() < RESPONSE_TIMEOUT, "it listens to its operator at once");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    // A node opens its store first, and says that; only then it looks for the others.
-    while !told(&nodes.run(0, &["status"]).await.expect("it ends")).contains("majority") {
+    // The node reports opening its store before it reports missing peers.
+    while !told(&nodes.run(0, &["status"]).await.expect("it terminates")).contains("majority") {
         assert!(begun.elapsed() < Duration::from_secs(30), "its store is opened");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -65,9 +65,9 @@ async fn heavy_node_without_majority_names_missing_peers() {
     ];
     for command in commands {
         let begun = Instant::now();
-        let said = nodes.run(0, command).await.expect("it ends");
+        let said = nodes.run(0, command).await.expect("it terminates");
         let (took, said) = (begun.elapsed(), told(&said));
-        assert!(took < ANSWERS_WITHIN, "{command:?} took {took:?}: {said}");
+        assert!(took < RESPONSE_TIMEOUT, "{command:?} took {took:?}: {said}");
         for what in ["majority", "`n1`", "`n2`"] {
             assert!(said.contains(what), "{command:?} says nothing of {what}: {said}");
         }

@@ -1,7 +1,7 @@
-//! The first cluster of docs/cluster.md: its commands, typed as they stand there.
+//! Runs the commands of docs/cluster.md for a first cluster verbatim.
 //!
-//! Each machine is a network namespace with ports of its own, so the manual's are free. Only what the manual leaves to its
-//! reader is put in place: the database's password, the token, and what the machines are called.
+//! Each machine is a network namespace, so the manual's ports are free. Only placeholders are substituted: the database
+//! password, the token and the host names.
 
 use std::{
     fs,
@@ -22,12 +22,12 @@ use hubbub_tests::{
 use tempfile::TempDir;
 
 /// How long a command may take on a busy machine.
-const WITHIN: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Lines of a node's log that wait to be read.
 const LINES_MAX: usize = 1_024;
 
 /// Machines of a network of their own.
-#[expect(clippy::print_stderr, reason = "whoever reads the result has to know that nothing was typed")]
+#[expect(clippy::print_stderr, reason = "reports that the test is skipped")]
 fn machines(number: usize) -> Option<Lab> {
     let lab = Lab::of_machines(number);
     lab.inspect_err(|error| eprintln!("no namespaces here, so the manual is not tried: {error:#}")).ok()
@@ -48,14 +48,14 @@ fn printed(said: &str) -> Vec<String> {
     said.lines().filter_map(|line| line.strip_prefix("  ")).map(str::to_owned).collect()
 }
 
-/// A machine with somebody who types.
+/// A shell session on one machine.
 struct Machine<'a> {
     lab: &'a Lab,
     number: usize,
     folder: TempDir,
-    /// What was exported.
+    /// The `export` lines run so far.
     exports: String,
-    /// What the reader knows better than the manual.
+    /// The manual's placeholders and their values.
     known: Vec<(&'static str, String)>,
     serving: Vec<Child>,
 }
@@ -89,7 +89,7 @@ impl<'a> Machine<'a> {
         shell
     }
 
-    /// Types all of it; a node that serves goes on in a terminal of its own. Returns what the last command said.
+    /// Runs the lines, with `serve` in the background. Returns the last command's output.
     fn types(&mut self, lines: &[String]) -> String {
         let mut said = String::new();
         for line in lines.iter().filter(|line| !line.trim().is_empty()) {
@@ -106,7 +106,8 @@ impl<'a> Machine<'a> {
     }
 
     fn ends(&self, line: &str) -> String {
-        let output: Output = self.shell(&format!("timeout {} {line}", WITHIN.as_secs())).output().expect("a shell");
+        let output: Output =
+            self.shell(&format!("timeout {} {line}", TIMEOUT.as_secs())).output().expect("a shell");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         let said = format!("{}{}", text(&output.stderr), text(&output.stdout));
         assert!(output.status.success(), "`{line}` ended with {}: {said}", output.status);
@@ -121,16 +122,16 @@ impl<'a> Machine<'a> {
         thread::spawn(move || log.lines().map_while(Result::ok).for_each(|line| drop(tell.send(line))));
         let mut said = Vec::new();
         while !said.iter().any(|line: &String| line.starts_with("listening on http")) {
-            match told.recv_timeout(WITHIN) {
+            match told.recv_timeout(TIMEOUT) {
                 Ok(line) => said.push(line),
                 Err(_) => panic!("`{line}` does not serve: {said:#?}"),
             }
         }
-        // Whoever listens no more would end the node's log.
+        // Keep draining the node's log.
         thread::spawn(move || told.into_iter().for_each(drop));
     }
 
-    /// Waits until `hubbub status` shows so many nodes that are up.
+    /// Waits until `hubbub status` shows `nodes` nodes as up.
     fn shows(&self, nodes: usize) {
         let begun = Instant::now();
         loop {
@@ -138,7 +139,7 @@ impl<'a> Machine<'a> {
             if status.lines().filter(|line| line.contains("  up  ")).count() == nodes {
                 return;
             }
-            assert!(begun.elapsed() < WITHIN, "{status}");
+            assert!(begun.elapsed() < TIMEOUT, "{status}");
             thread::park_timeout(Duration::from_millis(100));
         }
     }
@@ -158,7 +159,7 @@ fn single_machine_cluster_guide_works() {
     let Some(lab) = machines(1) else { return };
     let folder = TempDir::new().expect("a temporary folder");
     let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
-    fs::set_permissions(folder.path(), open).expect("our own folder");
+    fs::set_permissions(folder.path(), open).expect("a writable folder");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("postgres");
     let started = lab.command(0, &script).args(["start", &folder.path().display().to_string(), "5432"]).output();
     let url = String::from_utf8(started.expect("a database").stdout).expect("a URL");
@@ -173,7 +174,7 @@ fn single_machine_cluster_guide_works() {
     machine.types(&lines[init + 1..]);
     machine.shows(2);
 
-    // What `init` printed for a third node is as good.
+    // The commands that `init` printed also work, for a third node.
     let printed = printed(&said);
     assert_eq!(printed[0], "hubbub serve", "{said}");
     let third = printed.iter().rposition(|line| line.starts_with("export ")).expect("a store");

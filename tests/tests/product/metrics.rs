@@ -1,5 +1,4 @@
-//! What a node under traffic tells Prometheus: true numbers, in a form that it takes, and never more of them than
-//! stated, whatever clients send.
+//! Prometheus metrics are correct and well-formed, and their cardinality is bounded whatever clients send.
 
 use std::{
     collections::BTreeSet,
@@ -13,7 +12,7 @@ use hubbub_tests::{
 };
 use serde_json::{Value, json};
 
-/// Most series of a node, as docs/metrics.md states it.
+/// The maximum number of series, as stated in docs/metrics.md.
 const SERIES_MAX: usize = 9_500;
 
 pub(crate) fn metrics(node: &Node) -> String {
@@ -33,8 +32,8 @@ fn value(metrics: &str, name: &str) -> f64 {
     row.unwrap_or_else(|| panic!("no {name} in {metrics}")).parse().expect("a number")
 }
 
-/// What promtool says of what it is given, and whether it takes it.
-fn judged(what: &[&str], given: &str) -> (bool, String) {
+/// Runs `promtool check`, and returns whether it passed and its output.
+fn promtool_check(what: &[&str], given: &str) -> (bool, String) {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/promtool");
     let path = Command::new(script).arg("path").output().expect("a shell");
     assert!(path.status.success(), "{}", String::from_utf8_lossy(&path.stderr));
@@ -43,17 +42,18 @@ fn judged(what: &[&str], given: &str) -> (bool, String) {
     promtool.arg("check").args(what).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut checking = promtool.spawn().expect("promtool starts");
     checking.stdin.take().expect("piped").write_all(given.as_bytes()).expect("it reads");
-    let done = checking.wait_with_output().expect("it ends");
+    let done = checking.wait_with_output().expect("it terminates");
     let said = [done.stdout, done.stderr].concat();
     (done.status.success(), String::from_utf8_lossy(&said).into_owned())
 }
 
-/// A node on which somebody has said something, been read, and been refused something.
+/// A node that has handled sends, a history read and a refused request.
 async fn busy() -> (Node, Raw, String) {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("testers", true).await.expect("anyone may");
-    let room = ada.rest.create_room(community.id, "lab", false).await.expect("its owner may").id.to_string();
+    let community = ada.rest.create_community("testers", true).await.expect("allowed for any user");
+    let room =
+        ada.rest.create_room(community.id, "lab", false).await.expect("allowed for the owner").id.to_string();
     let mut raw = Raw::identified(&node, &ada);
     raw.ask(&json!({"id": 2, "op": "subscribe", "room": room}));
     assert!(raw.answer(2)["ok"].is_object());
@@ -73,7 +73,7 @@ async fn busy() -> (Node, Raw, String) {
 async fn metrics_count_traffic_and_pass_promtool() {
     let (node, mut raw, room) = busy().await;
     let metrics = metrics(&node);
-    let (fine, said) = judged(&["metrics"], &metrics);
+    let (fine, said) = promtool_check(&["metrics"], &metrics);
     assert!(fine && said.trim().is_empty(), "{said}");
     for (name, least) in [
         ("hubbub_ops_total{op=\"send\"}", 10.0),
@@ -161,6 +161,6 @@ async fn readyz_lists_reasons_and_warnings() {
 #[test]
 fn alert_rules_pass_promtool() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/prometheus/alerts.yml");
-    let (fine, said) = judged(&["rules", file], "");
+    let (fine, said) = promtool_check(&["rules", file], "");
     assert!(fine && said.contains("SUCCESS"), "{said}");
 }

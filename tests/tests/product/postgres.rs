@@ -1,5 +1,4 @@
-//! The product on PostgreSQL: a node that rides out a restart of its server, the move from the embedded
-//! store, and one clear sentence for what does not fit.
+//! Nodes on PostgreSQL: server restarts, migration from SQLite, backups and error messages.
 
 mod moving;
 
@@ -47,9 +46,9 @@ async fn stored(person: &Person, room: RoomId) -> (BTreeMap<MessageKey, Vec<Seq>
     let mut stored: BTreeMap<MessageKey, Vec<Seq>> = BTreeMap::new();
     let mut after = Seq(0);
     loop {
-        let (pushes, next) = person.rest.events(room, after, 100).await.expect("a member may");
+        let (pushes, next) = person.rest.events(room, after, 100).await.expect("allowed for a member");
         for push in pushes {
-            let event = Event::decode(&push).expect("our own form");
+            let event = Event::decode(&push).expect("a valid event");
             assert_eq!(event.seq, after.next(), "a hole in room {room}");
             after = event.seq;
             if let (EventBody::MessageCreated(_), Some(key)) = (&event.body, event.key) {
@@ -68,8 +67,8 @@ async fn heavy_database_restart_under_load_stores_each_message_once() {
     let folder = TempDir::new().expect("a temporary folder");
     let node = node_on(server.url(), &folder.path().join("data"));
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
-    let room = owner.rest.create_room(community.id, "hall", false).await.expect("its owner may").id;
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
+    let room = owner.rest.create_room(community.id, "hall", false).await.expect("allowed for the owner").id;
     let told = Arc::new(AtomicUsize::new(0));
     let mut senders = Vec::new();
     for number in 0..3 {
@@ -82,7 +81,10 @@ async fn heavy_database_restart_under_load_stores_each_message_once() {
             let mut acknowledged = Vec::new();
             for count in 0..MESSAGES {
                 let key = MessageKey(Uuid::now_v7());
-                let sent = client.send_as(room, key, &format!("{count}"), None).await.expect("sent in the end");
+                let sent = client
+                    .send_as(room, key, &format!("{count}"), None)
+                    .await
+                    .expect("the send eventually succeeds");
                 acknowledged.push((key, sent.seq));
                 told.fetch_add(1, Ordering::Relaxed);
             }
@@ -137,12 +139,17 @@ async fn migration_from_sqlite_keeps_all_data() {
     let data = folder.path().join("data");
     let mut node = Node::over(&data, free_port(), &[]);
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
     for name in ["hall", "garden"] {
-        let room = owner.rest.create_room(community.id, name, name == "garden").await.expect("its owner may");
+        let room =
+            owner.rest.create_room(community.id, name, name == "garden").await.expect("allowed for the owner");
         for number in 0..80 {
             let text = format!("message {number} of {name} — ünï\u{E000}cödé");
-            owner.rest.send_message(room.id, MessageKey(Uuid::now_v7()), &text).await.expect("a member may");
+            owner
+                .rest
+                .send_message(room.id, MessageKey(Uuid::now_v7()), &text)
+                .await
+                .expect("allowed for a member");
         }
     }
     assert_eq!(node.stop(), Some(0));
@@ -163,7 +170,7 @@ async fn migration_from_sqlite_keeps_all_data() {
     assert_eq!(again.status.code(), Some(6), "{}", said(&again));
     assert!(said(&again).contains("is not empty") && said(&again).lines().count() == 1, "{}", said(&again));
 
-    // A command on a stopped node reads where the configuration says.
+    // With the node stopped, the command reads the configured store.
     let set = [("HUBBUB__STORE__URL", url.as_str())];
     let mut command = Command::new(program());
     command.args(["export", "jsonl", "--community", "testers", "--private", "--data-dir", &place]).envs(set);
@@ -177,8 +184,9 @@ async fn migration_from_sqlite_keeps_all_data() {
     let kept = node.rest().with_token(&owner.signed.access_token);
     let hall = kept.rooms(community.id).await.expect("keys and sessions moved, so the token still counts");
     let hall = hall.iter().find(|room| room.name == "hall").expect("the room moved").id;
-    let sent = kept.send_message(hall, MessageKey(Uuid::now_v7()), "after the move").await.expect("a member may");
-    assert_eq!(kept.history(hall, "limit=1").await.expect("a member may").head, sent.seq);
+    let sent =
+        kept.send_message(hall, MessageKey(Uuid::now_v7()), "after the move").await.expect("allowed for a member");
+    assert_eq!(kept.history(hall, "limit=1").await.expect("allowed for a member").head, sent.seq);
     let epochs = sql(&url, "SELECT max(epoch) > 1 FROM shard_fence");
     assert_eq!(epochs, "t", "the shard was taken over at a fresh epoch");
 }
@@ -190,11 +198,11 @@ async fn postgres_backup_restores_into_sqlite() {
     let url = fresh_database();
     let mut node = node_on(&url, &folder.path().join("first"));
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
-    let room = owner.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
+    let room = owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     for number in 0..20 {
         let text = format!("message {number}");
-        owner.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("a member may");
+        owner.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("allowed for a member");
     }
     let before = stored(&owner, room).await;
     let at_work = hubbub(&["backup", "create", &path("one"), "--data-dir", &path("first")]);

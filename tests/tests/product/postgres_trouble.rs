@@ -1,9 +1,7 @@
-//! A database that reads only, has no connection left or has a full disk: sends are refused in time, `/readyz` says
-//! why and what to do, and when the trouble is over everything goes on by itself. Nothing acknowledged is lost,
-//! nothing is there twice.
+//! With a read-only database, no free connections or a full disk, sends fail promptly and `/readyz` gives the remedy.
+//! The node then recovers by itself, without lost or duplicate messages.
 //!
-//! The disk is filled for real. A small one for it has to be mounted, which needs root; where that is not allowed
-//! those parts are left out with a word, and the limit on a file's size stands for them.
+//! The full-disk tests mount a small file system, and are skipped without root. The file size limit needs no root.
 
 use std::{
     fs,
@@ -18,18 +16,18 @@ use hubbub_tests::{
     mount::Mount,
     postgres::{Server, database_of, sql},
     program,
-    recording_sender::{RecordingSender, noise, says_what_to_do, serves_again},
+    recording_sender::{RecordingSender, noise, wait_until_ready, wait_until_unready},
 };
 use tempfile::TempDir;
 
-/// How long a server may take to do what it is told.
-const OBEYS_WITHIN: Duration = Duration::from_secs(20);
-/// Connections of the server for those who are no superusers.
+/// How long a server may take to apply a setting.
+const SETTING_TIMEOUT: Duration = Duration::from_secs(20);
+/// Connection slots for non-superusers.
 const SLOTS: usize = 16;
 /// A text that is stored outside its row, so that every send needs room.
 const LONG: usize = 7_000;
 
-const ENDS_ALL: &str = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'chat'";
+const TERMINATE_SESSIONS: &str = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'chat'";
 
 /// The URL of a database on `server` whose owner is no superuser, as a node's user should be.
 fn database(server: &Server, place: &str) -> String {
@@ -61,22 +59,22 @@ fn assert_refused(done: &Output, remedy: &str) {
 async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !holds() {
-        assert!(begun.elapsed() < OBEYS_WITHIN, "never: {what}");
+        assert!(begun.elapsed() < SETTING_TIMEOUT, "timed out waiting for: {what}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
-/// After the trouble: all goes on by itself, and all is there, for a node that starts anew as well.
-async fn all_is_well(node: Node, url: &str, mut diary: RecordingSender, text: &str) {
-    let (before, refused) = diary.counts();
-    diary.repeats_the_refused(text).await;
-    serves_again(&node).await;
-    assert!(diary.sends("after"), "sends go on");
-    assert_eq!(diary.counts(), (before + refused + 1, 0));
-    diary.assert_all_there(&node.signs_in("ada").await).await;
+/// Asserts that the node recovers by itself and has all messages, also after a restart.
+async fn assert_recovers(node: Node, url: &str, mut sender: RecordingSender, text: &str) {
+    let (before, refused) = sender.counts();
+    sender.retry_refused(text).await;
+    wait_until_ready(&node).await;
+    assert!(sender.sends("after"), "sends go on");
+    assert_eq!(sender.counts(), (before + refused + 1, 0));
+    sender.assert_all_there(&node.signs_in("ada").await).await;
     assert!(!node.log().contains("panicked"), "{}", node.log());
-    let node = node.killed_and_started_again(&["--store", url]);
-    diary.assert_all_there(&node.signs_in("ada").await).await;
+    let node = node.kill_and_restart(&["--store", url]);
+    sender.assert_all_there(&node.signs_in("ada").await).await;
 }
 
 #[tokio::test]
@@ -84,25 +82,28 @@ async fn node_recovers_from_read_only_database() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let url = database(&server, "");
     let node = node_on(&url, &folder);
-    let mut diary = RecordingSender::of(&node, &node.person("ada").await).await;
+    let mut sender = RecordingSender::of(&node, &node.person("ada").await).await;
     for _ in 0..20 {
-        assert!(diary.sends("before"));
+        assert!(sender.sends("before"));
     }
     server.sql("ALTER SYSTEM SET default_transaction_read_only = on");
     server.sql("SELECT pg_reload_conf()");
     until("read-only", || sql(&url, "SHOW transaction_read_only") == "on").await;
-    server.sql(ENDS_ALL);
-    diary.sends_until_refused("meanwhile", 3, 0);
-    says_what_to_do(&node, "set `store.url` to the primary server, or its `default_transaction_read_only` to off")
-        .await;
+    server.sql(TERMINATE_SESSIONS);
+    sender.sends_until_refused("meanwhile", 3, 0);
+    wait_until_unready(
+        &node,
+        "set `store.url` to the primary server, or its `default_transaction_read_only` to off",
+    )
+    .await;
     assert_refused(&served(&url, &folder.path().join("other")), "is read-only, as a standby is: set `store.url`");
     server.sql("ALTER SYSTEM RESET default_transaction_read_only");
     server.sql("SELECT pg_reload_conf()");
     until("writable", || sql(&url, "SHOW transaction_read_only") == "off").await;
-    all_is_well(node, &url, diary, "meanwhile").await;
+    assert_recovers(node, &url, sender, "meanwhile").await;
 }
 
-/// Somebody who has a connection and keeps it.
+/// A `psql` process that holds a connection.
 struct Hog(Child);
 
 impl Hog {
@@ -119,7 +120,7 @@ impl Hog {
 
 impl Drop for Hog {
     fn drop(&mut self) {
-        // One that was not let in has ended.
+        // It has exited already if it was refused.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
@@ -127,15 +128,15 @@ impl Drop for Hog {
 
 /// Takes every connection that is no superuser's, also those that the node has. The node is paused meanwhile, or it
 /// would reconnect sooner than `psql` starts.
-fn takes_every_connection(server: &Server, url: &str, node: &Node) -> Vec<Hog> {
+fn exhaust_connections(server: &Server, url: &str, node: &Node) -> Vec<Hog> {
     node.paused(|| {
         let (mut hogs, begun) = (Vec::new(), Instant::now());
         while hogs.len() < SLOTS {
-            assert!(begun.elapsed() < OBEYS_WITHIN * 3, "only {} connections were taken", hogs.len());
+            assert!(begun.elapsed() < SETTING_TIMEOUT * 3, "only {} connections were taken", hogs.len());
             if let Some(hog) = Hog::connect(url) {
                 hogs.push(hog);
             } else {
-                server.sql(&format!("{ENDS_ALL} AND application_name <> 'psql'"));
+                server.sql(&format!("{TERMINATE_SESSIONS} AND application_name <> 'psql'"));
             }
         }
         hogs
@@ -153,20 +154,20 @@ async fn heavy_node_recovers_from_exhausted_connections() {
     server.stop();
     server.start_again();
     let node = node_on(&url, &folder);
-    let mut diary = RecordingSender::of(&node, &node.person("ada").await).await;
+    let mut sender = RecordingSender::of(&node, &node.person("ada").await).await;
     for _ in 0..20 {
-        assert!(diary.sends("before"));
+        assert!(sender.sends("before"));
     }
-    let hogs = takes_every_connection(&server, &url, &node);
-    diary.sends_until_refused("meanwhile", 3, 0);
+    let hogs = exhaust_connections(&server, &url, &node);
+    sender.sends_until_refused("meanwhile", 3, 0);
     let remedy = "raise the server's max_connections, or lower `store.lanes`, `store.readers` and `store.writers`";
-    says_what_to_do(&node, remedy).await;
+    wait_until_unready(&node, remedy).await;
     assert_refused(&served(&url, &folder.path().join("other")), remedy);
     drop(hogs);
-    all_is_well(node, &url, diary, "meanwhile").await;
+    assert_recovers(node, &url, sender, "meanwhile").await;
 }
 
-/// Writes into `folder` until its disk is full; gives the file that does it.
+/// Fills the disk of `folder`, and returns the filler file.
 fn ballast(folder: &Path) -> PathBuf {
     let path = folder.join("ballast");
     let mut file = fs::File::create(&path).expect("a writable folder");
@@ -192,18 +193,18 @@ async fn heavy_node_recovers_from_full_database_disk() {
     server.sql(&format!("CREATE TABLESPACE small LOCATION '{}'", place.display()));
     let url = database(&server, "TABLESPACE small");
     let node = node_on(&url, &folder);
-    let (mut diary, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
+    let (mut sender, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
     for _ in 0..20 {
-        assert!(diary.sends(&text));
+        assert!(sender.sends(&text));
     }
     let ballast = ballast(&mount.path);
-    diary.sends_until_refused(&text, 3, 50);
-    says_what_to_do(&node, "the disk of the database is full: free up space on its server").await;
+    sender.sends_until_refused(&text, 3, 50);
+    wait_until_unready(&node, "the disk of the database is full: free up space on its server").await;
     fs::remove_file(ballast).expect("our own file");
-    all_is_well(node, &url, diary, &text).await;
+    assert_recovers(node, &url, sender, &text).await;
 }
 
-/// The server gives up when it cannot write its journal, and does not start before there is room.
+/// PostgreSQL stops when it cannot write its WAL, and cannot start until there is space.
 #[tokio::test]
 async fn heavy_node_recovers_from_full_wal_disk() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
@@ -217,22 +218,22 @@ async fn heavy_node_recovers_from_full_wal_disk() {
     server.start_again();
     let url = database(&server, "");
     let node = node_on(&url, &folder);
-    let (mut diary, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
+    let (mut sender, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
     for _ in 0..20 {
-        assert!(diary.sends(&text));
+        assert!(sender.sends(&text));
     }
     let ballast = ballast(&mount.path);
     server.sql("SELECT pg_switch_wal()");
-    diary.sends_until_refused(&text, 3, 10_000);
-    says_what_to_do(&node, "the database cannot be reached: start it, or check the network to it").await;
+    sender.sends_until_refused(&text, 3, 10_000);
+    wait_until_unready(&node, "the database cannot be reached: start it, or check the network to it").await;
     let said = fs::read_to_string(server.place().join("data/server.log")).expect("the server's log");
     assert!(said.contains("No space left on device"), "{said}");
     fs::remove_file(ballast).expect("our own file");
     server.start_again();
-    all_is_well(node, &url, diary, &text).await;
+    assert_recovers(node, &url, sender, &text).await;
 }
 
-/// Needs no right to mount: a file that may not grow finds no more room than one on a full disk.
+/// A file size limit simulates a full disk without root.
 #[tokio::test]
 async fn heavy_node_recovers_from_database_file_size_limit() {
     // More than a segment of the journal, 16 MiB, and not at the end of a page, so that half a page is written.
@@ -240,26 +241,26 @@ async fn heavy_node_recovers_from_database_file_size_limit() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let url = database(&server, "");
     let node = node_on(&url, &folder);
-    let (mut diary, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
+    let (mut sender, text) = (RecordingSender::of(&node, &node.person("ada").await).await, noise(LONG));
     for _ in 0..20 {
-        assert!(diary.sends(&text));
+        assert!(sender.sends(&text));
     }
     let limit = |bytes: &str| {
         server.limit_files(bytes);
-        server.sql(ENDS_ALL);
+        server.sql(TERMINATE_SESSIONS);
     };
     limit(&FILE_BYTES_MAX.to_string());
-    diary.sends_until_refused(&text, 3, FILE_BYTES_MAX / LONG + 100);
-    says_what_to_do(&node, "free up space").await;
+    sender.sends_until_refused(&text, 3, FILE_BYTES_MAX / LONG + 100);
+    wait_until_unready(&node, "free up space").await;
     limit("unlimited");
-    all_is_well(node, &url, diary, &text).await;
+    assert_recovers(node, &url, sender, &text).await;
 }
 
 #[tokio::test]
 async fn heavy_commands_fail_promptly_when_database_is_down() {
     let (server, folder) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let node = node_on(&database(&server, ""), &folder);
-    let _lab = node.person("ada").await.rest.create_community("Lab", true).await.expect("anyone may");
+    let _lab = node.person("ada").await.rest.create_community("Lab", true).await.expect("allowed for any user");
     server.crash();
     let data = node.folder().display().to_string();
     let begun = Instant::now();

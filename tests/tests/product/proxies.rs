@@ -1,6 +1,6 @@
-//! Clients behind the proxies of `deploy/`: each is who it is, and nobody is who they say.
+//! Behind the proxies of `deploy/`, clients are identified by their real address and cannot forge another.
 //!
-//! All are on this machine, each at a loopback address of its own.
+//! Each client uses its own loopback address.
 
 use std::{
     net::IpAddr,
@@ -19,10 +19,9 @@ use tokio::{
 };
 use tokio_rustls::{TlsConnector, rustls::pki_types::ServerName};
 
-/// How long somebody may wait for what another has said.
-const SAYS_WITHIN: Duration = Duration::from_secs(20);
+const READ_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A node that believes these proxies and counts what clients ask.
+/// A node with rate limits that trusts these proxies.
 fn node(trusted: &str) -> (Node, TempDir) {
     let folder = TempDir::new().expect("a temporary folder");
     let file = folder.path().join("hubbub.toml");
@@ -48,17 +47,17 @@ async fn login(from: &reqwest::Client, url: &str, password: &str, forged: bool) 
     request.header("x-csrf", "1").send().await.expect("an answer")
 }
 
-/// Guesses until it is stopped.
+/// Tries wrong passwords until it is rate-limited.
 async fn guesses(from: &reqwest::Client, url: &str) {
     for _ in 0..30 {
         if login(from, url, "a wrong password", true).await.status() == StatusCode::TOO_MANY_REQUESTS {
             return;
         }
     }
-    panic!("nobody stops it, whatever it claims to be");
+    panic!("forged headers bypassed the rate limit");
 }
 
-/// What the doctor says of proxies.
+/// The `proxies` finding of `hubbub doctor`.
 fn diagnosis(node: &Node) -> Value {
     let looked = std::process::Command::new(program())
         .args(["doctor", "--json", "--data-dir", &node.folder().display().to_string()])
@@ -66,7 +65,7 @@ fn diagnosis(node: &Node) -> Value {
         .expect("the program starts");
     let report: Value = serde_json::from_slice(&looked.stdout).expect("a report");
     let findings = report["findings"].as_array().expect("a list");
-    findings.iter().find(|finding| finding["check"] == "proxies").expect("it looks at them").clone()
+    findings.iter().find(|finding| finding["check"] == "proxies").expect("doctor has this check").clone()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -83,7 +82,7 @@ async fn heavy_real_proxies_carry_chat_and_client_addresses() {
         let url = proxy.url();
         guesses(&at(own), &url).await;
         let signed = login(&at(own + 1), &url, PASSWORD, false).await;
-        assert_eq!(signed.status(), StatusCode::OK, "{kind}: another client is another");
+        assert_eq!(signed.status(), StatusCode::OK, "{kind}: another client is not rate-limited");
         let cookies: Vec<_> = signed.headers().get_all("set-cookie").iter().collect();
         let secure = cookies.iter().all(|cookie| cookie.to_str().is_ok_and(|text| text.ends_with("; Secure")));
         assert!(cookies.len() == 2 && secure, "{kind}: {cookies:?}");
@@ -95,14 +94,14 @@ async fn heavy_real_proxies_carry_chat_and_client_addresses() {
         client.subscribe(general, None, Mode::Live).await.expect("a member");
         client.send(general, kind, None).await.expect("sent");
         let heard = async { while !matches!(told.next().await.expect("connected"), Update::Event(..)) {} };
-        tokio::time::timeout(SAYS_WITHIN, heard).await.expect("it is told");
+        tokio::time::timeout(READ_TIMEOUT, heard).await.expect("an update before the timeout");
         let moved = at(own).get(format!("{}/app", proxy.clear_url())).send().await.expect("an answer");
         assert_eq!(moved.status(), StatusCode::MOVED_PERMANENTLY, "{kind}: to HTTPS");
         let rest = Rest::new(&url);
         assert!(rest.login("ada", PASSWORD).await.is_ok(), "{kind}");
     }
     assert_eq!(diagnosis(&node)["state"], "ok");
-    // Who guessed.
+    // The log has the addresses of the failed sign-ins.
     let log = node.log_with(&["client.address=127.0.0.10", "client.address=127.0.0.20"]).await;
     assert!(!log.contains("PROXY header"), "checks and clients of both begin as they should: {log}");
 }
@@ -110,20 +109,20 @@ async fn heavy_real_proxies_carry_chat_and_client_addresses() {
 /// A connection from an address of its own.
 async fn connected(node: &Node, from: u8) -> TcpStream {
     let socket = TcpSocket::new_v4().expect("a socket");
-    socket.bind(([127, 0, 0, from], 0).into()).expect("loopback is all ours");
+    socket.bind(([127, 0, 0, from], 0).into()).expect("bind a loopback address");
     socket.connect(([127, 0, 0, 1], node.port()).into()).await.expect("it listens")
 }
 
-/// All that is answered to somebody who says this and then no more.
+/// Sends `said`, and reads until the connection ends.
 async fn answer_to(mut stream: impl AsyncRead + AsyncWrite + Unpin, said: &[u8]) -> String {
     let mut answer = Vec::new();
     let speaking = async {
         stream.write_all(said).await?;
         stream.flush().await?;
-        // A reset ends it as well.
+        // A connection reset is acceptable too.
         stream.read_to_end(&mut answer).await
     };
-    let _ = tokio::time::timeout(SAYS_WITHIN, speaking).await.expect("it ends");
+    let _ = tokio::time::timeout(READ_TIMEOUT, speaking).await.expect("it terminates");
     String::from_utf8_lossy(&answer).into_owned()
 }
 
@@ -141,7 +140,7 @@ async fn proxy_header_is_accepted_only_from_trusted_proxies() {
         (2, REQUEST, true),
         (3, REQUEST, true),
         (3, &whole, false),
-        // Cut in half, and in front of another one.
+        // A truncated header, and a duplicate one.
         (2, &HEADER[..20], false),
         (2, &[HEADER, &whole].concat(), false),
     ] {
@@ -152,7 +151,7 @@ async fn proxy_header_is_accepted_only_from_trusted_proxies() {
         assert!(begun.elapsed() < Duration::from_secs(8), "{from} says {text}: it has a bound");
     }
     let admin = TcpSocket::new_v4().expect("a socket");
-    admin.bind(([127, 0, 0, 2], 0).into()).expect("loopback is all ours");
+    admin.bind(([127, 0, 0, 2], 0).into()).expect("bind a loopback address");
     let admin = admin.connect(plain.admin().parse().expect("an address")).await.expect("it listens");
     assert!(answer_to(admin, &whole).await.starts_with("HTTP/1.1 200"), "a check of the operators' listener");
     plain

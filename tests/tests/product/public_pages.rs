@@ -26,7 +26,7 @@ async fn public_page_reflects_changes_made_on_other_node() {
     assert_eq!(page().await.0, 404);
 
     let (messages, path) = (format!("/v1/rooms/{room}/messages"), format!("/v1/rooms/{room}"));
-    owner.patch::<Value>(&path, &json!({"published": true})).await.expect("its owner may");
+    owner.patch::<Value>(&path, &json!({"published": true})).await.expect("allowed for the owner");
     let said: Value = owner.post(&messages, &json!({"text": "high water at noon"})).await.expect("a message");
     let is_shown = async {
         while !page().await.1.contains("high water at noon") {
@@ -36,11 +36,11 @@ async fn public_page_reflects_changes_made_on_other_node() {
     timeout(Duration::from_secs(10), is_shown).await.expect("what is new is shown soon");
 
     let message = format!("{messages}/{}", said["seq"]);
-    owner.patch::<Value>(&message, &json!({"text": "high water at one"})).await.expect("its author may");
+    owner.patch::<Value>(&message, &json!({"text": "high water at one"})).await.expect("allowed for the author");
     let (status, text) = page().await;
     assert!(status == 200 && text.contains("at one") && !text.contains("at noon"), "{text}");
-    owner.delete(&message).await.expect("its author may");
+    owner.delete(&message).await.expect("allowed for the author");
     assert!(!page().await.1.contains("high water"), "it is deleted");
-    owner.patch::<Value>(&path, &json!({"published": false})).await.expect("its owner may");
+    owner.patch::<Value>(&path, &json!({"published": false})).await.expect("allowed for the owner");
     assert_eq!(page().await.0, 404);
 }

@@ -1,4 +1,4 @@
-//! The product with a Redis: whatever becomes of it, people are told the same, only sooner or later.
+//! Redis failures affect latency, but never what clients see.
 
 mod conversation;
 mod talker;
@@ -20,11 +20,10 @@ use hubbub_tests::{
 use serde_json::Value;
 use tempfile::TempDir;
 
-use conversation::{Fate, Transcript, converse};
+use conversation::{Fault, Transcript, converse};
 
-/// What one request may take longer than the slowest without Redis: that is asked for 50 ms at most, and the machine is
-/// busy.
-const LONGER_MAX: Duration = Duration::from_secs(3);
+/// Extra latency allowed over the run without Redis: its 50 ms timeout, plus a margin for a busy machine.
+const EXTRA_LATENCY_MAX: Duration = Duration::from_secs(3);
 
 fn metric(members: &Members, name: &str) -> u64 {
     let of = |node: usize| {
@@ -43,7 +42,7 @@ async fn cluster(folder: &TempDir, redis: Option<&Server>) -> Members {
     Box::pin(founded).await.expect("a cluster can be founded")
 }
 
-/// The first line in which two differ.
+/// The first differing line in each part of two transcripts.
 fn difference(one: &Transcript, other: &Transcript) -> String {
     let mut said = String::new();
     for (what, one, other) in [
@@ -66,7 +65,7 @@ async fn heavy_redis_faults_do_not_change_what_clients_see() {
     let folders = [(); 2].map(|()| TempDir::new().expect("a temporary folder"));
     let without = {
         let members = cluster(&folders[0], None).await;
-        converse(&members, None, Fate::Absent).await
+        converse(&members, None, Fault::Absent).await
     };
     assert!(without.told.log.len() > 150 && without.told.bob.len() > 150, "they talked");
     let redis = Arc::new(Server::start());
@@ -74,24 +73,24 @@ async fn heavy_redis_faults_do_not_change_what_clients_see() {
     let hits = || metric(&members, "hubbub_redis_hits_total");
     let missed =
         || metric(&members, "hubbub_redis_failures_total") + metric(&members, "hubbub_redis_skipped_total");
-    for fate in [Fate::Well, Fate::Forgets, Fate::Hangs, Fate::Killed, Fate::Gone] {
+    for fault in [Fault::Well, Fault::Forgets, Fault::Hangs, Fault::Killed, Fault::Gone] {
         let before = (hits(), missed());
-        let with = converse(&members, Some(&redis), fate).await;
-        assert!(with.told == without.told, "{fate:?}:\n{}", difference(&without.told, &with.told));
-        let longest_allowed = without.longest + LONGER_MAX;
+        let with = converse(&members, Some(&redis), fault).await;
+        assert!(with.told == without.told, "{fault:?}:\n{}", difference(&without.told, &with.told));
+        let longest_allowed = without.longest + EXTRA_LATENCY_MAX;
         assert!(
             with.longest < longest_allowed,
-            "{fate:?}: an answer took {:?} of {longest_allowed:?}",
+            "{fault:?}: an answer took {:?} of {longest_allowed:?}",
             with.longest
         );
-        match fate {
-            Fate::Well => with.read_until("no tail is ever read", || hits() > before.0).await,
-            Fate::Hangs | Fate::Killed => assert!(missed() > before.1, "{fate:?}: it was missed"),
-            Fate::Gone => {
+        match fault {
+            Fault::Well => with.read_until("no tail is ever read", || hits() > before.0).await,
+            Fault::Hangs | Fault::Killed => assert!(missed() > before.1, "{fault:?}: it was missed"),
+            Fault::Gone => {
                 let left_alone = || metric(&members, "hubbub_redis_left_alone") > 0;
                 with.read_until("Redis is gone, and never left alone", left_alone).await;
             }
-            Fate::Absent | Fate::Forgets => {}
+            Fault::Absent | Fault::Forgets => {}
         }
     }
     assert_eq!(metric(&members, "hubbub_redis_configured"), 2);
@@ -108,7 +107,7 @@ fn invalid_redis_url_is_refused_without_password() {
         [("redis://:secret@host:port", "redis://USER:PASSWORD@HOST"), ("rediss://:secret@host", "TLS")]
     {
         let config = folder.path().join("hubbub.toml");
-        std::fs::write(&config, format!("[redis]\nurl = \"{url}\"\n")).expect("our own folder");
+        std::fs::write(&config, format!("[redis]\nurl = \"{url}\"\n")).expect("a writable folder");
         let data = folder.path().join("data");
         let files = ["--config", &config.display().to_string(), "--data-dir", &data.display().to_string()];
         let done = hubbub(&[&["serve"], &files[..]].concat());
@@ -124,7 +123,7 @@ async fn node_starts_without_redis_and_doctor_warns() {
     redis.kill();
     let folder = TempDir::new().expect("a temporary folder");
     let config = folder.path().join("hubbub.toml");
-    std::fs::write(&config, format!("[redis]\nurl = \"{}\"\n", redis.url())).expect("our own folder");
+    std::fs::write(&config, format!("[redis]\nurl = \"{}\"\n", redis.url())).expect("a writable folder");
     let config = config.display().to_string();
     let node = Node::fresh(&["--config", &config]);
     let said = node.said().join("\n");
@@ -146,6 +145,6 @@ async fn node_starts_without_redis_and_doctor_warns() {
     }
     redis.start_again();
     let (_, finding) = found(looks());
-    // How soon it does so is for the machine to say.
+    // The latency depends on the machine, so the finding's state is not checked.
     assert!(finding["found"].as_str().is_some_and(|found| found.contains("answers in")), "{finding}");
 }

@@ -1,4 +1,4 @@
-//! A node that its cluster has removed: its clients go on elsewhere, and it ends.
+//! A removed node exits, and its clients continue on another node.
 
 use std::{
     collections::BTreeMap,
@@ -28,7 +28,7 @@ use tempfile::TempDir;
 use tokio::time::{Instant, sleep, timeout};
 
 /// How long a removed node may take to end: it finds out when it dials the others, and its clients go in a second.
-const ENDS_WITHIN: Duration = Duration::from_secs(20);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
 const TALKERS: usize = 6;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -50,20 +50,20 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
         talkers.push(tokio::spawn(async move {
             let mut sent = 0;
             while !over.load(Ordering::Relaxed) {
-                client.send(room, &format!("{number}-{sent}"), None).await.expect("it is sent in the end");
+                client.send(room, &format!("{number}-{sent}"), None).await.expect("the send eventually succeeds");
                 sent += 1;
             }
             sent
         }));
     }
     sleep(Duration::from_secs(1)).await;
-    let number = nodes.called_in_cluster(1).to_string();
+    let number = nodes.node_id(1).to_string();
     nodes.tell(0, &["node", "drain", &number, "--wait"]).await.expect("the other takes its rooms");
-    let moved = nodes.run(0, &["shard", "move", "0", "--to", &number]).await.expect("it ends");
+    let moved = nodes.run(0, &["shard", "move", "0", "--to", &number]).await.expect("it terminates");
     let said = String::from_utf8_lossy(&moved.stderr).into_owned();
     assert!(moved.status.code() == Some(6) && said.contains("it is draining"), "{said}");
-    nodes.tell(0, &["node", "remove", &number, "--wait"]).await.expect("the other does without it");
-    let until = Instant::now() + ENDS_WITHIN;
+    nodes.tell(0, &["node", "remove", &number, "--wait"]).await.expect("the node is removed");
+    let until = Instant::now() + EXIT_TIMEOUT;
     while nodes.runs(1) {
         assert!(Instant::now() < until, "it goes on; it said:\n{}", nodes.last_words(1));
         sleep(Duration::from_millis(20)).await;
@@ -72,7 +72,10 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     over.store(true, Ordering::Relaxed);
     let mut sent = 0;
     for talker in talkers {
-        sent += timeout(Duration::from_secs(30), talker).await.expect("they go on elsewhere").expect("no panic");
+        sent += timeout(Duration::from_secs(30), talker)
+            .await
+            .expect("clients continue on the other node")
+            .expect("no panic");
     }
 
     let mut texts: BTreeMap<String, usize> = BTreeMap::new();
@@ -80,9 +83,9 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     for room in &test_community.rooms {
         let mut after = Some(Seq(0));
         while let Some(from) = after {
-            let (pushes, next) = rest.events(*room, from, 100).await.expect("a member may");
+            let (pushes, next) = rest.events(*room, from, 100).await.expect("allowed for a member");
             for push in pushes {
-                if let EventBody::MessageCreated(message) = Event::decode(&push).expect("our own form").body {
+                if let EventBody::MessageCreated(message) = Event::decode(&push).expect("a valid event").body {
                     *texts.entry(message.text).or_default() += 1;
                 }
             }
@@ -93,13 +96,13 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     assert!(twice.is_empty(), "sent more than once: {twice:?}");
     assert_eq!(texts.len(), sent);
 
-    let again = nodes.run(1, &["serve"]).await.expect("it ends");
+    let again = nodes.run(1, &["serve"]).await.expect("it terminates");
     let said = String::from_utf8_lossy(&again.stderr).into_owned();
     assert_eq!(again.status.code(), Some(4), "{said}");
     let sentence = said.lines().last().unwrap_or_default();
     assert!(sentence.starts_with("hubbub: ") && sentence.contains("removed"), "{said}");
-    // Whoever looks at it later is not advised to start it.
-    let looked = nodes.run(1, &["doctor"]).await.expect("it ends");
+    // `doctor` must not advise starting it.
+    let looked = nodes.run(1, &["doctor"]).await.expect("it terminates");
     let said = String::from_utf8_lossy(&looked.stdout).into_owned();
     assert_eq!(looked.status.code(), Some(8), "{said}");
     assert!(said.contains("removed this node") && !said.contains("start it with"), "{said}");

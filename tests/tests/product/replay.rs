@@ -1,9 +1,9 @@
-//! An archive replayed through clients while two hundred others look on, some of them cut off again and
-//! again: each is shown every event of its rooms once, in order and as the log has it.
+//! Replays an archive while clients watch and some are repeatedly disconnected. Each must receive every event of its
+//! rooms once, in order.
 //!
-//! That the ledgers find a lost, a doubled and a misplaced event is tested beside them, in the client.
+//! The client crate tests that ledgers detect lost, duplicate and reordered events.
 
-#![expect(clippy::print_stdout, reason = "tells what was replayed and what was seen")]
+#![expect(clippy::print_stdout, reason = "prints a summary of the replay")]
 
 use std::{
     collections::BTreeMap,
@@ -26,12 +26,11 @@ use serde_json::Value;
 use tokio::{process::Command, time::Instant};
 
 const CLIENTS_PER_ACCOUNT: usize = 10;
-/// One client in so many is cut off now and then.
+/// One client in this many is periodically disconnected.
 const CUT_ONE_IN: usize = 5;
-/// Time between two cuts.
-const CUT_EVERY: Duration = Duration::from_millis(700);
+const CUT_INTERVAL: Duration = Duration::from_millis(700);
 /// How long the last events may be under way on a busy machine.
-const SEEN_WITHIN: Duration = Duration::from_secs(60);
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(60);
 const COMMUNITY: &str = "Replayed";
 
 /// Four hundred lines of two communities: one with reactions, one with threads.
@@ -52,10 +51,10 @@ fn text<'a>(line: &'a Value, field: &str) -> &'a str {
     line[field].as_str().unwrap_or_default()
 }
 
-/// All that each room and thread should say: a thread begins in its room.
+/// The expected texts of each room and thread. A thread's first message is in its parent room.
 fn wanted(lines: &[Value]) -> Vec<String> {
     let mut rooms: BTreeMap<(&str, Option<&str>), Vec<String>> = BTreeMap::new();
-    // What has no text is not sent, and begins no thread.
+    // Empty messages are not sent, and start no thread.
     for line in lines.iter().filter(|line| !text(line, "text").trim().is_empty()) {
         let (room, thread) = (text(line, "room"), line["thread"].as_str());
         let place = match thread {
@@ -71,7 +70,7 @@ fn wanted(lines: &[Value]) -> Vec<String> {
     sorted(rooms.into_values())
 }
 
-/// Each room's texts as one, since a long one is sent in parts.
+/// Concatenates each room's texts, since long messages are split.
 fn sorted(rooms: impl Iterator<Item = Vec<String>>) -> Vec<String> {
     let mut rooms: Vec<_> = rooms.map(|texts| texts.concat()).filter(|text| !text.is_empty()).collect();
     rooms.sort();
@@ -133,8 +132,8 @@ async fn recording_clients(node: &Node, line: &Line, tokens: &[String], rooms: &
     for number in 0..tokens.len() * CLIENTS_PER_ACCOUNT {
         let url = if number % CUT_ONE_IN == 0 { line.url() } else { node.url() };
         let mut config = Config::new(&url, &tokens[number % tokens.len()]);
-        // On a slow machine it is cut off so often that waits which grew on would outlast its requests.
-        (config.backoff.first, config.backoff.longest) = (Duration::from_millis(20), CUT_EVERY);
+        // Cap the backoff, or repeated cuts would make it exceed the request timeout on a slow machine.
+        (config.backoff.first, config.backoff.longest) = (Duration::from_millis(20), CUT_INTERVAL);
         // Every other one follows threads too, and every third only half of the rooms.
         let rooms = if number % 3 == 0 { &rooms[..rooms.len() / 2] } else { rooms };
         let recorder = RecordingClient::follow(config, rooms, number % 2 == 0).await;
@@ -161,11 +160,11 @@ async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
     std::fs::write(&file, archive::written(&lines)).expect("a writable folder");
     let node = Node::fresh(&[]);
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community(COMMUNITY, true).await.expect("anyone may make one").id;
+    let community = owner.rest.create_community(COMMUNITY, true).await.expect("allowed for any user").id;
     let tokens = people(&node, &owner, community, accounts).await;
     let mut rooms = Vec::new();
     for name in lines.iter().map(|line| text(line, "room")).collect::<std::collections::BTreeSet<_>>() {
-        // Every community begins with a room `general`, which an archive of that name goes on in.
+        // Reuse `general`, which every new community has.
         let there = owner.rest.rooms(community).await.expect("an owner sees rooms");
         let there = there.into_iter().find(|room| room.name == name);
         rooms.push(match there {
@@ -182,7 +181,7 @@ async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
     let output = loop {
         tokio::select! {
             output = &mut replaying => break output,
-            () = tokio::time::sleep(CUT_EVERY) => {
+            () = tokio::time::sleep(CUT_INTERVAL) => {
                 line.cut();
                 cuts += 1;
             }
@@ -198,13 +197,13 @@ async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
     let odd: Vec<_> = texts.iter().zip(&wanted).filter(|(got, wanted)| got != wanted).take(2).collect();
     assert!(texts.len() == wanted.len() && odd.is_empty(), "the archive's texts, room by room: {odd:#?}");
 
-    let until = Instant::now() + SEEN_WITHIN;
+    let until = Instant::now() + DELIVERY_TIMEOUT;
     while !recording_clients.iter().all(|recorder| recorder.has_all_of(&log)) && Instant::now() < until {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     let mut all = Verdict::default();
     for recorder in recording_clients {
-        all += recorder.end().await.expect("it looked on to the end").verdict(&log);
+        all += recorder.end().await.expect("the client stayed subscribed").verdict(&log);
     }
     println!("after {cuts} cuts the clients saw {all}");
     assert!(all.is_clean(), "{all}");

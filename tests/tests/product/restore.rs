@@ -1,4 +1,4 @@
-//! What people and their clients find after a restore: they are signed in, and know that the log has changed.
+//! After a restore, users stay signed in and clients learn that the log has changed.
 
 use std::path::{Path, PathBuf};
 
@@ -26,7 +26,7 @@ fn restored(file: &Path, data: &Path, flags: &[&str]) -> Node {
 async fn refreshed(node: &Node, signed: &SignedIn, times: usize) -> SignedIn {
     let mut signed = signed.clone();
     for _ in 0..times {
-        signed = node.rest().refresh(&signed.refresh_token).await.expect("the session stands");
+        signed = node.rest().refresh(&signed.refresh_token).await.expect("the session is valid");
     }
     signed
 }
@@ -53,7 +53,7 @@ async fn restore_keeps_sessions_and_refuses_used_tokens() {
     let [busy, two_tabs, robbed_before, robbed_after, signed_out] = &sessions[..] else { panic!("five") };
     let robbed_before_backup = refreshed(&node, &robbed_before.signed, 3).await;
     let signed_out_last = refreshed(&node, &signed_out.signed, 1).await;
-    signed_out.rest.logout().await.expect("the session stands");
+    signed_out.rest.logout().await.expect("the session is valid");
     let file = back_up(&node, folder.path());
 
     let busy = refreshed(&node, &busy.signed, 40).await;
@@ -101,13 +101,14 @@ async fn restore_is_announced_and_refuses_older_resumes() {
     let first = restored_at(&node).expect("it was restored");
     assert_eq!(resume(&node, &before).code(), Some(4007));
     let after = Raw::greeted(&node).identify(&ada);
-    let node = node.killed_and_started_again(&[]);
+    let node = node.kill_and_restart(&[]);
     assert_eq!(restored_at(&node), Some(first), "a restart is no restore");
     assert!(resume(&node, &after).answer(1)["ok"].is_object());
     let file = back_up(&node, &at("backups"));
     drop(node);
 
-    std::fs::write(at("hubbub.toml"), format!("[store]\nurl = \"{}\"\n", fresh_database())).expect("our folder");
+    std::fs::write(at("hubbub.toml"), format!("[store]\nurl = \"{}\"\n", fresh_database()))
+        .expect("a writable folder");
     let node = restored(&file, &at("third"), &["--config", text(&at("hubbub.toml"))]);
     assert!(restored_at(&node) > Some(first));
     assert_eq!(resume(&node, &after).code(), Some(4007));

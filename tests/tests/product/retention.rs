@@ -24,7 +24,7 @@ const SHA256: &str = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e7304336293
 
 fn archive() -> String {
     let line = |id: &str, room: &str, at: usize, text: &str| {
-        let ts = Timestamp(1_577_836_800_000 + i64::try_from(at).expect("few") * 60_000);
+        let ts = Timestamp(1_577_836_800_000 + i64::try_from(at).expect("a small number") * 60_000);
         json!({"id": id, "room": room, "user": "eve", "ts": ts, "text": text})
     };
     let with = |mut line: Value, name: &str, value: Value| {
@@ -46,13 +46,13 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
     let folder = TempDir::new().expect("a temporary folder");
     let mut node = Node::over(&folder.path().join("data"), free_port(), &["--store", store]);
     let (ada, bob) = (node.person("ada").await, node.person("bob").await);
-    let community = ada.rest.create_community("Lab", true).await.expect("anyone may").id;
+    let community = ada.rest.create_community("Lab", true).await.expect("allowed for any user").id;
     bob.rest.join(community).await.expect("it is public");
     let file = folder.path().join("old.jsonl");
-    fs::write(&file, archive()).expect("our own folder");
+    fs::write(&file, archive()).expect("a writable folder");
     let import = ["import", "jsonl", text(&file), "--community", "Lab", "--direct", "--json"];
     json(node.folder(), &import);
-    let rooms = ada.rest.rooms(community).await.expect("one's own");
+    let rooms = ada.rest.rooms(community).await.expect("visible to the owner");
     let [talk, rules] =
         ["talk", "rules"].map(|name| rooms.iter().find(|room| room.name == name).expect("imported").id);
     let (lab, get) = (format!("/v1/communities/{community}"), async |path: String| {
@@ -89,7 +89,7 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
 
     eventually("the removal", async || (!dump(&node).contains(MARKER)).then_some(())).await;
     let texts = async |room: RoomId| {
-        let history = ada.rest.history(room, "").await.expect("a member may");
+        let history = ada.rest.history(room, "").await.expect("allowed for a member");
         (history.messages.into_iter().map(|message| message.text).collect::<Vec<_>>(), history.more_before)
     };
     assert_eq!(texts(talk).await, (vec!["fresh".to_owned()], false));
@@ -112,7 +112,7 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
         socket.ask(&json!({"id": 2, "op": "subscribe", "room": talk, "after": fresh - 10}));
         assert_eq!(socket.answer(2)["ok"]["gap"], true, "a client from before the cut is told");
     }
-    let head = ada.rest.history(talk, "").await.expect("a member may").head.0;
+    let head = ada.rest.history(talk, "").await.expect("allowed for a member").head.0;
     assert!(head > fresh, "the cut is an event too");
     assert_eq!(say(&node, &ada, talk, "on").await, head + 1);
     let export = folder.path().join("export.jsonl");

@@ -1,4 +1,4 @@
-//! The Rust client before a node that was restored from a backup, and whose log has grown past the client's cursor again.
+//! The Rust client reconnects to a restored node whose log has grown past the client's cursor.
 
 use std::time::Duration;
 
@@ -9,8 +9,8 @@ use tempfile::TempDir;
 
 use crate::backup::{json, text};
 
-/// Longest wait for what must come; it spans a restore and two starts.
-const SOON: Duration = Duration::from_secs(120);
+/// Long enough for a restore and two starts.
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn client_rewinds_after_restore_and_drops_stale_delete() {
@@ -18,18 +18,20 @@ async fn client_rewinds_after_restore_and_drops_stale_delete() {
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("first"), free_port(), &[]);
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("c", true).await.expect("anyone may");
-    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = ada.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = ada.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let mut config = Config::new(&node.url(), &ada.signed.access_token);
-    config.answer_within = SOON;
+    config.answer_within = TIMEOUT;
     let (client, mut updates) = Client::connect(config).await.expect("its own token");
-    client.subscribe(room, None, Mode::Live).await.expect("a member may");
-    let kept = client.send(room, "kept", None).await.expect("a member may");
+    client.subscribe(room, None, Mode::Live).await.expect("allowed for a member");
+    let kept = client.send(room, "kept", None).await.expect("allowed for a member");
     let made = json(&at("first"), &["backup", "create", text(&at("backups")), "--json"]);
-    let lost = client.send(room, "lost", None).await.expect("a member may");
-    while !matches!(updates.next().await.expect("it lives"), Update::Event(event, _) if event.seq == lost.seq) {}
+    let lost = client.send(room, "lost", None).await.expect("allowed for a member");
+    while !matches!(updates.next().await.expect("the client is running"), Update::Event(event, _) if event.seq == lost.seq)
+    {
+    }
     node.kill();
-    while updates.next().await.expect("it lives") != Update::Disconnected {}
+    while updates.next().await.expect("the client is running") != Update::Disconnected {}
     let waiting = client.clone();
     let deleting = tokio::spawn(async move { waiting.delete(room, lost.seq, None).await });
 
@@ -37,14 +39,18 @@ async fn client_rewinds_after_restore_and_drops_stale_delete() {
     let mut elsewhere = Node::over(&at("second"), free_port(), &[]);
     let (other, _) = elsewhere.signs_in("ada").await.connects().await;
     for words in ["new", "newer"] {
-        other.send(room, words, None).await.expect("a member may");
+        other.send(room, words, None).await.expect("allowed for a member");
     }
     elsewhere.kill();
     let _node = Node::over(&at("second"), node.port(), &[]);
 
     let mut told = Vec::new();
     while told.last().is_none_or(|last| last != "newer") {
-        match tokio::time::timeout(SOON, updates.next()).await.expect("it comes").expect("it lives") {
+        match tokio::time::timeout(TIMEOUT, updates.next())
+            .await
+            .expect("an update before the timeout")
+            .expect("the client is running")
+        {
             Update::Rewound { head, .. } => told.push(format!("back to {head}")),
             Update::Event(event, _) => {
                 if let EventBody::MessageCreated(created) = event.body {

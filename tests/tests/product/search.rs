@@ -1,4 +1,4 @@
-//! Search as people and operators meet it: over both interfaces, from the terminal, and after the index was lost.
+//! Search over REST, the socket and the command line, and after the index is lost.
 
 mod erasing;
 
@@ -24,7 +24,7 @@ fn command(node: &Node, person: &Person, arguments: &[&str]) -> String {
     String::from_utf8(done.stdout).expect("it prints text")
 }
 
-/// Searches until the whole log was searched.
+/// Repeats a search until its result is complete.
 async fn texts(person: &Person, q: &str) -> Vec<String> {
     loop {
         match person.rest.search(&typed(q)).await {
@@ -38,10 +38,10 @@ async fn texts(person: &Person, q: &str) -> Vec<String> {
 async fn search_works_on_all_interfaces_and_after_index_loss() {
     let mut node = Node::fresh(&[]);
     let ada = node.person("ada").await;
-    let community = ada.rest.create_community("Lab", false).await.expect("anyone may");
-    let room = ada.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = ada.rest.create_community("Lab", false).await.expect("allowed for any user");
+    let room = ada.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let (client, _updates) = ada.connects().await;
-    client.send(room, "the lighthouse keeper", None).await.expect("a member may");
+    client.send(room, "the lighthouse keeper", None).await.expect("allowed for a member");
     assert_eq!(texts(&ada, "lighthouses").await, ["the lighthouse keeper"]);
     let answer = client.search(typed("keeper from:me")).await.expect("a search");
     assert_eq!(answer.items.len(), 1, "{answer:?}");
@@ -59,7 +59,7 @@ async fn search_works_on_all_interfaces_and_after_index_loss() {
     let index = node.folder().join("search");
     assert!(index.is_dir());
     fs::remove_dir_all(&index).expect("it may be deleted");
-    let node = node.killed_and_started_again(&[]);
+    let node = node.kill_and_restart(&[]);
     let ada = node.signs_in("ada").await;
     assert_eq!(texts(&ada, "lighthouses").await, ["the lighthouse keeper"]);
 }

@@ -1,5 +1,4 @@
-//! `hubbub serve` as its operator meets it: the first start, the page, health, and one clear sentence
-//! for whatever does not fit.
+//! `hubbub serve`: the first start, the page, health, and startup errors.
 
 use std::{fs, net::TcpListener, path::Path, process::Command};
 
@@ -11,7 +10,7 @@ fn address(node: &Node) -> String {
     format!("127.0.0.1:{}", node.port())
 }
 
-/// Exit code and what was said by a `serve` that should not start.
+/// The exit code and standard error of a `serve` that must fail.
 fn refused(arguments: &[&str]) -> (Option<i32>, String) {
     let done = Command::new(program()).arg("serve").args(arguments).output().expect("the program starts");
     (done.status.code(), String::from_utf8_lossy(&done.stderr).into_owned())
@@ -23,7 +22,7 @@ async fn first_start_prints_one_setup_link() {
     let begins = format!("make the owner account at http://127.0.0.1:{}/setup#", node.port());
     let links = node.said().iter().filter(|line| line.starts_with(&begins)).count();
     assert_eq!(links, 1, "{:?}", node.said());
-    let again = node.killed_and_started_again(&[]);
+    let again = node.kill_and_restart(&[]);
     let kept = again.said().iter().any(|line| line.starts_with(&begins));
     assert!(kept, "nobody has used it, so it still stands: {:?}", again.said());
 }

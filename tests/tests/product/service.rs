@@ -30,8 +30,8 @@ impl Service {
     fn install() -> Option<Self> {
         let folder = TempDir::new().expect("a temporary folder");
         let data = folder.path().join("data");
-        fs::set_permissions(folder.path(), Permissions::from_mode(0o755)).expect("our own folder");
-        fs::create_dir(&data).expect("our own folder");
+        fs::set_permissions(folder.path(), Permissions::from_mode(0o755)).expect("a writable folder");
+        fs::create_dir(&data).expect("a writable folder");
         if chown(&data, Some(USER), Some(USER)).is_err() {
             let _ = writeln!(std::io::stderr(), "left out: running as another user needs root");
             return None;
@@ -55,9 +55,9 @@ impl Service {
     }
 }
 
-/// What belongs to another user than the service's, in and below `path`.
+/// The paths in and below `path` that the service's user does not own.
 fn foreign(path: &Path) -> Vec<PathBuf> {
-    let about = fs::symlink_metadata(path).expect("it is there");
+    let about = fs::symlink_metadata(path).expect("the file exists");
     let entries = fs::read_dir(path).into_iter().flatten().flatten();
     let own = ((about.uid(), about.gid()) != (USER, USER)).then(|| path.to_owned());
     own.into_iter().chain(entries.flat_map(|entry| foreign(&entry.path()))).collect()
@@ -77,7 +77,8 @@ fn files_created_by_root_belong_to_service_user() {
     service.run(&["user", "create", "bob"]).expect("the store is the service's");
 
     let config = service.at("hubbub.toml");
-    fs::write(&config, format!("[backup]\nfolder = '{}'\n", text(&service.at("kept/daily")))).expect("our folder");
+    fs::write(&config, format!("[backup]\nfolder = '{}'\n", text(&service.at("kept/daily"))))
+        .expect("a writable folder");
     json(&service.data, &["backup", "create", "--config", text(&config), "--json"]);
     json(&service.data, &["backup", "create", "--json"]);
     assert_eq!([foreign(&service.at("kept")), foreign(&service.data)].concat(), [] as [PathBuf; 0]);
@@ -86,13 +87,13 @@ fn files_created_by_root_belong_to_service_user() {
 #[test]
 fn chown_does_not_follow_links() {
     let Some(service) = Service::install() else { return };
-    fs::create_dir(service.at("private")).expect("our own folder");
+    fs::create_dir(service.at("private")).expect("a writable folder");
     for name in ["private/one", "private/other"] {
-        fs::write(service.at(name), "root's").expect("our own folder");
+        fs::write(service.at(name), "root's").expect("a writable folder");
     }
-    symlink(service.at("private"), service.data.join("folder")).expect("our own folder");
-    symlink(service.at("private/one"), service.data.join("file")).expect("our own folder");
-    fs::hard_link(service.at("private/other"), service.data.join("second name")).expect("our own folder");
+    symlink(service.at("private"), service.data.join("folder")).expect("a writable folder");
+    symlink(service.at("private/one"), service.data.join("file")).expect("a writable folder");
+    fs::hard_link(service.at("private/other"), service.data.join("second name")).expect("a writable folder");
     json(&service.data, &["user", "create", "ada", "--json"]);
     service.run(&["user", "create", "bob"]).expect("the store is the service's");
     assert_eq!(foreign(&service.at("private")).len(), 3);
@@ -106,7 +107,7 @@ fn root_owned_files_report_remedy() {
     let key = service.at("key.pem");
     fs::write(&key, "")
         .and_then(|()| fs::set_permissions(&key, Permissions::from_mode(0o600)))
-        .expect("our folder");
+        .expect("a writable folder");
     let tls = ["--tls-cert", text(&key), "--tls-key", text(&key)];
     let said = service.run(&[&serve[..], &tls].concat()).expect_err("only root can read the key");
     assert!(said.contains("key.pem") && said.contains("--deploy-hook"), "{said}");

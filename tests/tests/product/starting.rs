@@ -1,4 +1,4 @@
-//! A node that is on its way up: what `hubbub health` says of it, and how it is stopped.
+//! Health checks and shutdown of a node that is still starting.
 
 use std::{
     fs::File,
@@ -28,7 +28,7 @@ fn health_exit_code_reflects_node_state() {
     assert_eq!(code, Some(3), "{said}");
 }
 
-/// As the first process of a container a node is not ended by a signal that it does not heed.
+/// As PID 1 in a container, a node ignores signals for which it has no handler.
 #[test]
 fn node_waiting_for_store_reports_it_and_handles_sigterm() {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
@@ -51,7 +51,7 @@ fn node_waiting_for_store_reports_it_and_handles_sigterm() {
         }
     };
     assert!(said.contains("it opens its store"), "{said}");
-    let told = Command::new("kill").arg(node.id().to_string()).status().expect("kill is a program");
+    let told = Command::new("kill").arg(node.id().to_string()).status().expect("kill runs");
     assert!(told.success(), "it runs");
     assert_eq!(node.wait().expect("a child").code(), Some(0), "it ends as it was told to");
 }

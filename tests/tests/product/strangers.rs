@@ -1,4 +1,4 @@
-//! One address that asks too much, and the commands for the security log and the keys.
+//! Per-address rate limits, and the `audit` and `keys` commands.
 
 use std::{
     future::ready,

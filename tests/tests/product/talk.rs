@@ -1,5 +1,4 @@
-//! People talk: everyone sees everything, once, in one order, whatever happens to connections and to
-//! the node.
+//! Every client sees every event once and in order, across reconnects and restarts.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -18,8 +17,7 @@ use hubbub_tests::{
 };
 use uuid::Uuid;
 
-/// Longest wait for what must come.
-const SOON: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Reads updates into a ledger until every room of `heads` has been seen to its head.
 async fn reads_until(updates: &mut Updates, ledger: &mut Ledger, heads: &BTreeMap<RoomId, Seq>) {
@@ -34,17 +32,20 @@ async fn reads_until(updates: &mut Updates, ledger: &mut Ledger, heads: &BTreeMa
             }
         }
     };
-    let read = tokio::time::timeout(SOON, reading).await;
+    let read = tokio::time::timeout(TIMEOUT, reading).await;
     assert!(read.is_ok(), "not everything came: {ledger:?} of {heads:?}");
 }
 
 async fn community_of(node: &Node, people: usize, rooms: usize) -> (Vec<Person>, Vec<RoomId>) {
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
     let mut ids = Vec::new();
     for number in 0..rooms {
-        let room =
-            owner.rest.create_room(community.id, &format!("room {number}"), false).await.expect("its owner may");
+        let room = owner
+            .rest
+            .create_room(community.id, &format!("room {number}"), false)
+            .await
+            .expect("allowed for the owner");
         ids.push(room.id);
     }
     let mut members = vec![owner];
@@ -65,13 +66,13 @@ async fn syncing_client_gets_rooms_and_badges() {
     let (reader, mut updates) = Client::connect(config).await.expect("a session");
     assert_eq!((reader.lists().await.expect("lists").rooms().count(), reader.rooms().len()), (3, 0));
 
-    writer.send(rooms[1], "@everyone", None).await.expect("a member may talk");
+    writer.send(rooms[1], "@everyone", None).await.expect("allowed for a member");
     let told = async {
         while reader.lists().await.expect("lists").badge(rooms[1]).mentions == 0 {
-            updates.next().await.expect("the client goes on");
+            updates.next().await.expect("the client is running");
         }
     };
-    tokio::time::timeout(SOON, told).await.expect("a badge");
+    tokio::time::timeout(TIMEOUT, told).await.expect("a badge");
     assert!(!reader.lists().await.expect("lists").badge(rooms[0]).is_unread());
 }
 
@@ -84,7 +85,7 @@ async fn all_clients_see_each_event_once_in_order() {
     for person in &people {
         let (client, updates) = person.connects().await;
         for room in &rooms {
-            client.subscribe(*room, Some(Seq(0)), Mode::Live).await.expect("a member may");
+            client.subscribe(*room, Some(Seq(0)), Mode::Live).await.expect("allowed for a member");
         }
         connected.push((client, updates));
     }
@@ -94,7 +95,7 @@ async fn all_clients_see_each_event_once_in_order() {
         senders.push(tokio::spawn(async move {
             for number in 0..40_usize {
                 let room = rooms[number % rooms.len()];
-                client.send(room, &format!("{TEXT} {number}"), None).await.expect("a member may");
+                client.send(room, &format!("{TEXT} {number}"), None).await.expect("allowed for a member");
             }
         }));
     }
@@ -103,7 +104,7 @@ async fn all_clients_see_each_event_once_in_order() {
     }
     let mut heads = BTreeMap::new();
     for room in &rooms {
-        heads.insert(*room, people[0].rest.history(*room, "limit=1").await.expect("a member may").head);
+        heads.insert(*room, people[0].rest.history(*room, "limit=1").await.expect("allowed for a member").head);
     }
     assert_eq!(heads.values().map(|head| head.0).sum::<u64>(), 8 * 40);
     let mut hashes = BTreeSet::new();
@@ -122,7 +123,7 @@ async fn killed_node_keeps_each_acknowledged_message_once() {
     let (people, rooms) = community_of(&node, 3, 2).await;
     let (reader, mut updates) = people[0].connects().await;
     for room in &rooms {
-        reader.subscribe(*room, Some(Seq(0)), Mode::Live).await.expect("a member may");
+        reader.subscribe(*room, Some(Seq(0)), Mode::Live).await.expect("allowed for a member");
     }
     let mut senders = Vec::new();
     for (number, person) in people.iter().enumerate().skip(1) {
@@ -133,7 +134,10 @@ async fn killed_node_keeps_each_acknowledged_message_once() {
             let mut acknowledged = Vec::new();
             for count in 0..400_usize {
                 let key = MessageKey(Uuid::now_v7());
-                let sent = client.send_as(room, key, &format!("{count}"), None).await.expect("sent in the end");
+                let sent = client
+                    .send_as(room, key, &format!("{count}"), None)
+                    .await
+                    .expect("the send eventually succeeds");
                 acknowledged.push((room, sent.seq, key));
             }
             acknowledged
@@ -141,7 +145,7 @@ async fn killed_node_keeps_each_acknowledged_message_once() {
     }
     for _ in 0..4 {
         tokio::time::sleep(Duration::from_millis(150)).await;
-        node = node.killed_and_started_again(&[]);
+        node = node.kill_and_restart(&[]);
     }
     let mut acknowledged = Vec::new();
     for sender in senders {
@@ -152,9 +156,9 @@ async fn killed_node_keeps_each_acknowledged_message_once() {
     for room in &rooms {
         let mut after = Seq(0);
         loop {
-            let (pushes, next) = people[0].rest.events(*room, after, 100).await.expect("a member may");
+            let (pushes, next) = people[0].rest.events(*room, after, 100).await.expect("allowed for a member");
             for push in pushes {
-                let event = hubbub_protocol::event::Event::decode(&push).expect("our own form");
+                let event = hubbub_protocol::event::Event::decode(&push).expect("a valid event");
                 assert_eq!(event.seq, after.next(), "a hole in room {room}");
                 after = event.seq;
                 if let (EventBody::MessageCreated(_), Some(key)) = (&event.body, event.key) {
@@ -183,19 +187,19 @@ async fn removed_member_receives_no_further_events() {
     let (owner, removed) = (&people[0], &people[1]);
     let (sender, _owners) = owner.connects().await;
     let (client, mut updates) = removed.connects().await;
-    client.subscribe(rooms[0], None, Mode::Live).await.expect("a member may");
+    client.subscribe(rooms[0], None, Mode::Live).await.expect("allowed for a member");
     let community =
         owner.rest.get::<hubbub_protocol::rest::Page<hubbub_protocol::rest::Community>>("/v1/communities");
-    let community = community.await.expect("one's own").items[0].id;
-    let before = sender.send(rooms[0], "before", None).await.expect("a member may");
+    let community = community.await.expect("visible to the owner").items[0].id;
+    let before = sender.send(rooms[0], "before", None).await.expect("allowed for a member");
     let path = format!("/v1/communities/{community}/members/{}", removed.signed.user.id);
-    owner.rest.delete(&path).await.expect("its owner may");
-    sender.send(rooms[0], "after", None).await.expect("a member may");
+    owner.rest.delete(&path).await.expect("allowed for the owner");
+    sender.send(rooms[0], "after", None).await.expect("allowed for a member");
     let mut seen = Vec::new();
     let mut told = false;
     loop {
         // Wait as long as needed for the expected updates, and then briefly for an unexpected one.
-        let wait = if told && !seen.is_empty() { Duration::from_millis(600) } else { SOON };
+        let wait = if told && !seen.is_empty() { Duration::from_millis(600) } else { TIMEOUT };
         let Ok(Some(update)) = tokio::time::timeout(wait, updates.next()).await else { break };
         match update {
             Update::Event(event, _) => seen.push(event.seq),
@@ -214,10 +218,10 @@ async fn clients_reconnect_after_graceful_restart() {
     let mut node = Node::fresh(&[]);
     let (people, rooms) = community_of(&node, 1, 1).await;
     let (client, mut updates) = people[0].connects().await;
-    client.subscribe(rooms[0], Some(Seq(0)), Mode::Live).await.expect("a member may");
-    client.send(rooms[0], "one", None).await.expect("a member may");
+    client.subscribe(rooms[0], Some(Seq(0)), Mode::Live).await.expect("allowed for a member");
+    client.send(rooms[0], "one", None).await.expect("allowed for a member");
     assert_eq!(node.stop(), Some(0));
-    let _node = node.killed_and_started_again(&[]);
+    let _node = node.kill_and_restart(&[]);
     client.send(rooms[0], "two", None).await.expect("sent once the node is back");
     let mut ledger = Ledger::default();
     reads_until(&mut updates, &mut ledger, &BTreeMap::from([(rooms[0], Seq(2))])).await;

@@ -17,7 +17,7 @@ fn hubbub(arguments: &[&str]) -> Output {
     command.args(arguments).env_remove("HUBBUB_TOKEN").stdin(Stdio::null()).output().expect("the program starts")
 }
 
-/// What a command prints that ends well.
+/// The output of a command that must succeed.
 fn printed(arguments: &[&str]) -> String {
     let output = hubbub(arguments);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
@@ -70,7 +70,7 @@ async fn chat_commands_send_list_and_follow() {
     let told = next();
     assert!(told.ends_with(": heard"), "{told}");
     drop(typing);
-    assert_eq!(live.wait().expect("it ends").code(), Some(0), "the end of the input ends it");
+    assert_eq!(live.wait().expect("it terminates").code(), Some(0), "the end of the input ends it");
     assert_eq!(node.stop(), Some(0));
 }
 

@@ -1,4 +1,4 @@
-//! TLS on the public listener, as clients, renewals and strangers meet it.
+//! TLS on the public listener: chat, certificate renewal, and bad handshakes.
 
 use std::{
     path::Path,
@@ -21,19 +21,19 @@ fn node_of(authority: &Authority) -> Node {
     Node::fresh(&authority.flags().each_ref().map(String::as_str))
 }
 
-/// The certificate that a node shows now.
+/// The certificate that the node currently presents.
 async fn shown(port: u16, connector: &TlsConnector) -> CertificateDer<'static> {
     let stream = TcpStream::connect(("127.0.0.1", port)).await.expect("it listens");
     let name = ServerName::try_from("127.0.0.1").expect("an address");
     let stream = connector.connect(name, stream).await.expect("it is signed by our authority");
-    stream.get_ref().1.peer_certificates().expect("it shows one")[0].clone()
+    stream.get_ref().1.peer_certificates().expect("a peer certificate")[0].clone()
 }
 
 fn on_disk(file: &Path) -> CertificateDer<'static> {
     CertificateDer::from_pem_file(file).expect("a certificate")
 }
 
-/// The seqs that somebody is told of up to this one, on one connection.
+/// The seqs received up to `last`. Fails on a disconnect.
 async fn seqs_until(told: &mut Updates, last: u64) -> Vec<u64> {
     let mut seqs = Vec::new();
     let reading = async {
@@ -50,7 +50,6 @@ async fn seqs_until(told: &mut Updates, last: u64) -> Vec<u64> {
     seqs
 }
 
-/// Everything that a community does goes over HTTPS and over WebSockets under TLS, and a renewal cuts nobody off.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn certificate_renewal_keeps_tls_connections() {
     let authority = Authority::new();
@@ -67,7 +66,7 @@ async fn certificate_renewal_keeps_tls_connections() {
     let (ada_client, _) = ada.connects().await;
     let (bob_client, mut told) = bob.connects().await;
     bob_client.subscribe(general, None, Mode::Live).await.expect("a member");
-    // Several records of TLS: three bytes a character.
+    // At three bytes per character, this spans several TLS records.
     let long = "語".repeat(7_900);
     for number in 0..50 {
         ada_client.send(general, &format!("{number}: {long}"), None).await.expect("sent");
@@ -80,7 +79,7 @@ async fn certificate_renewal_keeps_tls_connections() {
         assert!(begun.elapsed() < Duration::from_secs(20), "the new certificate is not shown");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    ada_client.send(general, "after the renewal", None).await.expect("the connection stands");
+    ada_client.send(general, "after the renewal", None).await.expect("the connection is open");
     assert_eq!(seqs_until(&mut told, 51).await, (1..=51).collect::<Vec<_>>(), "on one connection");
     let shell = std::process::Command::new(program())
         .args(["chat", "messages", "general", "--limit", "1", "--json", "--url", &node.url()])
@@ -103,7 +102,7 @@ async fn heavy_plaintext_and_stalled_handshakes_are_closed() {
         let (begun, mut stream) = (Instant::now(), connect().await);
         stream.write_all(b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n").await.expect("open");
         let mut answer = Vec::new();
-        // A reset ends it as well.
+        // A connection reset is acceptable too.
         let _ = stream.read_to_end(&mut answer).await;
         assert!(!answer.starts_with(b"HTTP"), "{answer:?}");
         begun.elapsed()

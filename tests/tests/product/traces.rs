@@ -37,8 +37,8 @@ async fn heavy_trace_spans_nodes_and_contains_no_secrets() {
     let mut clients = Vec::new();
     for node in &nodes {
         let (client, updates) = node.signs_in("ada").await.connects().await;
-        client.subscribe(room, None, Mode::Live).await.expect("a member may");
-        client.send(room, WORDS, None).await.expect("a member may");
+        client.subscribe(room, None, Mode::Live).await.expect("allowed for a member");
+        client.send(room, WORDS, None).await.expect("allowed for a member");
         clients.push((client, updates));
     }
     let trace = collector.trace_with(&["send", "forward", "room", "commit", "fan_out"]).await;

@@ -1,4 +1,4 @@
-//! A client that asks for as much history as it may and reads none of it costs the node one page.
+//! A client that requests many history pages without reading costs the node one page of memory.
 
 use std::time::Duration;
 
@@ -11,17 +11,17 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 async fn room_of(owner: &Person) -> RoomId {
-    let community = owner.rest.create_community("c", true).await.expect("anyone may");
-    owner.rest.rooms(community.id).await.expect("one's own")[0].id
+    let community = owner.rest.create_community("c", true).await.expect("allowed for any user");
+    owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id
 }
 
-/// Sends a text by the socket; the whole answer.
+/// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
     raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
-fn next_answer(raw: &mut Raw) -> Value {
+fn next_response(raw: &mut Raw) -> Value {
     loop {
         match raw.hear() {
             Said::Json(value) if value["re"].is_u64() => return value,
@@ -43,20 +43,20 @@ async fn heavy_unread_history_buffers_one_page() {
         assert!(send(&mut raw, room, Uuid::now_v7(), &text)["ok"]["seq"].is_u64());
     }
     let page = |id: u64| asking(&json!({"id": id, "op": "history", "room": room, "limit": 100}));
-    // Making a page takes several times its size for a moment, which the allocator keeps: so some are made first.
+    // Warm up first: building a page takes several times its size, and the allocator keeps that memory.
     for id in 10..18 {
         raw.send(&page(id));
-        assert_eq!(next_answer(&mut raw)["re"], id);
+        assert_eq!(next_response(&mut raw)["re"], id);
     }
     let before = node.memory_bytes();
-    // What its system takes in, a few pages, is not the node's memory.
+    // The kernel buffers a few pages, which do not count as the node's memory.
     let mut lazy = Raw::identified(&node, &person);
     lazy.send(&(100..132).flat_map(page).collect::<Vec<u8>>());
     tokio::time::sleep(Duration::from_secs(3)).await;
     let grown = node.memory_bytes().saturating_sub(before);
     assert!(grown < 25 << 20, "32 pages of 3 MB are 100 MB; what waits is one of them, not {grown} bytes");
     for _ in 100..132 {
-        let messages = &next_answer(&mut lazy)["ok"]["messages"];
+        let messages = &next_response(&mut lazy)["ok"]["messages"];
         assert_eq!(messages.as_array().map(Vec::len), Some(100), "each page comes whole once it is read");
     }
 }

@@ -1,8 +1,7 @@
 //! docs/asyncapi.yaml describes every request, push, event, error code and close code of the socket that
 //! the code knows, and none that it does not.
 //!
-//! The file is read line by line: a word of the wire stands in it as the `const` of `op`, `ev` or `type`,
-//! or as an entry of a list.
+//! The file is scanned by line: a wire name is the `const` of `op`, `ev` or `type`, or a list entry.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +13,8 @@ const PAGE: &str = "docs/asyncapi.yaml";
 
 type Words = BTreeSet<String>;
 
-/// Words that stand in one of the two alone.
-pub(crate) fn unlike_the_code(repository: &Repository) -> Vec<String> {
+/// Names that appear only in the description or only in the code.
+pub(crate) fn mismatches(repository: &Repository) -> Vec<String> {
     let page = repository.text(PAGE).expect("docs/asyncapi.yaml is there");
     let source = |path: &str| repository.text(path).expect(path);
     let closes = source("protocol/src/error.rs");

@@ -1,7 +1,6 @@
-//! docs/protocol.md names every word of the wire: ops, pushes, events and permissions.
+//! docs/protocol.md names every op, push, event and permission.
 //!
-//! Events and permissions are asked of the protocol crate itself. Ops and pushes are read from its source,
-//! where each stands on a line of its own.
+//! Events and permissions come from the protocol crate. Ops and pushes are parsed from its source, one per line.
 
 use hubbub_protocol::{event::EventKind, permissions::Permissions};
 
@@ -9,7 +8,7 @@ use crate::repository::Repository;
 
 const PAGE: &str = "docs/protocol.md";
 
-/// Words of the wire that the published contract leaves out.
+/// Wire names missing from the document.
 pub(crate) fn unpublished(repository: &Repository) -> Vec<String> {
     let page = repository.text(PAGE).expect("docs/protocol.md is there");
     let ops = ops(&repository.text("protocol/src/op/read.rs").expect("ops are in protocol/src/op/read.rs"));

@@ -1,5 +1,4 @@
-//! Every error code a client can be sent has a section of its own in docs/errors.md, which tells the
-//! same status as the code does.
+//! Every error code has a section in docs/errors.md with the right status.
 
 use hubbub_protocol::error::ErrorCode;
 
@@ -7,7 +6,7 @@ use crate::repository::Repository;
 
 const PAGE: &str = "docs/errors.md";
 
-/// Codes without a section, or with one that tells something else.
+/// Codes whose section is missing or wrong.
 pub(crate) fn without_a_section(repository: &Repository) -> Vec<String> {
     let page = repository.text(PAGE).expect("docs/errors.md is there");
     let explained = |code: ErrorCode| section(&page, code.as_str()).contains(&promise(code).as_str());

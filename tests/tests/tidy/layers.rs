@@ -1,4 +1,4 @@
-//! Who may know whom: the layering of ARCHITECTURE.md, read from what cargo resolves, and for the actors from their files.
+//! Checks the layering of ARCHITECTURE.md against cargo's dependency graph and the actors' imports.
 //!
 //! Development dependencies are left out: a crate's own tests may use more than the crate.
 
@@ -7,12 +7,12 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// How far down a rule looks.
+/// Which dependencies a rule covers.
 #[derive(Clone, Copy, Debug)]
 enum Reach {
-    /// What the crate names in its own Cargo.toml.
+    /// Those in the crate's own Cargo.toml.
     Direct,
-    /// Also what comes in through others.
+    /// Transitive ones too.
     Anywhere,
 }
 

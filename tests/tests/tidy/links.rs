@@ -54,7 +54,7 @@ fn is_ours(target: &str) -> bool {
     !is_address && !is_item
 }
 
-/// What stands in `](...)` outside code.
+/// The link targets outside code.
 fn targets(text: &str) -> Vec<String> {
     let mut found = Vec::new();
     for line in outside_fences(text) {
@@ -67,7 +67,7 @@ fn targets(text: &str) -> Vec<String> {
     found
 }
 
-/// The anchors that the headings of a page get: lower case, hyphens for blanks, other signs left out.
+/// The anchors of a page's headings: lower case, with hyphens for spaces and without punctuation.
 fn slugs(text: &str) -> Vec<String> {
     outside_fences(text)
         .filter(|line| line.starts_with('#'))

@@ -1,4 +1,4 @@
-//! The tidy test: what the repository promises about itself, held by reading its files.
+//! Checks the repository's conventions by reading its files.
 //!
 //! # Invariants
 //!
@@ -6,7 +6,7 @@
 //! * A test asserts that the list is empty and prints all of it, so one run shows everything there is to mend.
 //! * The tree is what git would commit: tracked files, and new ones that no ignore rule covers.
 
-#![allow(clippy::unwrap_used, reason = "a test stops at the first thing that is not as it must be")]
+#![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod asyncapi;
 mod contract;
@@ -27,7 +27,7 @@ fn assert_none(findings: &[String], promise: &str) {
 
 #[test]
 fn source_files_start_with_module_comment() {
-    assert_none(&sources::without_a_page(&Repository::open()), "a .rs file starts with `//!`");
+    assert_none(&sources::without_module_comment(&Repository::open()), "a .rs file starts with `//!`");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn product_files_are_written_with_sync() {
 
 #[test]
 fn no_file_names_a_machine_or_a_registry() {
-    assert_none(&sources::places_of_one_machine(&Repository::open()), "the tree is the same on every machine");
+    assert_none(&sources::machine_specific_lines(&Repository::open()), "the tree is the same on every machine");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn wire_names_are_in_protocol_document() {
 
 #[test]
 fn asyncapi_matches_code() {
-    assert_none(&asyncapi::unlike_the_code(&Repository::open()), "docs/asyncapi.yaml is the code's contract");
+    assert_none(&asyncapi::mismatches(&Repository::open()), "docs/asyncapi.yaml is the code's contract");
 }
 
 #[test]

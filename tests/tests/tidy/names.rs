@@ -1,4 +1,4 @@
-//! Names of the code in documents.
+//! Checks that code names used in documents exist.
 
 use std::collections::HashSet;
 
@@ -15,7 +15,7 @@ pub(crate) fn unknown(repository: &Repository) -> Vec<String> {
         let is_known = |code: &str| match (code.ends_with(".rs"), is_item(code)) {
             (true, _) => repository.all().any(|path| path == code || path.ends_with(&format!("/{code}"))),
             (false, true) => code.split("::").all(|word| words.contains(word)),
-            // The evidence for security is the names of tests.
+            // docs/security.md cites tests by name.
             (false, false) if document == "docs/security.md" && is_test(code) => words.contains(code),
             (false, false) => true,
         };

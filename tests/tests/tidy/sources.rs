@@ -1,11 +1,11 @@
-//! What each file looks like on its own: its page, its length, and nothing in it that belongs to one machine.
+//! Per-file checks: module comment, length, durable writes, and no machine-specific paths.
 
 use crate::repository::Repository;
 
-/// Ours are mostly 60 to 250 lines; past this a second idea has moved in.
+/// Most files have 60 to 250 lines. A file over this limit should be split.
 const LINES_MAX: usize = 400;
 
-/// Written in halves, since this file is read by its own check.
+/// Split so that this file passes its own check.
 const REGISTRY_HOSTS: [&str; 5] = [
     concat!("index.", "crates.io"),
     concat!("static.", "crates.io"),
@@ -15,21 +15,21 @@ const REGISTRY_HOSTS: [&str; 5] = [
 ];
 const MACHINE_FOLDERS: [&str; 2] = [concat!("/", "work/"), concat!("/", "root/")];
 
-/// Source files whose first line is not the start of a page.
-pub(crate) fn without_a_page(repository: &Repository) -> Vec<String> {
+/// Source files without a module comment.
+pub(crate) fn without_module_comment(repository: &Repository) -> Vec<String> {
     repository
         .ending(&[".rs"])
-        .filter(|path| !has_page(&repository.text(path).unwrap_or_default()))
+        .filter(|path| !has_module_comment(&repository.text(path).unwrap_or_default()))
         .map(str::to_owned)
         .collect()
 }
 
-/// A page is written in the file, or is the README beside it.
-fn has_page(text: &str) -> bool {
+/// The module comment is inline, or includes a README.
+fn has_module_comment(text: &str) -> bool {
     text.starts_with("//!") || text.starts_with("#![doc = include_str!(")
 }
 
-/// Source files with more lines than a reader takes in at once.
+/// Source files over the line limit.
 pub(crate) fn too_long(repository: &Repository) -> Vec<String> {
     let lengths =
         repository.ending(&[".rs"]).map(|path| (path, repository.text(path).unwrap_or_default().lines().count()));
@@ -40,7 +40,7 @@ fn length_finding(path: &str, lines: usize) -> Option<String> {
     (lines > LINES_MAX).then(|| format!("{path}: {lines} lines, at most {LINES_MAX}"))
 }
 
-/// Lines of the product that write a file and leave it to chance what a power cut makes of it.
+/// Product code that writes a file without syncing it.
 pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
     let is_product = |path: &&str| {
         let crates = [
@@ -73,7 +73,7 @@ pub(crate) fn written_without_a_sync(repository: &Repository) -> Vec<String> {
 }
 
 /// Lines that name a folder of one machine or the host of a package registry. The lock file names its registry.
-pub(crate) fn places_of_one_machine(repository: &Repository) -> Vec<String> {
+pub(crate) fn machine_specific_lines(repository: &Repository) -> Vec<String> {
     let texts = repository
         .all()
         .filter(|path| *path != "Cargo.lock")

@@ -23,7 +23,7 @@ const SLOW_CLIENTS: usize = 20;
 const BATCHES_MAX: usize = 40;
 const STORM_USERS: usize = 25;
 const SESSIONS_EACH: usize = 12;
-const BACK_WITHIN: Duration = Duration::from_secs(30);
+const RECONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The node must drop what they do not read, instead of queueing it.
 pub(crate) async fn never_read(at: &Injection<'_>) -> Result<String> {
@@ -60,8 +60,8 @@ pub(crate) async fn storm(at: &Injection<'_>) -> Result<String> {
     let returning =
         users.iter().zip(&sessions).zip(others.iter().cycle()).map(async |((user, (old, head)), node)| {
             let user = user.at(*node);
-            let back = within(BACK_WITHIN.as_secs(), || come_back(&user, &old.session, room, *head)).await;
-            back.ok().filter(|_| begun.elapsed() < BACK_WITHIN)
+            let back = within(RECONNECT_TIMEOUT.as_secs(), || come_back(&user, &old.session, room, *head)).await;
+            back.ok().filter(|_| begun.elapsed() < RECONNECT_TIMEOUT)
         });
     let back = join_all(returning).await.iter().flatten().count();
     let result = format!("{back} of {} sessions were back after {:.1?}", users.len(), begun.elapsed());

@@ -5,7 +5,7 @@ use std::fs;
 use anyhow::{Context as _, Result, ensure};
 
 use super::{
-    injection::{Injection, RECOVERS_S},
+    injection::{Injection, RECOVERY_TIMEOUT_S},
     network::{self, Cut},
 };
 use crate::{
@@ -95,9 +95,10 @@ pub(crate) async fn age(at: &Injection<'_>, days: i64, meanwhile: Meanwhile) -> 
         Meanwhile::Off => at.recover().await?,
         Meanwhile::Apart => drop(network::cut_in_turn(at, &[&cut], 10_000).await?),
     }
-    let renewed =
-        until(RECOVERS_S, "not renewed", || at.all().into_iter().all(|node| certificate(node) != before[node]))
-            .await;
+    let renewed = until(RECOVERY_TIMEOUT_S, "not renewed", || {
+        at.all().into_iter().all(|node| certificate(node) != before[node])
+    })
+    .await;
     at.expect(renewed.is_ok(), "a node has not renewed its certificate");
     set(at, &at.all(), seconds).await?;
     Ok(format!("the clocks are {} days ahead", seconds / DAY_S))

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use hubbub_tests::file_servers::files_below;
 
 use super::{
-    injection::{Injection, RECOVERS_S},
+    injection::{Injection, RECOVERY_TIMEOUT_S},
     membership,
 };
 use crate::{
@@ -46,9 +46,9 @@ pub(crate) async fn deleted_journal(at: &Injection<'_>) -> Result<String> {
 
 /// A voter that has forgotten its log must not return under its number: it either says so and exits, or joins anew.
 async fn must_not_return(at: &Injection<'_>) -> Result<String> {
-    let number = at.members.called_in_cluster(at.node);
+    let number = at.members.node_id(at.node);
     at.members.start(at.node)?;
-    within(RECOVERS_S, || async {
+    within(RECOVERY_TIMEOUT_S, || async {
         ensure!(
             !at.members.runs(at.node) || at.members.is_ready(at.node).await,
             "the node neither serves nor exits"
@@ -57,7 +57,7 @@ async fn must_not_return(at: &Injection<'_>) -> Result<String> {
     })
     .await?;
     let Some(status) = at.members.exit(at.node) else {
-        at.expect(at.members.called_in_cluster(at.node) != number, "a node takes part in Raft without its log");
+        at.expect(at.members.node_id(at.node) != number, "a node takes part in Raft without its log");
         at.members.established().await?;
         return Ok("the node has joined anew".to_owned());
     };
@@ -95,7 +95,7 @@ pub(crate) async fn corrupt_index(at: &Injection<'_>, suffix: &str) -> Result<St
         files.retain(|file| file.to_string_lossy().ends_with(suffix));
         (!files.is_empty()).then_some(files).context("the index has no such file")
     };
-    within(RECOVERS_S, || async { files() }).await?;
+    within(RECOVERY_TIMEOUT_S, || async { files() }).await?;
     at.members.kill(at.node);
     let files = files()?;
     for file in &files {

@@ -77,7 +77,7 @@ pub(crate) async fn failover(at: &Injection<'_>) -> Result<String> {
     primary.set("synchronous_standby_names", "*");
     wait_for(at, "EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync' AND state = 'streaming')")
         .await?;
-    // Nodes look every second whether their commits are replicated.
+    // Nodes check once a second whether their commits are replicated.
     crate::wait::sleep_ms(2_000).await;
     at.hold().await;
     primary.crash();

@@ -1,4 +1,4 @@
-//! What every fault is given, and the recovery that follows it.
+//! The context passed to every fault, and the recovery that follows it.
 
 use std::{cell::RefCell, collections::BTreeMap, fmt::Display, time::Duration};
 
@@ -17,9 +17,9 @@ use crate::{
 };
 
 /// Seconds in which everything must serve again after a fault.
-pub(crate) const RECOVERS_S: u64 = 90;
+pub(crate) const RECOVERY_TIMEOUT_S: u64 = 90;
 /// How long a node may take to hand over its rooms and exit.
-const EXITS_WITHIN: Duration = Duration::from_secs(60);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rooms that show whether the nodes serve: some for each node.
 const PROBED_ROOMS: usize = 12;
 /// The exit code for a store of a later release.
@@ -92,7 +92,7 @@ impl<'a> Injection<'a> {
 
     /// Permits the node to end by itself, to be restarted as its service would.
     pub(crate) fn may_exit(&self) {
-        self.may_exit_until.borrow_mut().insert(self.node, Instant::now() + EXITS_WITHIN);
+        self.may_exit_until.borrow_mut().insert(self.node, Instant::now() + EXIT_TIMEOUT);
     }
 
     /// The sum of a node's metrics that begin with `name`.
@@ -109,7 +109,7 @@ impl<'a> Injection<'a> {
 
     /// Runs an operator's command until it succeeds, as it may need a leader.
     pub(crate) async fn tell(&self, node: usize, arguments: &[&str]) -> Result<String> {
-        within(RECOVERS_S, || self.members.tell(node, arguments)).await
+        within(RECOVERY_TIMEOUT_S, || self.members.tell(node, arguments)).await
     }
 
     /// Empties a stopped node's data directory.
@@ -119,7 +119,7 @@ impl<'a> Injection<'a> {
 
     /// Starts the nodes that are down, and waits until each is ready and every probed room takes a message.
     pub(crate) async fn recover(&self) -> Result<()> {
-        within(RECOVERS_S, || async {
+        within(RECOVERY_TIMEOUT_S, || async {
             self.all().into_iter().try_for_each(|node| self.supervise(node))?;
             for node in self.all() {
                 ensure!(
@@ -146,7 +146,7 @@ impl<'a> Injection<'a> {
                 let is_final = matches!(status.code(), Some(0 | 2 | 4 | 7));
                 let is_permitted =
                     self.may_exit_until.borrow().get(&node).is_some_and(|until| Instant::now() < *until);
-                let is_expected = !is_final && (is_permitted || self.members.ended_for_want_of_database(node));
+                let is_expected = !is_final && (is_permitted || self.members.exited_without_database(node));
                 let last = self.members.last_words(node).lines().next_back().unwrap_or_default().to_owned();
                 self.expect(is_expected, format_args!("n{node} ended by itself with {status}: {last}"));
             }

@@ -1,9 +1,9 @@
 //! Nodes that come and go, and nodes that must stay out.
 
 use anyhow::{Result, ensure};
-use hubbub_tests::cluster::members::READY_WITHIN;
+use hubbub_tests::cluster::members::READY_TIMEOUT;
 
-use super::injection::{Injection, RECOVERS_S};
+use super::injection::{Injection, RECOVERY_TIMEOUT_S};
 use crate::{
     setup::Setup,
     shell::sh,
@@ -22,16 +22,16 @@ fn spare(at: &Injection<'_>) -> Result<usize> {
 
 /// Replaces the node by one with an empty disk, as the manual says.
 pub(crate) async fn replace(at: &Injection<'_>) -> Result<String> {
-    let before = at.members.called_in_cluster(at.node);
+    let before = at.members.node_id(at.node);
     at.members.kill(at.node);
     at.wipe(at.node)?;
     if at.site.setup != Setup::Secret {
         at.tell(at.next(), &["node", "remove", &before.to_string(), "--wait"]).await?;
-        within(RECOVERS_S, || at.members.join(at.node, at.next(), "voter")).await?;
+        within(RECOVERY_TIMEOUT_S, || at.members.join(at.node, at.next(), "voter")).await?;
     }
     at.recover().await?;
     at.members.established().await?;
-    let after = at.members.called_in_cluster(at.node);
+    let after = at.members.node_id(at.node);
     at.expect(after != before || at.site.setup == Setup::Secret, "promise 14: a node's number was used again");
     Ok(format!("node {after} has replaced node {before}"))
 }
@@ -39,10 +39,10 @@ pub(crate) async fn replace(at: &Injection<'_>) -> Result<String> {
 /// A node joins, gets rooms and is removed, running or not. Neither it nor its token gets in again.
 pub(crate) async fn join_and_remove(at: &Injection<'_>, is_killed: bool) -> Result<String> {
     let spare = spare(at)?;
-    let token = within(RECOVERS_S, || at.members.join(spare, at.node, "worker")).await?;
+    let token = within(RECOVERY_TIMEOUT_S, || at.members.join(spare, at.node, "worker")).await?;
     at.members.start(spare)?;
-    at.members.ready_within(spare, READY_WITHIN).await?;
-    within(RECOVERS_S, || async {
+    at.members.ready_within(spare, READY_TIMEOUT).await?;
+    within(RECOVERY_TIMEOUT_S, || async {
         ensure!(at.metric(spare, "hubbub_shards_owned").await? > 0.0, "the new node gets no shards");
         Ok(())
     })
@@ -50,7 +50,7 @@ pub(crate) async fn join_and_remove(at: &Injection<'_>, is_killed: bool) -> Resu
     if is_killed {
         at.members.kill(spare);
     }
-    let number = at.members.called_in_cluster(spare).to_string();
+    let number = at.members.node_id(spare).to_string();
     at.tell(at.node, &["node", "remove", &number, "--wait"]).await?;
     if is_killed {
         at.members.start(spare)?;
@@ -105,7 +105,7 @@ pub(crate) async fn dropped_token(at: &Injection<'_>) -> Result<String> {
 
 async fn refused_token(at: &Injection<'_>, token: &str) -> Result<String> {
     let (spare, seed) = (spare(at)?, at.members.peer_address(at.node));
-    within(RECOVERS_S, || async {
+    within(RECOVERY_TIMEOUT_S, || async {
         let done = at.members.run(spare, &["join", "--seed", &seed, "--token", token]).await?;
         at.expect(!done.status.success(), "promise 15: a token that is no longer valid has admitted a node");
         ensure!(

@@ -7,7 +7,7 @@ use hubbub_tests::signal;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::injection::{Injection, RECOVERS_S};
+use super::injection::{Injection, RECOVERY_TIMEOUT_S};
 use crate::{
     setup::Setup,
     shell::{Background, Undo, sh},
@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Half of what a service allows for stopping.
-const HANDS_OVER_WITHIN: Duration = Duration::from_secs(30);
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Longer than a lease, which is 6 s.
 pub(crate) const BEYOND_LEASE_MS: u64 = 7_000;
 
@@ -34,7 +34,7 @@ pub(crate) async fn kill_two(at: &Injection<'_>) -> Result<String> {
 
 /// The drain goes on without its command, and can be undone.
 pub(crate) async fn kill_command(at: &Injection<'_>) -> Result<String> {
-    let number = at.members.called_in_cluster(at.node).to_string();
+    let number = at.members.node_id(at.node).to_string();
     let command = Background::of(at.members.command(at.next()).args(["node", "drain", &number, "--wait"]))?;
     let owned = at.metric(at.node, "hubbub_shards_owned").await?;
     let begun = within(30, || async {
@@ -62,7 +62,7 @@ pub(crate) async fn stop(at: &Injection<'_>, node: usize) {
     let begun = Instant::now();
     match at.members.stop(node).await {
         Ok(()) => at.expect(
-            begun.elapsed() < HANDS_OVER_WITHIN,
+            begun.elapsed() < HANDOVER_TIMEOUT,
             format_args!("n{node} took {:.0?} to stop", begun.elapsed()),
         ),
         Err(error) => at.expect(false, error),
@@ -72,7 +72,7 @@ pub(crate) async fn stop(at: &Injection<'_>, node: usize) {
 /// What `hubbub status` says of a node.
 async fn member(at: &Injection<'_>, node: usize) -> Result<Value> {
     let status = at.members.status().await.context("no node gives the status")?;
-    let number = at.members.called_in_cluster(node);
+    let number = at.members.node_id(node);
     let member = crate::api::items(&status["members"]).iter().find(|member| member["node"] == number);
     member.cloned().context("the status lacks the node")
 }
@@ -81,7 +81,7 @@ pub(crate) async fn rolling_restart(at: &Injection<'_>) -> Result<String> {
     let is_cluster = at.site.setup != Setup::Single;
     // After an outage of the database, nodes serve again some seconds before they accept shards.
     for node in at.all().into_iter().filter(|_| is_cluster) {
-        within(RECOVERS_S, || async {
+        within(RECOVERY_TIMEOUT_S, || async {
             ensure!(member(at, node).await?["state"] == "up", "n{node} is not up");
             Ok(())
         })
@@ -146,7 +146,7 @@ pub(crate) async fn starve_of(at: &Injection<'_>, resource: &str) -> Result<Stri
     let newcomer = crate::api::Api::new(vec![at.members.url(at.node)])?;
     let attempts = futures_util::future::try_join_all((0..8).map(|_| newcomer.register(None)));
     // The allocator has reserves, so a node may last until it next starts a thread.
-    let refused = within(RECOVERS_S, || async {
+    let refused = within(RECOVERY_TIMEOUT_S, || async {
         ensure!(!at.members.is_ready(at.node).await, "the node is still ready");
         Ok(())
     });

@@ -1,4 +1,4 @@
-//! The cluster that is measured, and the times that are taken.
+//! The cluster under measurement, and its timing samples.
 
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
@@ -18,22 +18,19 @@ pub(crate) struct Orders {
     pub(crate) folder: PathBuf,
 }
 
-/// A cluster with a place to meet, and somewhere to write.
+/// A cluster with a community and a history recorder.
 #[derive(Debug)]
 pub(crate) struct Ground {
-    /// The nodes.
     pub(crate) members: Arc<Members>,
-    /// The place.
     pub(crate) test_community: TestCommunity,
-    /// The history.
     pub(crate) shared: Arc<Shared>,
 }
 
 impl Ground {
-    /// Founds a cluster with so many rooms.
+    /// Founds a cluster with `rooms` rooms.
     ///
     /// # Errors
-    /// What a command of the operator's, or a node, said.
+    /// If an operator command or a request fails.
     pub(crate) async fn lay(orders: &Orders, rooms: usize) -> anyhow::Result<Self> {
         std::fs::create_dir_all(&orders.folder)?;
         let lab = Lab::open(orders.nodes, true);
@@ -44,37 +41,36 @@ impl Ground {
         Ok(Self { members, test_community, shared })
     }
 
-    /// Reads every room's log from every node, and counts what the checker and the people have to complain of.
+    /// Reads every room's log from every node, and returns all violations.
     ///
     /// # Errors
     /// When a log cannot be read.
     pub(crate) async fn complaints(&mut self) -> anyhow::Result<Vec<String>> {
-        self.test_community.owner_anew(&self.members.url(0)).await?;
+        self.test_community.renew_owner_token(&self.members.url(0)).await?;
         ending::read_logs(&self.members.urls(), &self.test_community, &self.shared).await?;
         let findings = history::check(&self.shared.recorder.read()?);
-        Ok(findings.iter().map(ToString::to_string).chain(self.shared.take_troubles()).collect())
+        Ok(findings.iter().map(ToString::to_string).chain(self.shared.take_violations()).collect())
     }
 }
 
-/// Times in order.
+/// Sorted durations.
 #[derive(Debug, Default)]
 pub(crate) struct Times(Vec<Duration>);
 
 impl Times {
-    /// Adds one.
     pub(crate) fn add(&mut self, time: Duration) {
         let at = self.0.partition_point(|known| *known <= time);
         self.0.insert(at, time);
     }
 
-    /// The smallest time that this share of all does not exceed.
+    /// The nearest-rank percentile.
     #[must_use]
     pub(crate) fn at(&self, hundredths: usize) -> Option<Duration> {
         let rank = (self.0.len() * hundredths).div_ceil(100).max(1);
         self.0.get(rank - 1).copied()
     }
 
-    /// A line of figures.
+    /// A one-line summary.
     #[must_use]
     pub(crate) fn line(&self, what: &str) -> String {
         let ms = |hundredths| self.at(hundredths).map_or(0, |time| time.as_millis());

@@ -1,7 +1,7 @@
-//! `kill -9` of the node that orders a room, again and again: when are sends to it accepted again?
+//! Measures how soon a room accepts sends after its owner is killed.
 //!
 //! A person at each node sends to one room. When the owner dies, those at the other nodes begin a send every
-//! [`BEGUN_EVERY`]; the first of them that is acknowledged ends the measurement. Sends that began before the kill do
+//! [`SEND_INTERVAL`]; the first of them that is acknowledged ends the measurement. Sends that began before the kill do
 //! not count, and each is recorded and checked with everything else.
 
 use std::{
@@ -23,19 +23,19 @@ use tokio::{
 
 use super::ground::{Ground, Orders, Times};
 use crate::{
-    people::{Became, send},
+    people::{SendOutcome, send},
     shared::Shared,
 };
 
-/// From one send to the next while the room has no owner: the error of a figure.
-const BEGUN_EVERY: Duration = Duration::from_millis(25);
+/// The interval between sends while the room has no owner, and so the resolution of the measurement.
+const SEND_INTERVAL: Duration = Duration::from_millis(25);
 /// How long a send is tried.
-const SEND_WITHIN: Duration = Duration::from_secs(30);
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 /// Rooms: some for each node, so that every node is an owner now and then.
 const ROOMS: usize = 12;
 /// How long the cluster rests before the next kill: the node that came back has settled and votes again.
 const REST: Duration = Duration::from_secs(3);
-/// Sends before a kill that have to be accepted, so that the room is open where it will be lost.
+/// Sends before each kill, which load the room on its owner.
 const WARM: usize = 3;
 
 /// Kills `count` owners; returns the lines to be shown.
@@ -51,7 +51,7 @@ pub(crate) async fn kill(orders: &Orders, count: usize, tell: impl Fn(&str)) -> 
         let room = ground.test_community.rooms[number % ROOMS];
         let people = people(&ground, number).await?;
         for (name, client) in people.iter().cycle().take(WARM) {
-            send(&ground.shared, name, client, room, "warm", SEND_WITHIN).await;
+            send(&ground.shared, name, client, room, "warm", SEND_TIMEOUT).await;
         }
         let owner = ground.members.owner(room).await.context("nobody owns the room")?;
         let led = ground.members.leader().await == Some(owner);
@@ -89,7 +89,7 @@ pub(crate) async fn kill(orders: &Orders, count: usize, tell: impl Fn(&str)) -> 
     Ok(lines)
 }
 
-/// Somebody new at each node, so that a connection that died with the kill before is nobody's.
+/// Connects a new client to each node, since the previous kill broke a connection.
 async fn people(ground: &Ground, number: usize) -> anyhow::Result<Vec<(String, Client)>> {
     let mut people = Vec::new();
     for node in 0..ground.members.len() {
@@ -109,18 +109,18 @@ async fn first_accepted(
 ) -> Option<Duration> {
     let accepted = Arc::new(AtomicBool::new(false));
     let mut sends = JoinSet::new();
-    let mut ticks = interval(BEGUN_EVERY);
+    let mut ticks = interval(SEND_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     let mut turn = people.iter().cycle();
     let mut first: Option<Duration> = None;
-    while !accepted.load(Ordering::Acquire) && begun.elapsed() < SEND_WITHIN {
+    while !accepted.load(Ordering::Acquire) && begun.elapsed() < SEND_TIMEOUT {
         ticks.tick().await;
         let (name, client) = turn.next().cloned()?;
         let (shared, accepted) = (shared.clone(), accepted.clone());
         sends.spawn(async move {
-            let became = send(&shared, &name, &client, room, "still there?", SEND_WITHIN).await;
+            let became = send(&shared, &name, &client, room, "still there?", SEND_TIMEOUT).await;
             let at = begun.elapsed();
-            let acked = matches!(became, Became::Acked(_));
+            let acked = matches!(became, SendOutcome::Acked(_));
             accepted.fetch_or(acked, Ordering::AcqRel);
             acked.then_some(at)
         });
@@ -132,7 +132,7 @@ async fn first_accepted(
             (first, at) => first.or(at),
         };
     }
-    // What the room's new owner is asked next is not part of this.
+    // Keep the new owner's next requests out of this measurement.
     sleep(Duration::from_millis(200)).await;
     first
 }

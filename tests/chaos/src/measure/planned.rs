@@ -1,4 +1,4 @@
-//! What an operator does on purpose, under load: a shard is moved, all nodes are restarted.
+//! Measures shard moves and rolling restarts under load.
 
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -9,7 +9,7 @@ use anyhow::Context as _;
 use hubbub_client::{Client, Draft};
 use hubbub_protocol::{ids::RoomId, shard::ShardBits};
 use hubbub_tests::{
-    cluster::{community::connect, members::READY_WITHIN},
+    cluster::{community::connect, members::READY_TIMEOUT},
     history::{Op, Record},
 };
 use tokio::{
@@ -23,16 +23,15 @@ use crate::{recorder::record, shared::Shared};
 
 /// Writers at each node.
 const WRITERS: usize = 4;
-/// Rooms.
 const ROOMS: usize = 12;
-/// From an answer to the next send of a writer: some 300 messages a second of all.
+/// A writer's pause between sends, for about 300 messages a second in total.
 const PAUSE: Duration = Duration::from_millis(20);
 /// How long the writers write before and after what is measured.
 const AROUND: Duration = Duration::from_secs(3);
 /// The default of `store.shard_bits`.
 const SHARD_BITS: u8 = 6;
 
-/// Somebody who sends one message after the other, as the client does it: with its own retry.
+/// Sends messages sequentially, using the client's own retries.
 struct Writer {
     name: String,
     client: Client,
@@ -105,7 +104,7 @@ pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&st
         let room = ground.test_community.rooms[which];
         let shard = ShardBits::new(SHARD_BITS).shard_of(room).to_string();
         let owner = ground.members.owner(room).await.context("nobody owns the room")?;
-        let to = ground.members.called_in_cluster((owner + 1) % ground.members.len()).to_string();
+        let to = ground.members.node_id((owner + 1) % ground.members.len()).to_string();
         let from = Instant::now();
         ground.members.tell(owner, &["shard", "move", &shard, "--to", &to, "--wait"]).await?;
         sleep(Duration::from_millis(500)).await;
@@ -120,7 +119,7 @@ pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&st
     }
     let mut pauses = Times::default();
     for (room, from, to) in moves {
-        // All who write to that room feel the move; the longest of their pauses counts.
+        // Take the longest pause among the room's writers.
         let gaps = acked.iter().skip(room).step_by(ROOMS).filter_map(|acked| longest_gap(acked, from, to));
         pauses.add(gaps.max().unwrap_or(AROUND * 100));
     }
@@ -132,7 +131,7 @@ pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&st
 /// Restarts all nodes one after the other `count` times under load.
 ///
 /// # Errors
-/// When a node does not end in good order, or does not come back.
+/// If a node does not exit cleanly or does not restart.
 pub(crate) async fn rolling(orders: &Orders, count: usize, tell: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
     let mut ground = Ground::lay(orders, ROOMS).await?;
     ground.members.settled(AROUND).await?;
@@ -145,7 +144,7 @@ pub(crate) async fn rolling(orders: &Orders, count: usize, tell: impl Fn(&str)) 
         for node in 0..ground.members.len() {
             ground.members.stop(node).await?;
             ground.members.start(node)?;
-            ground.members.ready_within(node, READY_WITHIN).await?;
+            ground.members.ready_within(node, READY_TIMEOUT).await?;
         }
         took.add(begun.elapsed());
         tell(&format!("{number:3}: all nodes restarted in {:.1} s", begun.elapsed().as_secs_f64()));

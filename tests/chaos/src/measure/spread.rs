@@ -1,4 +1,4 @@
-//! What distribution costs: CPU of all nodes for each delivered message, against one node that does the same work.
+//! Compares the CPU time per delivered message of a cluster with that of a single node.
 //!
 //! The same people in the same rooms send the same number of messages in the same time; in the cluster they are spread
 //! over the nodes, so most messages are ordered by another node than their sender's, and read by people of all nodes.
@@ -15,13 +15,12 @@ use tokio::{
 
 use super::ground::{Ground, Orders};
 use crate::{
-    people::{Became, send},
+    people::{SendOutcome, send},
     wait::until,
 };
 
-/// Rooms.
 const ROOMS: usize = 12;
-/// People in each room: each message is delivered so many times.
+/// Members of each room, and so deliveries per message.
 const PEOPLE: usize = 50;
 /// Messages of each room, and the time between two of them: 12 rooms send 240 a second together, and 12,000 a second
 /// are delivered, about half of what two cores can do with the people beside them.
@@ -29,9 +28,9 @@ const MESSAGES: u32 = 600;
 const PERIOD: Duration = Duration::from_millis(50);
 /// How long deliveries may come late.
 const LATE: Duration = Duration::from_secs(20);
-/// How long what the people did to come in takes to be over.
-const SETTLES: Duration = Duration::from_secs(5);
-/// How long nothing happens before, so that what nodes use for themselves can be told.
+/// Time for the work caused by connecting to finish.
+const SETTLE_TIME: Duration = Duration::from_secs(5);
+/// The idle period in which the nodes' baseline CPU use is measured.
 const REST: Duration = Duration::from_secs(10);
 
 /// Measures one node, then a cluster; returns the lines to be shown.
@@ -78,7 +77,7 @@ async fn once(orders: &Orders) -> anyhow::Result<(f64, String)> {
         }
         clients.push(client);
     }
-    ground.members.settled(SETTLES).await?;
+    ground.members.settled(SETTLE_TIME).await?;
     let used = || (0..nodes).map(|node| ground.members.cpu_s(node)).sum::<f64>();
     let idle = used();
     sleep(REST).await;
@@ -92,7 +91,7 @@ async fn once(orders: &Orders) -> anyhow::Result<(f64, String)> {
             for number in 0..MESSAGES {
                 sleep_until(begun + PERIOD * number).await;
                 let became = send(&shared, &name, &client, room, "the same work", LATE).await;
-                acked += u64::from(matches!(became, Became::Acked(_)));
+                acked += u64::from(matches!(became, SendOutcome::Acked(_)));
             }
             acked
         });

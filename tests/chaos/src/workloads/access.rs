@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use uuid::Uuid;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Api, Community, items, word},
     recorder::now_ms,
@@ -24,7 +24,7 @@ struct Revocation {
 
 pub(crate) async fn run(context: Context) -> Result<usize> {
     let Community { owner, path, room } = &context.community;
-    let (private, role) = within(CONVERGES_S, || room_of_role(&context.community)).await?;
+    let (private, role) = within(CONVERGENCE_TIMEOUT_S, || room_of_role(&context.community)).await?;
     let (mut checked, mut turns) = (0, 0);
     // A grant without a response may take effect at any time, so a failure ends a member's turns.
     while context.goes_on(500).await {
@@ -51,7 +51,7 @@ pub(crate) async fn run(context: Context) -> Result<usize> {
         }
     }
     for node in 0..owner.nodes() {
-        within(CONVERGES_S, || async {
+        within(CONVERGENCE_TIMEOUT_S, || async {
             let listed = owner.at(node).list(&format!("{path}/members"), "cursor").await?.len();
             let counted = &owner.at(node).call(&format!("GET {path}")).await?["member_count"];
             ensure!(*counted == listed, "n{node} counts {counted} members, and lists {listed}");

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Api, Community},
     socket::Socket,
@@ -43,7 +43,7 @@ impl Device {
 
 pub(crate) async fn run(context: Context) -> Result<usize> {
     let Community { owner, room, .. } = &context.community;
-    let reader = within(CONVERGES_S, || context.community.member()).await?;
+    let reader = within(CONVERGENCE_TIMEOUT_S, || context.community.member()).await?;
     let mention = format!("<@{}>", reader.user);
     let mut devices: Vec<_> = (0..reader.nodes()).map(|node| Device::new(reader.at(node), room)).collect();
     let mut sent = 0;
@@ -58,7 +58,7 @@ pub(crate) async fn run(context: Context) -> Result<usize> {
     }
     for (node, device) in devices.into_iter().enumerate() {
         let device = Mutex::new(device);
-        within(CONVERGES_S, || async {
+        within(CONVERGENCE_TIMEOUT_S, || async {
             let log = owner.log(room).await?;
             let unread = |read| {
                 log.iter().skip(read as usize).filter(|event| event.to_string().contains(&mention)).count() as u64

@@ -1,4 +1,4 @@
-//! What a workload is given.
+//! The context passed to each workload.
 
 use std::sync::{
     Arc,
@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use crate::{api::Community, shared::Shared, site::receivers::Receivers, wait::sleep_ms};
 
 /// Seconds in which everything must have converged after the last fault: twice the longest lease of a job.
-pub(crate) const CONVERGES_S: u64 = 120;
+pub(crate) const CONVERGENCE_TIMEOUT_S: u64 = 120;
 
 /// Turns after the last fault, so that even a short round checks something.
 const LAST_TURNS: u32 = 2;

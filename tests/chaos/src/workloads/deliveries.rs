@@ -5,7 +5,7 @@ use hubbub_protocol::time::Timestamp;
 use serde_json::json;
 use uuid::Uuid;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Api, Community, word},
     recorder::now_ms,
@@ -31,7 +31,7 @@ pub(crate) async fn scheduled(context: Context) -> Result<usize> {
         let accepted = owner.call_with(&format!("PUT /users/@me/scheduled/{}", Uuid::now_v7()), message).await;
         tried.push((word, usize::from(accepted.is_ok()), context.shared.after_what()));
     }
-    within(CONVERGES_S, || async {
+    within(CONVERGENCE_TIMEOUT_S, || async {
         let log = json!(owner.log(room).await?).to_string();
         for (word, least, when) in &tried {
             let times = log.matches(word).count();
@@ -47,7 +47,7 @@ pub(crate) async fn scheduled(context: Context) -> Result<usize> {
 pub(crate) async fn webhooks(context: Context) -> Result<usize> {
     let Community { owner, path, room } = &context.community;
     let (path, url) = (format!("{path}/webhooks"), format!("http://{}/hook", context.receivers.http));
-    within(CONVERGES_S, || owner.create(&path, json!({"name": "lab", "url": url}))).await?;
+    within(CONVERGENCE_TIMEOUT_S, || owner.create(&path, json!({"name": "lab", "url": url}))).await?;
     let mut due = Vec::new();
     while context.goes_on(500).await {
         let word = word();
@@ -78,7 +78,7 @@ async fn notify(Context { community, receivers, .. }: &Context, member: &Api, en
 }
 
 async fn arrive(context: &Context, due: &[Due]) -> Result<usize> {
-    within(CONVERGES_S + THIRD_ATTEMPT_S, || async {
+    within(CONVERGENCE_TIMEOUT_S + THIRD_ATTEMPT_S, || async {
         let missing: Vec<_> = due.iter().filter(|(text, _)| !context.receivers.has(text)).collect();
         ensure!(
             missing.is_empty(),

@@ -7,7 +7,7 @@ use rand::seq::IndexedRandom as _;
 use serde_json::json;
 use tokio::time::Instant;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Community, items, word},
     wait::within,
@@ -36,7 +36,7 @@ pub(crate) async fn run(context: Context) -> Result<usize> {
     }
     for (word, hits) in present.iter().map(|(word, _)| (word, 1)).chain(gone.iter().map(|word| (word, 0))) {
         for node in 0..owner.nodes() {
-            within(CONVERGES_S, || async {
+            within(CONVERGENCE_TIMEOUT_S, || async {
                 let found = owner.at(node).call(&format!("GET /search?q={word}")).await?;
                 ensure!(
                     found["complete"] == true && items(&found["items"]).len() == hits,

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use rand::seq::IndexedRandom as _;
 use serde_json::json;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Api, Community, status, text, word},
     wait::within,
@@ -12,7 +12,7 @@ use crate::{
 
 pub(crate) async fn run(context: Context) -> Result<usize> {
     let owner = &context.community.owner;
-    let stranger = within(CONVERGES_S, || owner.account()).await?;
+    let stranger = within(CONVERGENCE_TIMEOUT_S, || owner.account()).await?;
     let (mut sent, mut readable) = (Vec::new(), Vec::new());
     while context.goes_on(1_000).await {
         let content = word().repeat(rand::random_range(500..5_000));
@@ -34,7 +34,7 @@ pub(crate) async fn run(context: Context) -> Result<usize> {
         for node in 0..owner.nodes() {
             let owner = owner.at(node);
             ensure!(
-                within(CONVERGES_S, || read(&owner, id)).await? == content.as_bytes(),
+                within(CONVERGENCE_TIMEOUT_S, || read(&owner, id)).await? == content.as_bytes(),
                 "n{node} serves {id} with other bytes"
             );
         }

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
-use super::context::{CONVERGES_S, Context};
+use super::context::{CONVERGENCE_TIMEOUT_S, Context};
 use crate::{
     api::{Api, items, text},
     socket::Socket,
@@ -55,7 +55,7 @@ impl Watcher {
 pub(crate) async fn run(context: Context) -> Result<usize> {
     let (nodes, mut watchers) = (context.community.owner.nodes(), Vec::new());
     for number in 0..nodes + VISITORS {
-        let user = within(CONVERGES_S, || context.community.member()).await?;
+        let user = within(CONVERGENCE_TIMEOUT_S, || context.community.member()).await?;
         let user = if number < nodes { user.at(number) } else { user };
         watchers.push(Watcher { user, is_present: true, socket: None, sees_online: BTreeSet::new() });
     }
@@ -67,7 +67,7 @@ pub(crate) async fn run(context: Context) -> Result<usize> {
     watchers.retain(|watcher| watcher.is_present);
     let online: BTreeSet<String> = watchers.iter().map(|watcher| watcher.user.user.clone()).collect();
     let watchers = Mutex::new(watchers);
-    within(CONVERGES_S, || async {
+    within(CONVERGENCE_TIMEOUT_S, || async {
         let mut watchers = watchers.lock().await;
         for watcher in watchers.iter_mut() {
             watcher.update(&everybody).await?;

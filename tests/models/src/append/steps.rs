@@ -33,7 +33,7 @@ impl Append {
         matches!(self.mutant, Mutant::StaleHead | Mutant::StaleHeadResolved)
     }
 
-    /// A node may try every epoch it was given since it started; what it knows may be old.
+    /// A node's view may be stale, so it may try any epoch assigned to it since it started.
     fn raises(&self, state: &State, node: u8) -> Vec<Step> {
         let floor = state.floor[usize::from(node)];
         let given = (1..).zip(&state.given).filter(|(epoch, to)| **to == node && *epoch > floor);
@@ -74,7 +74,7 @@ impl Append {
         }
         state.fence = epoch;
         let times = &mut state.raised[usize::from(epoch - 1)];
-        // Twice is as wrong as thrice.
+        // Capped at two, which is already a violation.
         *times = (*times + 1).min(2);
         state.floor[usize::from(node)] = epoch;
         state.nodes[usize::from(node)] = match state.nodes[usize::from(node)] {
@@ -99,7 +99,7 @@ impl Append {
         }
     }
 
-    /// The fenced statement: all of it or nothing. The log's primary key refuses a number that is there.
+    /// Executes the fenced statement atomically. The log's primary key rejects a duplicate seq.
     fn execute(&self, state: &mut State, statement: Statement, heard: bool) {
         let epoch_holds = statement.epoch == state.fence || self.mutant == Mutant::NoEpochCheck;
         let head_holds = statement.seq == state.head + 1 || self.mutant == Mutant::NoHeadCheck;
@@ -120,8 +120,8 @@ impl Append {
         }
     }
 
-    /// Mine and new: it was committed. Mine and old: it was not, and cannot be any more, so the owner goes on with
-    /// something else. Otherwise the owner is none any more.
+    /// At the owner's epoch, an advanced head means committed, and an unchanged head means that it never will be.
+    /// Otherwise the node has lost the shard.
     fn resolve(&self, state: &mut State, node: u8) {
         let Node::Owner { epoch, head, sent, .. } = &mut state.nodes[usize::from(node)] else { return };
         if *epoch == state.fence && state.head == *head + 1 {
@@ -146,7 +146,7 @@ impl Append {
     fn crash(&self, state: &mut State, node: u8) {
         state.nodes[usize::from(node)] = Node::Idle;
         state.starts[usize::from(node)] += 1;
-        // A new start is given the shard anew, at a fresh epoch.
+        // A restarted node must be assigned the shard at a new epoch.
         state.floor[usize::from(node)] = if self.mutant == Mutant::SameEpoch { 0 } else { state.place.1 };
     }
 }
@@ -159,7 +159,7 @@ fn stored(state: &State) -> [u8; KEYS as usize] {
     })
 }
 
-/// What the owner had under way is on disk: it says so.
+/// Acknowledges the owner's committed append.
 fn committed(state: &mut State, node: u8) {
     let Node::Owner { head, keys, sent, .. } = &mut state.nodes[usize::from(node)] else { return };
     let Some(key) = sent.take() else { return };

@@ -188,7 +188,7 @@ fn committed(state: &mut State, node: u8) {
     *acked = owner.head;
 }
 
-/// As in the model of the append: mine and new, mine and old, or not mine.
+/// Resolves as in the append model: committed, not committed, or ownership lost.
 fn resolve(state: &mut State, node: u8) {
     let head = u8::try_from(state.log.len()).unwrap_or(u8::MAX);
     let Some(owner) = &mut state.owners[usize::from(node)] else { return };

@@ -1,15 +1,15 @@
-//! The fence and what hangs on it, in every order of events; and what falls when one part is left out.
+//! Checks the append model and its mutants.
 
 use hubbub_models::{
     append::{Append, BOTH_ACKED, FENCE_REFUSED, FENCED, FRESH, Mutant, ONCE, READABLE, WHOLE_HEAD},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 12;
 
 fn steps_to(property: &'static str, mutant: Mutant) -> usize {
-    shortest_way(&Append { mutant }, property, STEPS_MAX).len()
+    shortest_path(&Append { mutant }, property, STEPS_MAX).len()
 }
 
 #[test]

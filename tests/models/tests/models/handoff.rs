@@ -1,15 +1,15 @@
-//! Moves of a shard under a session that sends, in every order of events; and what falls when parts are left out.
+//! Checks the handoff model and its mutants.
 
 use hubbub_models::{
     handoff::{ALL_MOVED, Design, Handoff, IN_ORDER, KEPT, LATE},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 17;
 
 fn steps_to(property: &'static str, design: Design) -> usize {
-    shortest_way(&Handoff::new(design), property, STEPS_MAX).len()
+    shortest_path(&Handoff::new(design), property, STEPS_MAX).len()
 }
 
 #[test]

@@ -1,15 +1,15 @@
-//! Joining, by the product's own state machine, in every order of entries.
+//! Checks the join model and its mutants.
 
 use hubbub_models::{
     join::{ALL_USED, CAME_BACK, Join, Mutant, NEW_NUMBERS, SAME_NUMBER, WITHIN_USES},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 5;
 
 fn steps_to(property: &'static str, mutant: Mutant) -> usize {
-    shortest_way(&Join { mutant }, property, STEPS_MAX).len()
+    shortest_path(&Join { mutant }, property, STEPS_MAX).len()
 }
 
 #[test]

@@ -1,15 +1,15 @@
-//! The lease, in every order of elections, beats and rounds.
+//! Checks the lease model and its mutants.
 
 use hubbub_models::{
     lease::{CONFIRMED, EXTENDED, FOUND_DEAD, Lease, Mutant, NOT_DEAD},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 12;
 
 fn steps_to(property: &'static str, mutant: Mutant) -> usize {
-    shortest_way(&Lease { mutant }, property, STEPS_MAX).len()
+    shortest_path(&Lease { mutant }, property, STEPS_MAX).len()
 }
 
 #[test]

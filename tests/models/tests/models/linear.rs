@@ -1,16 +1,16 @@
-//! The append as its clients see it: one log, whatever happens behind it; and what they see of a broken design.
+//! Checks linearizability of the append model and its mutants.
 
 use hubbub_models::{
     append::Mutant,
     linear::{LINEAR, Linear, READ_BOTH},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 11;
 
 fn steps_to_a_fault(mutant: Mutant) -> usize {
-    shortest_way(&Linear { mutant }, LINEAR, STEPS_MAX).len()
+    shortest_path(&Linear { mutant }, LINEAR, STEPS_MAX).len()
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Each model is searched completely, and a broken one of its kind is caught.
+//! Checks each model exhaustively, and that its mutants are caught.
 
 mod append;
 mod handoff;

@@ -1,15 +1,15 @@
-//! The product's rules of a room, in every order of sends, crashes and searches; and what falls around them.
+//! Checks the room model and its mutants.
 
 use hubbub_models::{
     room::{ALL_ACKED, FOUND, Mutant, ONCE, READABLE, Room},
-    search::{search, shortest_way},
+    search::{search, shortest_path},
 };
 
-/// Most steps to a fault: two more than the longest of the ways below.
+/// The search depth: two more than the longest counterexample below.
 const STEPS_MAX: usize = 9;
 
 fn steps_to(property: &'static str, mutant: Mutant) -> usize {
-    shortest_way(&Room { mutant }, property, STEPS_MAX).len()
+    shortest_path(&Room { mutant }, property, STEPS_MAX).len()
 }
 
 #[test]

@@ -8,24 +8,24 @@ use hubbub_protocol::{ids::RoomId, shard::ShardBits};
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{ASKED_EVERY, COMMAND_WITHIN, Members, READY_WITHIN};
+use super::{COMMAND_TIMEOUT, Members, POLL_INTERVAL, READY_TIMEOUT};
 
 /// How long the cluster may take to have all its voters: 10 s of good health, 10 s of rest, and a margin for a busy
 /// machine.
-const ESTABLISHED_WITHIN: Duration = Duration::from_secs(90);
+const FORMATION_TIMEOUT: Duration = Duration::from_secs(90);
 /// The default of `store.shard_bits`.
 const SHARD_BITS: u8 = 6;
 
 impl Members {
     /// A node's number in the cluster; 0 while it has none.
     #[must_use]
-    pub fn called_in_cluster(&self, node: usize) -> u64 {
+    pub fn node_id(&self, node: usize) -> u64 {
         let identity = std::fs::read(self.folder(node).join("cluster/node.json")).unwrap_or_default();
         field(&serde_json::from_slice(&identity).unwrap_or_default(), "node").and_then(number).unwrap_or(0)
     }
 
     fn with_number(&self, number: u64) -> Option<usize> {
-        (0..self.len()).find(|node| self.called_in_cluster(*node) == number)
+        (0..self.len()).find(|node| self.node_id(*node) == number)
     }
 
     /// The node that orders `room`, according to the store's fence; `None` while the database is unavailable.
@@ -34,7 +34,7 @@ impl Members {
         let sql = format!("SELECT owner FROM shard_fence WHERE shard_id = {shard}");
         let mut psql = tokio::process::Command::new("psql");
         psql.args([self.server.as_ref()?.url(), "-Atqc", &sql]).stderr(Stdio::null()).kill_on_drop(true);
-        let done = timeout(COMMAND_WITHIN, psql.output()).await.ok()?.ok()?;
+        let done = timeout(COMMAND_TIMEOUT, psql.output()).await.ok()?.ok()?;
         let number: u64 = String::from_utf8_lossy(&done.stdout).trim().parse().ok()?;
         self.with_number(number)
     }
@@ -65,7 +65,7 @@ impl Members {
     /// If that does not happen in time.
     pub async fn established(&self) -> anyhow::Result<()> {
         let wanted = [5, 3].into_iter().find(|voters| self.len() >= *voters).unwrap_or(1);
-        let until = Instant::now() + ESTABLISHED_WITHIN;
+        let until = Instant::now() + FORMATION_TIMEOUT;
         let mut told = None;
         while Instant::now() < until {
             told = self.status().await;
@@ -76,9 +76,9 @@ impl Members {
             if voters >= wanted && moving == Some(0) {
                 return Ok(());
             }
-            sleep(ASKED_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
-        bail!("{} s after the nodes were ready, not {wanted} of them vote: {told:?}", ESTABLISHED_WITHIN.as_secs())
+        bail!("{} s after the nodes were ready, not {wanted} of them vote: {told:?}", FORMATION_TIMEOUT.as_secs())
     }
 
     /// Waits until all nodes are ready and the cluster is established, and then for `rest`.
@@ -87,7 +87,7 @@ impl Members {
     /// If that does not happen in time.
     pub async fn settled(&self, rest: Duration) -> anyhow::Result<()> {
         for node in 0..self.len() {
-            self.ready_within(node, READY_WITHIN).await?;
+            self.ready_within(node, READY_TIMEOUT).await?;
         }
         self.established().await?;
         sleep(rest).await;

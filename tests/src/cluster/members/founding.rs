@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{Launch, Members, READY_WITHIN};
+use super::{Launch, Members, READY_TIMEOUT};
 use crate::{cluster::lab::Lab, postgres::Server};
 
 impl Members {
@@ -14,7 +14,7 @@ impl Members {
         Self::found_with(lab, server, program, folder, Vec::new()).await
     }
 
-    /// The same, with extra environment variables for every node.
+    /// Like [`Members::found`], with extra environment variables for every node.
     ///
     /// # Errors
     /// As [`Members::found`].
@@ -39,13 +39,13 @@ impl Members {
     pub async fn init_and_join(&self) -> anyhow::Result<()> {
         self.tell(0, &["init"]).await?;
         self.start(0)?;
-        self.ready_within(0, READY_WITHIN).await?;
+        self.ready_within(0, READY_TIMEOUT).await?;
         for node in 1..self.len() {
             self.join(node, 0, "voter").await?;
             self.start(node)?;
         }
         for node in 1..self.len() {
-            self.ready_within(node, READY_WITHIN).await?;
+            self.ready_within(node, READY_TIMEOUT).await?;
         }
         Ok(())
     }

@@ -115,7 +115,7 @@ async fn cloudfront_signature_verifies_with_openssl() {
     let (bucket, folder) = (Bucket::start(), TempDir::new().expect("a temporary folder"));
     let openssl = |arguments: &str| {
         let done = Command::new("openssl").args(arguments.split(' ')).current_dir(&folder).output();
-        assert!(done.expect("openssl is a program").status.success(), "{arguments}");
+        assert!(done.expect("openssl runs").status.success(), "{arguments}");
     };
     openssl("genrsa -out key.pem 2048");
     let node = Node::configured(&format!(
@@ -137,7 +137,7 @@ async fn cloudfront_signature_verifies_with_openssl() {
     for (name, content) in
         [("policy", policy.replace("TIME", expires).replace("URL", resource)), ("base64", signature)]
     {
-        fs::write(folder.path().join(name), content).expect("our own folder");
+        fs::write(folder.path().join(name), content).expect("a writable folder");
     }
     openssl("base64 -d -A -in base64 -out signature");
     openssl("dgst -sha256 -prverify key.pem -signature signature policy");

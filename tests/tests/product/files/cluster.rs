@@ -28,7 +28,8 @@ async fn heavy_doctor_detects_unshared_file_storage() {
     let doctor_says = async |wanted: &str| {
         let mut said = String::new();
         for _ in 0..60 {
-            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it ends").stdout).into_owned();
+            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it terminates").stdout)
+                .into_owned();
             if said.contains(wanted) {
                 return;
             }
@@ -38,6 +39,6 @@ async fn heavy_doctor_detects_unshared_file_storage() {
     };
     doctor_says("1 other nodes use the same storage").await;
     // This is what a folder of the same name on another machine looks like.
-    std::fs::remove_dir_all(files.path().join("nodes")).expect("our own folder");
+    std::fs::remove_dir_all(files.path().join("nodes")).expect("a writable folder");
     doctor_says("uses a different file storage").await;
 }

@@ -1,7 +1,7 @@
 //! Files that are damaged, mislabelled or built to exhaust a decoder, and difficult names.
 //!
-//! `expected.tsv` has the result of each: of those that are made here, and of the collection beside the repository,
-//! which is tried where it is present. A result is a type with dimensions, or a part of the sentence that refuses it.
+//! `expected.tsv` lists the result for each generated file, and for the corpus in `$HUBBUB_CORPORA`. A result is a
+//! media type with dimensions, or part of an error message.
 
 use std::{
     collections::BTreeMap,
@@ -25,14 +25,14 @@ use tempfile::TempDir;
 use super::{PICTURE, Sender};
 
 /// The decoder's own limit of processor time: no file may come near it.
-const EACH_WITHIN: Duration = Duration::from_secs(30);
+const FILE_TIMEOUT: Duration = Duration::from_secs(30);
 const NODE_GROWS_BYTES_MAX: u64 = 150 << 20;
 
 fn collection() -> Option<PathBuf> {
     Some(corpora()?.with_file_name("files")).filter(|folder| folder.is_dir())
 }
 
-fn made_here() -> Vec<(String, Vec<u8>)> {
+fn generated_files() -> Vec<(String, Vec<u8>)> {
     let (screen, frame) = (&PICTURE[..19], &PICTURE[19..PICTURE.len() - 1]);
     let mut zeros = GzEncoder::new(Vec::new(), Compression::default());
     zeros.write_all(&vec![0; 33 << 20]).expect("memory");
@@ -57,7 +57,7 @@ fn collected() -> Vec<(String, Vec<u8>)> {
     for (archive, folder) in [("file-type-fixtures.zip", "types"), ("image-rs-tests.zip", "pictures")] {
         let mut unzip = Command::new("python3");
         unzip.args(["-m", "zipfile", "--extract"]).arg(collection.join(archive)).arg(unpacked.path().join(folder));
-        assert!(unzip.status().expect("python3 is a program").success());
+        assert!(unzip.status().expect("python3 runs").success());
     }
     let places =
         [(unpacked.path(), files_below(unpacked.path())), (&collection, files_below(&collection.join("limits")))];
@@ -70,7 +70,7 @@ fn collected() -> Vec<(String, Vec<u8>)> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn difficult_files_give_expected_results_within_limits() {
-    Box::pin(check_files(made_here())).await;
+    Box::pin(check_files(generated_files())).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -88,7 +88,7 @@ async fn check_files(files: Vec<(String, Vec<u8>)>) {
         let result = match ada.upload(path.rsplit('/').next().expect("a name"), &bytes).await {
             Ok(mut file) => {
                 // The node responds before a picture that is slow to decode is ready.
-                while file.state == FileState::Processing && begun.elapsed() < EACH_WITHIN {
+                while file.state == FileState::Processing && begun.elapsed() < FILE_TIMEOUT {
                     tokio::time::sleep(Duration::from_millis(100)).await;
                     file = ada.person.rest.get(&format!("/v1/files/{}/info", file.id)).await.expect("its state");
                 }
@@ -105,7 +105,7 @@ async fn check_files(files: Vec<(String, Vec<u8>)>) {
             }
             Err(error) => format!("refused: {}", error.to_string().split(": ").nth(1).expect("a sentence")),
         };
-        assert!(begun.elapsed() < EACH_WITHIN, "{path}");
+        assert!(begun.elapsed() < FILE_TIMEOUT, "{path}");
         if expected.get(path.as_str()) != Some(&result.as_str()) {
             wrong.push(format!("{path}\t{result}"));
         }

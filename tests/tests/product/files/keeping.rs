@@ -36,7 +36,7 @@ async fn backup_includes_local_files_and_lists_bucket_files() {
             let stored = files_below(&bucket.objects())
                 .into_iter()
                 .find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
-            fs::write(stored.expect("the notes"), "NOTES").expect("our own folder");
+            fs::write(stored.expect("the notes"), "NOTES").expect("a writable folder");
             assert!(refused(&data, &with("verify")).1.contains("1 uploaded files are missing or damaged"));
         }
     }
@@ -62,7 +62,7 @@ async fn heavy_incomplete_backup_fails_and_keeps_older_backups() {
         let stored = files_below(&if settings.is_empty() { node.folder().join("files") } else { bucket.objects() });
         let notes = stored.into_iter().find(|path| fs::read(path).is_ok_and(|bytes| bytes == b"notes"));
         match notes.expect("the notes") {
-            notes if settings.is_empty() => fs::remove_file(notes).expect("our own folder"),
+            notes if settings.is_empty() => fs::remove_file(notes).expect("a writable folder"),
             notes => bucket.remove(&notes),
         }
         let lost = json(node.folder(), &["file", "list", "--missing", "--json"]);
@@ -70,7 +70,7 @@ async fn heavy_incomplete_backup_fails_and_keeps_older_backups() {
         for _ in 0..2 {
             assert!(refused(node.folder(), &["backup", "create"]).1.contains("1 uploaded files are missing"));
         }
-        assert!(fs::exists(complete["file"].as_str().expect("a path")).expect("our own folder"));
+        assert!(fs::exists(complete["file"].as_str().expect("a path")).expect("a writable folder"));
         assert_eq!(files_below(backups.path()).len(), 2, "the complete one, and the newest incomplete one");
         let said = doctor();
         assert!(said.contains("1 of 2 sampled files are missing") && said.contains("is incomplete"), "{said}");
@@ -91,7 +91,7 @@ async fn archive_imports_files_once() {
     }
     let export = |node: &Node| hubbub(node.folder(), &["export", "jsonl", "--community", "Lab"]).stdout;
     let (archive, exported) = (new.folder().join("archive.jsonl"), export(&old));
-    fs::write(&archive, &exported).expect("our own folder");
+    fs::write(&archive, &exported).expect("a writable folder");
     for _ in 0..2 {
         json(new.folder(), &["import", "jsonl", text(&archive), "--community", "Lab", "--direct", "--json"]);
     }
@@ -121,7 +121,7 @@ async fn files_sent_by_cli_are_searchable() {
     let (picture, token) = (node.folder().join("Barn_owl.gif"), &ada.person.signed.access_token);
     let send = ["chat", "send", "general", "--url", &ada.url, "--token", token, "--json", "--file", text(&picture)];
     assert!(refused(node.folder(), &send).1.contains("Barn_owl.gif"));
-    fs::write(&picture, PICTURE).expect("our own folder");
+    fs::write(&picture, PICTURE).expect("a writable folder");
     json(node.folder(), &[&send[..], &["--description", "At dusk"]].concat());
     ada.send("budget.txt", b"figures").await;
 

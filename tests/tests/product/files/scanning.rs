@@ -1,4 +1,4 @@
-//! Files and a real clamd, which comes and goes.
+//! Virus scanning with a real clamd, including outages.
 
 use hubbub_tests::{
     Node,
@@ -42,7 +42,7 @@ async fn heavy_quarantine_survives_crash_until_scanner_returns() {
     assert_eq!(json(node.folder(), &["file", "list", "--state", "quarantined", "--json"])[1]["id"], infected);
 
     let config = node.folder().with_file_name("hubbub.toml");
-    let _node = node.killed_and_started_again(&["--config", text(&config)]);
+    let _node = node.kill_and_restart(&["--config", text(&config)]);
     clamd.start(&[MARK]);
     let has = |log: &Value, kind: &str, file: &str| {
         log["items"]

@@ -61,9 +61,9 @@ fn migrated_store_names_its_destination() {
     for (code, command) in commands {
         assert_names_without_password(&run(code, data, "sqlite", command), &url);
     }
-    // The file tells by itself, and so does the directory without it.
+    // The store file and the data directory each record the move.
     let elsewhere = TempDir::new().expect("a temporary folder");
-    fs::rename(data.join("hubbub.sqlite"), elsewhere.path().join("hubbub.sqlite")).expect("our own folders");
+    fs::rename(data.join("hubbub.sqlite"), elsewhere.path().join("hubbub.sqlite")).expect("a writable folder");
     for data in [elsewhere.path(), data] {
         assert_names_without_password(&run(6, data, "sqlite", &SERVE), &url);
     }
@@ -87,7 +87,7 @@ fn heavy_reusing_sqlite_retires_the_database() {
     let backups = data.join("way-back");
     run(0, data, &url, &["backup", "create", &backups.display().to_string()]);
     let backup = fs::read_dir(backups).expect("a folder").next().expect("a backup").expect("an entry").path();
-    fs::remove_file(data.join("hubbub.sqlite")).expect("our own folder");
+    fs::remove_file(data.join("hubbub.sqlite")).expect("a writable folder");
     run(0, data, "sqlite", &["backup", "restore", &backup.display().to_string()]);
     assert!(run(0, data, "sqlite", &["user", "list"]).contains("bob"));
     run(6, data, &url, &["user", "list"]);

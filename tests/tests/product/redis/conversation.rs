@@ -1,4 +1,4 @@
-//! A conversation over both nodes of a cluster, the same each time, whatever becomes of Redis meanwhile.
+//! A deterministic conversation across two nodes, under various Redis faults.
 
 use std::{
     collections::BTreeMap,
@@ -19,29 +19,29 @@ use serde_json::{Value, json};
 
 use super::talker::{Talker, plain};
 
-/// Tails are put once a second; a little later they are there.
-const TAILS_PUT: Duration = Duration::from_millis(1_400);
-/// How long a busy machine may take for what is done at once elsewhere.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Slightly more than the one-second interval at which room tails are cached.
+const TAIL_CACHE_DELAY: Duration = Duration::from_millis(1_400);
+/// How long to keep retrying.
+const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What becomes of Redis while people talk.
+/// The Redis fault during a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
-    /// There is none.
+pub(super) enum Fault {
+    /// Redis is not configured.
     Absent,
-    /// Nothing.
+    /// No fault.
     Well,
-    /// It is killed when some have talked, and is back, empty, before somebody comes back.
+    /// Redis is killed midway, and restarts empty before a client resumes.
     Killed,
-    /// It is killed and stays away.
+    /// Redis is killed and stays down.
     Gone,
-    /// It hangs, and goes on.
+    /// Redis is paused and resumed.
     Hangs,
-    /// It forgets everything, again and again.
+    /// Redis is flushed repeatedly.
     Forgets,
 }
 
-/// What people were told, without what differs from one run to the next.
+/// What the clients received, without values that vary between runs.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Transcript {
     pub(super) log: Vec<String>,
@@ -50,12 +50,12 @@ pub(super) struct Transcript {
     pub(super) pages: Vec<String>,
 }
 
-/// Says so many messages, and does something about every other of them.
+/// Sends `messages` messages, and edits, deletes or reacts to every second one.
 fn talk(talkers: &mut [&mut Talker<'_>], room: RoomId, messages: u64) -> u64 {
     let mut newest = 0;
     for at in 0..messages {
         let count = talkers.len();
-        let talker = &mut talkers[usize::try_from(at).expect("few") % count];
+        let talker = &mut talkers[usize::try_from(at).expect("a small number") % count];
         let seq = talker.says(room, &format!("message {at}"));
         newest = seq;
         let change = match at % 8 {
@@ -70,9 +70,9 @@ fn talk(talkers: &mut [&mut Talker<'_>], room: RoomId, messages: u64) -> u64 {
     newest
 }
 
-/// Calls again while the node says that this may help, as clients do.
-async fn patiently<T>(call: impl AsyncFn() -> Result<T, RestError>) -> Result<T, RestError> {
-    let until = Instant::now() + PATIENCE;
+/// Retries on retryable errors, as clients do.
+async fn with_retries<T>(call: impl AsyncFn() -> Result<T, RestError>) -> Result<T, RestError> {
+    let until = Instant::now() + RETRY_TIMEOUT;
     loop {
         match call().await {
             Err(RestError::Refused(refusal)) if refusal.retryable && Instant::now() < until => {
@@ -83,8 +83,7 @@ async fn patiently<T>(call: impl AsyncFn() -> Result<T, RestError>) -> Result<T,
     }
 }
 
-/// What was heard, without the words of messages that have been deleted since. Whoever was sent an event late was not
-/// sent these.
+/// Blanks the text of deleted messages, which a client that catches up late never receives.
 fn without_deleted(heard: Vec<String>, log: &[String]) -> Vec<String> {
     let read = |line: &String| serde_json::from_str::<Value>(line).expect("our own JSON");
     let emptied: BTreeMap<String, &String> = log
@@ -99,10 +98,10 @@ fn without_deleted(heard: Vec<String>, log: &[String]) -> Vec<String> {
         .collect()
 }
 
-/// Lets Redis forget everything until it is dropped.
-struct Forgetting(Arc<AtomicBool>, Option<std::thread::JoinHandle<()>>);
+/// Flushes Redis repeatedly until dropped.
+struct Flusher(Arc<AtomicBool>, Option<std::thread::JoinHandle<()>>);
 
-impl Forgetting {
+impl Flusher {
     fn of(redis: &Arc<Server>) -> Self {
         let (over, redis) = (Arc::new(AtomicBool::new(false)), redis.clone());
         let until = over.clone();
@@ -116,56 +115,57 @@ impl Forgetting {
     }
 }
 
-impl Drop for Forgetting {
+impl Drop for Flusher {
     fn drop(&mut self) {
         self.0.store(true, Ordering::Relaxed);
         self.1.take().map(std::thread::JoinHandle::join);
     }
 }
 
-/// What has become of a conversation.
+/// The result of a conversation.
 pub(super) struct Conversation {
     pub(super) told: Transcript,
     /// How long the slowest answer took.
     pub(super) longest: Duration,
-    /// Somebody who can read the room at one of the nodes.
+    /// A client that can read the room.
     reader: Rest,
     room: RoomId,
 }
 
 impl Conversation {
-    /// Has the room read until `seen`: on a busy machine Redis may be late for a while.
+    /// Reads the room until `seen` holds, since Redis may lag on a busy machine.
     pub(super) async fn read_until(&self, what: &str, seen: impl Fn() -> bool) {
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + RETRY_TIMEOUT;
         while !seen() {
             assert!(Instant::now() < until, "{what}");
-            patiently(|| self.reader.history(self.room, "limit=3")).await.expect("a page");
+            with_retries(|| self.reader.history(self.room, "limit=3")).await.expect("a page");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 }
 
 /// One conversation over both nodes, the same each time.
-pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fate: Fate) -> Conversation {
+pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fault: Fault) -> Conversation {
     let rest = |node: usize, signed: &SignedIn| Rest::new(&members.url(node)).with_token(&signed.access_token);
     let ports = [0, 1].map(|node| members.lab.ports(node).public);
     let mut signed = BTreeMap::new();
     let mut names = BTreeMap::new();
     for name in ["owner", "ada", "bob", "eve"] {
-        let account = format!("{name}-{fate:?}").to_lowercase();
+        let account = format!("{name}-{fault:?}").to_lowercase();
         let nobody = Rest::new(&members.url(0));
-        let person = patiently(|| nobody.register(&account, PASSWORD)).await.expect("anyone may register");
+        let person = with_retries(|| nobody.register(&account, PASSWORD)).await.expect("anyone may register");
         names.extend([person.user.id.to_string(), account].map(|known_as| (known_as, name.to_owned())));
         signed.insert(name, person);
     }
     let owner = rest(0, &signed["owner"]);
-    let community = patiently(|| owner.create_community("talk", true)).await.expect("anyone may");
-    let room = patiently(|| owner.create_room(community.id, "hall", false)).await.expect("its owner may").id;
+    let community = with_retries(|| owner.create_community("talk", true)).await.expect("allowed for any user");
+    let room =
+        with_retries(|| owner.create_room(community.id, "hall", false)).await.expect("allowed for the owner").id;
     for name in ["ada", "bob", "eve"] {
         let person = rest(1, &signed[name]);
-        patiently(|| person.join(community.id)).await.expect("it is public");
+        with_retries(|| person.join(community.id)).await.expect("it is public");
     }
-    let forgetting = (fate == Fate::Forgets).then(|| Forgetting::of(redis.expect("a Redis")));
+    let forgetting = (fault == Fault::Forgets).then(|| Flusher::of(redis.expect("a Redis")));
     let mut told = Transcript::default();
 
     let (mut ada, mut bob) = (Talker::at(ports[0], &names), Talker::at(ports[1], &names));
@@ -176,9 +176,9 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fat
         assert!(answer["ok"]["head"].is_u64() && answer["ok"]["gap"].is_null(), "{answer}");
     }
     talk(&mut [&mut ada, &mut bob], room, 40);
-    match (fate, redis) {
-        (Fate::Killed | Fate::Gone, Some(redis)) => redis.kill(),
-        (Fate::Hangs, Some(redis)) => redis.pause(),
+    match (fault, redis) {
+        (Fault::Killed | Fault::Gone, Some(redis)) => redis.kill(),
+        (Fault::Hangs, Some(redis)) => redis.pause(),
         _ => {}
     }
     let seen = talk(&mut [&mut ada, &mut bob], room, 20);
@@ -187,17 +187,17 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fat
     let mut longest = bob.longest;
     drop(bob);
     let missed = talk(&mut [&mut ada], room, 40);
-    if matches!(fate, Fate::Killed | Fate::Hangs) {
-        // Long enough for it to be missed.
-        tokio::time::sleep(TAILS_PUT).await;
+    if matches!(fault, Fault::Killed | Fault::Hangs) {
+        // Give the nodes time to notice the outage.
+        tokio::time::sleep(TAIL_CACHE_DELAY).await;
     }
-    match (fate, redis) {
-        (Fate::Killed, Some(redis)) => redis.start_again(),
-        (Fate::Hangs, Some(redis)) => redis.go_on(),
+    match (fault, redis) {
+        (Fault::Killed, Some(redis)) => redis.start_again(),
+        (Fault::Hangs, Some(redis)) => redis.go_on(),
         _ => {}
     }
-    tokio::time::sleep(TAILS_PUT).await;
-    // Then the node that Bob comes to has been sent all of it, too.
+    tokio::time::sleep(TAIL_CACHE_DELAY).await;
+    // This ensures that the node Bob resumes on has all events.
     ada.until(missed);
 
     // Bob comes back to the other node, and is sent what was missed.
@@ -208,43 +208,43 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fat
     told.pages.push(plain(&resumed["ok"]["rooms"][room.to_string()], &names).to_string());
     bob.until(missed);
 
-    // Pages, by both nodes and both ways.
+    // Read history from both nodes, over the socket and REST.
     for limit in [1, 10, 50, 100] {
         told.pages.push(ada.page(room, limit));
         told.pages.push(bob.page(room, limit));
         for node in [0, 1] {
             let (reader, query) = (rest(node, &signed["ada"]), format!("limit={limit}"));
-            let page = patiently(|| reader.history(room, &query)).await.expect("a page");
+            let page = with_retries(|| reader.history(room, &query)).await.expect("a page");
             let page = serde_json::to_value(page).expect("plain data");
             told.pages.push(plain(&page, &names).to_string());
         }
     }
 
-    // Whoever has an answer finds it on the other node at once.
+    // An acknowledged message is immediately visible on both nodes.
     let readers = [rest(0, &signed["bob"]), rest(1, &signed["bob"])];
     for at in 0..20 {
         let text = format!("found at once {at}");
         let seq = ada.says(room, &text);
-        // A node gives up who is silent for long.
+        // Keep the idle connection alive.
         bob.ask(json!({"op": "heartbeat"}));
         for reader in &readers {
             let begun = Instant::now();
-            let page = patiently(|| reader.history(room, "limit=3")).await.expect("a page");
+            let page = with_retries(|| reader.history(room, "limit=3")).await.expect("a page");
             longest = longest.max(begun.elapsed());
             let newest = page.messages.last().map(|message| (message.seq.0, message.text.clone()));
-            assert_eq!((page.head.0, newest), (seq, Some((seq, text.clone()))), "{fate:?}");
+            assert_eq!((page.head.0, newest), (seq, Some((seq, text.clone()))), "{fault:?}");
         }
     }
 
-    // Whoever is shut out is so at once, whatever is kept where.
+    // A kick takes effect immediately, despite caches.
     let eve = [rest(0, &signed["eve"]), rest(1, &signed["eve"])];
     for reader in &eve {
-        patiently(|| reader.history(room, "limit=3")).await.expect("eve is a member");
+        with_retries(|| reader.history(room, "limit=3")).await.expect("eve is a member");
     }
     let path = format!("/v1/communities/{}/members/{}", community.id, signed["eve"].user.id);
-    patiently(|| owner.delete(&path)).await.expect("the owner may");
+    with_retries(|| owner.delete(&path)).await.expect("allowed for the owner");
     for reader in &eve {
-        let refused = patiently(|| reader.history(room, "limit=3")).await.expect_err("eve is no member");
+        let refused = with_retries(|| reader.history(room, "limit=3")).await.expect_err("eve is no member");
         let RestError::Refused(refusal) = refused else { panic!("{refused}") };
         told.pages.push(format!("{:?}", refusal.code));
     }
@@ -255,7 +255,7 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fat
 
     let mut after = Seq(0);
     loop {
-        let (pushes, next) = patiently(|| owner.events(room, after, 100)).await.expect("the owner may");
+        let (pushes, next) = with_retries(|| owner.events(room, after, 100)).await.expect("allowed for the owner");
         for push in pushes {
             let push: Value = serde_json::from_slice(&push).expect("JSON");
             told.log.push(plain(&push, &names).to_string());

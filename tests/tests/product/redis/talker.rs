@@ -1,4 +1,4 @@
-//! Somebody who talks over a connection, and remembers what was heard.
+//! A raw client that records the events it receives.
 
 use std::{
     collections::BTreeMap,
@@ -11,10 +11,9 @@ use hubbub_tests::raw::{Raw, Said};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// How long something is asked for again and again that is refused for the moment.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// How long to keep retrying.
+const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Somebody on a connection, with all events that were heard.
 pub(super) struct Talker<'a> {
     raw: Raw,
     next: u64,
@@ -53,10 +52,10 @@ impl<'a> Talker<'a> {
         value
     }
 
-    /// Asks, and again when the node says that this may help, as clients do: on a busy machine a room may change node.
+    /// Retries on retryable errors, as clients do.
     #[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
     pub(super) fn ask(&mut self, request: Value) -> Value {
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + RETRY_TIMEOUT;
         loop {
             let answer = self.ask_once(request.clone());
             if answer["error"]["retryable"] != true || Instant::now() >= until {
@@ -108,7 +107,7 @@ impl<'a> Talker<'a> {
         plain(&answer, self.names).to_string()
     }
 
-    /// Hears everything up to an event.
+    /// Reads events up to `seq`.
     pub(super) fn until(&mut self, seq: u64) {
         let has = |line: &String| line.contains(&format!("\"seq\":{seq},"));
         while !self.heard.iter().any(has) {

@@ -1,4 +1,4 @@
-//! The index as the operating system sees it: its files keep nothing that was taken back, and its threads come last.
+//! Index files keep no deleted messages, and indexing threads have the lowest priority.
 
 use std::{fs, path::Path};
 
@@ -25,24 +25,24 @@ fn messages_on_disk(node: &Node) -> u64 {
 async fn clean_stop_purges_deleted_messages_from_index() {
     let mut node = Node::fresh(&[]);
     let ada = node.person("ada").await;
-    let lab = ada.rest.create_community("Lab", false).await.expect("anyone may").id;
-    let club = ada.rest.create_community("Club", false).await.expect("anyone may").id;
-    let general = ada.rest.rooms(lab).await.expect("one's own")[0].id;
-    let attic = ada.rest.create_room(lab, "attic", false).await.expect("the owner may").id;
-    let bar = ada.rest.rooms(club).await.expect("one's own")[0].id;
+    let lab = ada.rest.create_community("Lab", false).await.expect("allowed for any user").id;
+    let club = ada.rest.create_community("Club", false).await.expect("allowed for any user").id;
+    let general = ada.rest.rooms(lab).await.expect("visible to the owner")[0].id;
+    let attic = ada.rest.create_room(lab, "attic", false).await.expect("allowed for the owner").id;
+    let bar = ada.rest.rooms(club).await.expect("visible to the owner")[0].id;
     let (client, _updates) = ada.connects().await;
     for room in [general, general, general, general, attic, bar] {
-        client.send(room, "swordfish", None).await.expect("a member may");
+        client.send(room, "swordfish", None).await.expect("allowed for a member");
     }
     assert_eq!(texts(&ada, "swordfish").await.len(), 6);
     assert_eq!(node.stop(), Some(0));
     assert_eq!(messages_on_disk(&node), 6);
 
-    let mut node = node.killed_and_started_again(&[]);
+    let mut node = node.kill_and_restart(&[]);
     let ada = node.signs_in("ada").await;
     assert_eq!(texts(&ada, "swordfish").await.len(), 6);
     for path in [format!("rooms/{general}/messages/1"), format!("rooms/{attic}"), format!("communities/{club}")] {
-        ada.rest.delete(&format!("/v1/{path}")).await.expect("the owner may");
+        ada.rest.delete(&format!("/v1/{path}")).await.expect("allowed for the owner");
     }
     assert_eq!(node.stop(), Some(0));
     assert_eq!(messages_on_disk(&node), 3);
@@ -53,9 +53,12 @@ async fn clean_stop_purges_deleted_messages_from_index() {
 async fn index_threads_have_lowest_priority() {
     let node = Node::fresh(&[]);
     let ada = node.person("ada").await;
-    let lab = ada.rest.create_community("Lab", false).await.expect("anyone may").id;
+    let lab = ada.rest.create_community("Lab", false).await.expect("allowed for any user").id;
     let (client, _updates) = ada.connects().await;
-    client.send(ada.rest.rooms(lab).await.expect("one's own")[0].id, "tide", None).await.expect("a member may");
+    client
+        .send(ada.rest.rooms(lab).await.expect("visible to the owner")[0].id, "tide", None)
+        .await
+        .expect("allowed for a member");
     assert_eq!(texts(&ada, "tide").await.len(), 1);
     // The nice value is the 17th field behind the name.
     let nice_of = |wanted: &str| -> Option<String> {
