@@ -41,7 +41,7 @@ timed() {
   local TIMEFORMAT="%0R %0U %0S $1"
   # Otherwise a program that configures the terminal is stopped, since it is not in the foreground group.
   trap '' TTOU
-  { time "${@:2}" 2>&3 3>&-; } 3>&2 2>>"$scratch/times"
+  { time ("${@:2}" 2>&3 3>&-); } 3>&2 2>>"$scratch/times"
 }
 
 await() {
@@ -124,11 +124,12 @@ install_web_packages() {
   node web/tools/install.mjs
 }
 
-# build_tests ARGUMENT...: builds and lints those targets, and lists the test binaries for `nextest`.
+# build_tests ARGUMENT...: builds and lints every target, and lists the test binaries for `nextest`.
+# `--all-targets` would also compile libraries with `test = false` a second time.
 build_tests() {
   tests/cargo metadata --format-version 1 --locked >"$scratch/packages"
-  tests/cargo nextest list --workspace --locked "$@" --list-type binaries-only --message-format json \
-    >"$scratch/binaries"
+  tests/cargo nextest list --workspace --locked --tests --examples --bench '*' "$@" \
+    --list-type binaries-only --message-format json >"$scratch/binaries"
 }
 
 # Runs three tests for every two cores, since many of them mostly wait.

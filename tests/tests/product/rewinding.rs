@@ -27,11 +27,9 @@ async fn client_rewinds_after_restore_and_drops_stale_delete() {
     let kept = client.send(room, "kept", None).await.expect("allowed for a member");
     let made = json(&at("first"), &["backup", "create", text(&at("backups")), "--json"]);
     let lost = client.send(room, "lost", None).await.expect("allowed for a member");
-    while !matches!(updates.next().await.expect("the client is running"), Update::Event(event, _) if event.seq == lost.seq)
-    {
-    }
+    while !matches!(updates.next().await.expect("an update"), Update::Event(event, _) if event.seq == lost.seq) {}
     node.kill();
-    while updates.next().await.expect("the client is running") != Update::Disconnected {}
+    while updates.next().await.expect("an update") != Update::Disconnected {}
     let waiting = client.clone();
     let deleting = tokio::spawn(async move { waiting.delete(room, lost.seq, None).await });
 
@@ -49,7 +47,7 @@ async fn client_rewinds_after_restore_and_drops_stale_delete() {
         match tokio::time::timeout(TIMEOUT, updates.next())
             .await
             .expect("an update before the timeout")
-            .expect("the client is running")
+            .expect("an update")
         {
             Update::Rewound { head, .. } => told.push(format!("back to {head}")),
             Update::Event(event, _) => {
