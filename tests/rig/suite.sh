@@ -41,7 +41,9 @@ timed() {
   local TIMEFORMAT="%0R %0U %0S $1"
   # Otherwise a program that configures the terminal is stopped, since it is not in the foreground group.
   trap '' TTOU
-  { time ("${@:2}" 2>&3 3>&-); } 3>&2 2>>"$scratch/times"
+  # Only the subshell exits on an error, so that a failed step is timed too.
+  set +e
+  { time { (set -e && "${@:2}") 2>&3 3>&-; }; } 3>&2 2>>"$scratch/times"
 }
 
 await() {
