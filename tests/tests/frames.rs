@@ -1,5 +1,4 @@
-//! What a client may do wrong, byte by byte: each gets the documented error or close code, and the
-//! node's other people notice nothing.
+//! Invalid client input gets the documented error or close code, and does not affect other clients.
 
 use std::{process::Command, time::Duration};
 
@@ -10,7 +9,7 @@ use hubbub_tests::{
 use serde_json::{Value, json};
 
 #[tokio::test]
-async fn frames_that_cannot_be_answered_close_their_own_connection() {
+async fn malformed_frames_close_only_their_connection() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut bystander = Raw::identified(&node, &person);
@@ -44,13 +43,13 @@ async fn frames_that_cannot_be_answered_close_their_own_connection() {
     assert!(bystander.answer(9)["ok"]["time"].is_string(), "somebody else noticed");
 }
 
-/// Most libraries write an emoji as it is, but some with twelve letters: the longest text then takes 96 kB.
+/// Some JSON libraries escape an emoji as twelve characters, which makes the longest text 96 kB.
 #[tokio::test]
-async fn the_longest_text_can_be_sent_however_json_writes_it() {
+async fn longest_text_is_accepted_with_json_escapes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let mut raw = Raw::identified(&node, &person);
     let text = r"\ud83d\ude00".repeat(8_000);
     let key = "018cc251-f400-7000-8000-000000000001";
@@ -62,11 +61,11 @@ async fn the_longest_text_can_be_sent_however_json_writes_it() {
 }
 
 #[tokio::test]
-async fn what_can_be_answered_is_answered_with_the_documented_code() {
+async fn invalid_requests_get_documented_codes() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let mut raw = Raw::identified(&node, &person);
     let key = "018cc251-f400-7000-8000-000000000001";
     let send = |text: &str| json!({"op": "send", "room": room, "key": key, "text": text});
@@ -112,17 +111,17 @@ async fn what_can_be_answered_is_answered_with_the_documented_code() {
 }
 
 #[tokio::test]
-async fn a_silent_client_is_closed_and_a_late_one_too() {
-    let node = Node::fresh(&["--heartbeat-ms", "300"]);
+async fn silent_and_unidentified_clients_time_out() {
+    let node = Node::fresh(&["--heartbeat-ms", "2000"]);
     let person = node.person("ada").await;
     let mut silent = Raw::identified(&node, &person);
-    assert_eq!(silent.code(), Some(4009));
     let mut late = Raw::greeted(&node);
+    assert_eq!(silent.code(), Some(4009));
     assert_eq!(late.code(), Some(4003));
 }
 
 #[tokio::test]
-async fn an_expired_token_is_told_apart_from_a_bad_one() {
+async fn expired_token_is_distinguished_from_invalid() {
     let node = Node::fresh(&["--access-ttl", "1"]);
     let person = node.person("ada").await;
     tokio::time::sleep(Duration::from_millis(2_100)).await;
@@ -132,7 +131,7 @@ async fn an_expired_token_is_told_apart_from_a_bad_one() {
 }
 
 #[tokio::test]
-async fn signing_out_elsewhere_and_resuming_twice_close_the_older_connection() {
+async fn sign_out_and_second_resume_close_older_connection() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut first = Raw::greeted(&node);
@@ -143,7 +142,7 @@ async fn signing_out_elsewhere_and_resuming_twice_close_the_older_connection() {
     second.ask(&resume);
     assert_eq!(second.answer(1)["ok"]["session"], session);
     assert_eq!(first.code(), Some(4011));
-    person.rest.post::<Value>("/v1/auth/logout", &json!({})).await.expect_err("answers nothing to read");
+    person.rest.post::<Value>("/v1/auth/logout", &json!({})).await.expect_err("the response has no body");
     assert_eq!(second.code(), Some(4010));
     let mut third = Raw::greeted(&node);
     third.ask(&resume);
@@ -151,11 +150,11 @@ async fn signing_out_elsewhere_and_resuming_twice_close_the_older_connection() {
 }
 
 #[tokio::test]
-async fn a_flood_of_requests_is_answered_one_by_one_and_memory_stays() {
+async fn request_flood_is_answered_in_bounded_memory() {
     let node = Node::without_search();
     let person = node.person("ada").await;
-    let community = person.rest.create_community("c", true).await.expect("anyone may");
-    let room = person.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = person.rest.create_community("c", true).await.expect("allowed for any user");
+    let room = person.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     let before = node.memory_bytes();
     let mut raw = Raw::identified(&node, &person);
     let mut burst = Vec::new();
@@ -182,7 +181,7 @@ async fn a_flood_of_requests_is_answered_one_by_one_and_memory_stays() {
 }
 
 #[test]
-fn a_second_node_over_the_same_data_is_refused_in_one_sentence() {
+fn second_node_on_same_data_is_refused() {
     let node = Node::fresh(&[]);
     let folder = node.folder().display().to_string();
     let second = Command::new(program())

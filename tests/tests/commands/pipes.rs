@@ -1,4 +1,4 @@
-//! Standard output that takes no more: a reader that has gone is nobody's fault, a full disk is told.
+//! Failing output streams: a closed pipe is ignored, and a full disk is reported.
 
 use std::{fs::OpenOptions, process::Stdio};
 
@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use crate::{command, ended, printed};
 
 /// Commands that print without a node, and many that print their help.
-fn that_print(data: &str) -> Vec<Vec<&str>> {
+fn printing_commands(data: &str) -> Vec<Vec<&str>> {
     let words = ["serve", "init", "join", "top", "user", "token", "import", "export", "config", "chat"];
     let helps = words.into_iter().map(|word| vec![word, "--help"]);
     let mut all = vec![
@@ -26,11 +26,11 @@ fn that_print(data: &str) -> Vec<Vec<&str>> {
 }
 
 #[test]
-fn a_reader_that_has_gone_ends_a_command_quietly() {
+fn closed_stdout_ends_command_quietly() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data").display().to_string();
     printed(folder.path(), &["user", "create", "ada", "--data-dir", &data]);
-    for arguments in that_print(&data) {
+    for arguments in printing_commands(&data) {
         let (reader, writer) = std::io::pipe().expect("a pipe");
         drop(reader);
         let output = command(&arguments).stdout(writer).output().expect("the program starts");
@@ -39,7 +39,7 @@ fn a_reader_that_has_gone_ends_a_command_quietly() {
 }
 
 #[test]
-fn nobody_who_listens_to_errors_changes_no_exit_code() {
+fn closed_stderr_keeps_exit_code() {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut check = command(&["config", "check", "--config", "/nonexistent"]);
@@ -48,7 +48,7 @@ fn nobody_who_listens_to_errors_changes_no_exit_code() {
 }
 
 #[test]
-fn an_output_that_cannot_be_written_is_a_failure() {
+fn unwritable_stdout_fails_command() {
     let full = OpenOptions::new().write(true).open("/dev/full").expect("a device that is always full");
     let output = command(&["config", "reference"]).stdout(full).output().expect("the program starts");
     let (exit, said) = ended(&output);

@@ -1,4 +1,4 @@
-//! Commands that only read make nothing: no data directory, no file, wherever they are typed.
+//! Read-only commands create no files or directories.
 
 use std::fs;
 
@@ -7,13 +7,13 @@ use tempfile::TempDir;
 
 use crate::{command, ended};
 
-/// Where a command that finds no node here looks for one: nobody listens there.
+/// Points commands at an address where nothing listens.
 fn nowhere() -> (&'static str, String) {
     ("HUBBUB__LISTEN__PUBLIC", format!("127.0.0.1:{}", free_port()))
 }
 
 #[test]
-fn a_command_that_only_reads_leaves_an_empty_folder_empty() {
+fn read_only_commands_create_no_files() {
     const ROOM: &str = "0AXS751X00W7C";
     let commands: [&[&str]; 46] = [
         &["--help"],

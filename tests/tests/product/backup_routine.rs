@@ -25,11 +25,11 @@ fn configure(folder: &Path, more: &str) -> String {
 fn backups_finding(data: &Path) -> Value {
     let report = json(data, &["doctor", "--json"]);
     let findings = report["findings"].as_array().expect("findings");
-    findings.iter().find(|finding| finding["check"] == "backups").expect("it is looked at").clone()
+    findings.iter().find(|finding| finding["check"] == "backups").expect("doctor has this check").clone()
 }
 
 #[test]
-fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
+fn manual_backup_uses_schedule_settings() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let config = configure(folder.path(), "");
@@ -50,14 +50,14 @@ fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
     let stopped = create(&["--config", &config]);
 
     let _node = Node::over(&at("data"), free_port(), &["--config", &config]);
-    // The running node knows its settings, whatever the command was told.
+    // The running node uses its own settings, even without `--config`.
     let running = create(&[]);
     assert_eq!(names(&at("offsite")).len(), 2, "the schedule has counted {stopped}");
     let file = running["file"].as_str().expect("a file");
     json(&at("data"), &["backup", "verify", file, "--config", &config, "--json"]);
     assert!(!at("data").join("backups").exists());
 
-    fs::remove_dir_all(at("offsite")).expect("our own folder");
+    fs::remove_dir_all(at("offsite")).expect("a writable folder");
     std::os::unix::fs::symlink("/nonexistent/offsite", at("offsite")).expect("a writable folder");
     let (code, said) = refused(&at("data"), &["backup", "create"]);
     assert!(code == 1 && said.contains("the backup is made, but `backup.command` failed"), "{code} {said}");
@@ -65,7 +65,7 @@ fn a_backup_without_a_folder_is_made_as_the_schedule_makes_it() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
-fn a_backup_elsewhere_does_not_postpone_the_schedule_and_none_at_all_is_a_warning() {
+fn backup_to_other_folder_does_not_postpone_schedule() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let mut node = Node::over(&at("data"), free_port(), &[]);
@@ -83,7 +83,7 @@ fn a_backup_elsewhere_does_not_postpone_the_schedule_and_none_at_all_is_a_warnin
 }
 
 #[test]
-fn a_store_of_the_first_release_is_backed_up_unchanged_and_restored_into_either_kind() {
+fn first_release_backup_restores_into_both_stores() {
     let folder = TempDir::new().expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
     let release = Path::new(env!("CARGO_MANIFEST_DIR")).join("releases/de5f073");
@@ -113,7 +113,7 @@ fn a_store_of_the_first_release_is_backed_up_unchanged_and_restored_into_either_
 }
 
 #[test]
-fn a_large_export_and_a_verification_do_without_a_tmp_that_is_in_memory() {
+fn heavy_large_export_and_verify_avoid_tmpfs() {
     // The system's temporary folder may be in memory itself.
     let folder = TempDir::new_in(env!("CARGO_TARGET_TMPDIR")).expect("a temporary folder");
     let at = |name: &str| folder.path().join(name);
@@ -130,10 +130,10 @@ fn a_large_export_and_a_verification_do_without_a_tmp_that_is_in_memory() {
         let done = done.expect("the program starts");
         assert!(done.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&done.stderr));
     };
-    // A file with a second name is written elsewhere first.
+    // Output to a hard-linked file goes through a temporary file.
     fs::write(at("out"), "").and_then(|()| fs::hard_link(at("out"), at("link"))).expect("a writable folder");
     run(&["export", "jsonl", "--community", "c", "--output", text(&at("out"))]);
-    assert!(fs::metadata(at("link")).expect("it is there").len() > 64 << 20);
+    assert!(fs::metadata(at("link")).expect("the file exists").len() > 64 << 20);
     let made = json(&at("data"), &["backup", "create", "--json"]);
     run(&["backup", "verify", made["file"].as_str().expect("a file")]);
 }

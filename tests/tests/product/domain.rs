@@ -25,7 +25,7 @@ impl Drop for Running {
     }
 }
 
-/// An authority that issues certificates for twelve seconds, and looks for every name at port `http` of loopback.
+/// An ACME server that issues twelve-second certificates, and validates every name at loopback port `http`.
 struct Pebble {
     own: Authority,
     ports: u16,
@@ -45,7 +45,7 @@ impl Pebble {
             "listenAddress": at(0), "managementListenAddress": at(1), "httpPort": http, "tlsPort": http,
             "certificate": own.file("cert.pem"), "privateKey": own.file("key.pem"), "certificateValidityPeriod": 12,
         }});
-        std::fs::write(own.file("pebble.json"), config.to_string()).expect("our folder");
+        std::fs::write(own.file("pebble.json"), config.to_string()).expect("a writable folder");
         let run = |name: &str, arguments: &[&str]| {
             let mut command = Command::new(folder.join(name));
             command.args(arguments).envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_WFE_NONCEREJECT", "0")]);
@@ -115,7 +115,7 @@ async fn shown(root: &[u8], url: &str) -> Option<(Vec<u8>, bool)> {
 }
 
 #[tokio::test]
-async fn a_node_with_a_domain_gets_a_certificate_renews_it_and_sends_people_to_https() {
+async fn heavy_acme_certificate_is_issued_and_renewed_and_http_redirects() {
     let http = free_port();
     let pebble = Pebble::start(http).await;
     let (node, root) = (Node::configured(&pebble.settings(http)), pebble.root().await);
@@ -134,7 +134,7 @@ async fn a_node_with_a_domain_gets_a_certificate_renews_it_and_sends_people_to_h
 }
 
 #[tokio::test]
-async fn a_port_that_the_authority_cannot_reach_is_named_in_one_sentence() {
+async fn unreachable_challenge_port_is_reported() {
     let (pebble, http) = (Pebble::start(free_port()).await, free_port());
     let node = Node::configured(&pebble.settings(http));
     node.log_with(&["there is no new certificate for chat.test", "open port 80"]).await;
@@ -145,17 +145,17 @@ async fn a_port_that_the_authority_cannot_reach_is_named_in_one_sentence() {
 }
 
 #[tokio::test]
-async fn a_folder_of_certbot_is_used_as_it_is_and_its_links_may_move() {
+async fn certbot_folder_reloads_when_symlinks_change() {
     let authority = Authority::new();
     let (live, root) = (authority.file("live"), std::fs::read(authority.file("ca.pem")).expect("a root"));
-    std::fs::create_dir(&live).expect("our folder");
+    std::fs::create_dir(&live).expect("a writable folder");
     let renew = |number: u64| {
         authority.sign(number);
         for (made, name) in [("cert", "fullchain"), ("key", "privkey")] {
             std::fs::rename(authority.file(&format!("{made}.pem")), authority.file(&format!("{name}{number}.pem")))
-                .expect("our folder");
+                .expect("a writable folder");
             drop(std::fs::remove_file(live.join(format!("{name}.pem"))));
-            symlink(format!("../{name}{number}.pem"), live.join(format!("{name}.pem"))).expect("our folder");
+            symlink(format!("../{name}{number}.pem"), live.join(format!("{name}.pem"))).expect("a writable folder");
         }
     };
     renew(1);

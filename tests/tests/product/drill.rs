@@ -34,7 +34,7 @@ struct Drill {
 impl Drill {
     fn start(node: &Node, flags: &[&str]) -> Self {
         let output = TempDir::new().expect("a temporary folder");
-        let file = |name| fs::File::create(output.path().join(name)).expect("our own folder");
+        let file = |name| fs::File::create(output.path().join(name)).expect("a writable folder");
         let mut command = Command::new(program());
         command.args(["drill", "--json", "--data-dir"]).arg(node.folder()).args(flags);
         let child = command.stdout(file("verdict")).stderr(file("progress")).spawn().expect("the program starts");
@@ -47,7 +47,8 @@ impl Drill {
 
     /// The verdict, once the drill has ended with `code`.
     async fn verdict(mut self, code: i32) -> Value {
-        let status = eventually("the drill's end", async || self.child.try_wait().expect("our own child")).await;
+        let status =
+            eventually("the drill's end", async || self.child.try_wait().expect("wait for the child")).await;
         assert_eq!(status.code(), Some(code), "{}{}", self.read("progress"), self.read("verdict"));
         serde_json::from_str(&self.read("verdict")).expect("JSON")
     }
@@ -94,7 +95,7 @@ async fn last_pass(node: &Node) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_single_node_passes_until_its_store_its_files_and_its_backup_are_tampered_with() {
+async fn single_node_drill_passes_and_detects_tampering() {
     let folder = TempDir::new().expect("a temporary folder");
     let start = || Node::launched(folder.path(), free_port(), &[("HUBBUB__AUTH__DRILL_SECRET", SECRET.to_owned())]);
     let mut node = start();
@@ -128,7 +129,7 @@ async fn a_single_node_passes_until_its_store_its_files_and_its_backup_are_tampe
     let changed = "CAST(replace(CAST(body AS text), 'drill', 'grill') AS blob)";
     sqlite(&node, &format!("UPDATE message SET body = {changed} WHERE {event} = 2"));
     fs::remove_file(&uploads(&files)[0]).expect("our own file");
-    signal::send(drill.child.id(), "-INT").expect("our own child");
+    signal::send(drill.child.id(), "-INT").expect("wait for the child");
     let verdict = drill.verdict(8).await;
     assert_eq!(checks(&verdict, "failed"), ["storage", "files", "restore"], "{verdict}");
     assert!(
@@ -144,7 +145,7 @@ async fn a_single_node_passes_until_its_store_its_files_and_its_backup_are_tampe
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_passes_a_disruption_after_a_killed_drill_and_fails_with_a_dead_node() {
+async fn heavy_cluster_drill_passes_disruption_and_detects_dead_node() {
     let (folder, store) = (TempDir::new().expect("a temporary folder"), fresh_database());
     let files = folder.path().join("files").display().to_string();
     // Few shards drain quickly.

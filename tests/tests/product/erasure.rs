@@ -4,7 +4,7 @@
 
 use std::{fs, process::Command, time::Duration};
 
-use hubbub_tests::{Node, Person, file_servers::files_below, postgres::Server};
+use hubbub_tests::{Node, Person, file_servers::files_below, postgres::fresh_database};
 use reqwest::Method;
 use serde_json::{Value, Value::Null, json};
 use tempfile::TempDir;
@@ -70,7 +70,7 @@ async fn plant(node: &Node, ada: &Person, eve: &Person) -> Vec<String> {
     let folder = TempDir::new().expect("a temporary folder");
     let upload = async |name: &str| {
         let path = folder.path().join(format!("{MARKER}-{name}.txt"));
-        fs::write(&path, m(name)).expect("our own folder");
+        fs::write(&path, m(name)).expect("a writable folder");
         eve.rest.upload(&path, None, Some(m("description")), |_, _| {}).await.expect("an upload").id
     };
     upload("unsent").await;
@@ -153,12 +153,11 @@ async fn nothing_is_left(node: &Node) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_erasure_leaves_no_word_of_the_person_in_the_embedded_store() {
+async fn erasure_removes_all_user_text_from_sqlite() {
     nothing_is_left(&Node::fresh(&[])).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_erasure_leaves_no_word_of_the_person_in_postgresql() {
-    let server = Server::start();
-    nothing_is_left(&Node::configured(&format!("[store]\nurl = \"{}\"\n", server.url()))).await;
+async fn heavy_erasure_removes_all_user_text_from_postgres() {
+    nothing_is_left(&Node::configured(&format!("[store]\nurl = \"{}\"\n", fresh_database()))).await;
 }

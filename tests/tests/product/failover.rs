@@ -1,4 +1,4 @@
-//! A store that goes back in time behind the nodes' backs, and one that fails over without a loss.
+//! Database failovers and rollbacks, with and without data loss.
 
 use std::{fs, process::Command, time::Duration};
 
@@ -34,7 +34,7 @@ impl Screen {
         let mut config = hubbub_client::Config::new(url, &person.signed.access_token);
         config.backoff.longest = Duration::from_secs(1);
         let (client, updates) = hubbub_client::Client::connect(config).await.expect("its own token");
-        client.subscribe(room, None, Mode::Live).await.expect("a member may");
+        client.subscribe(room, None, Mode::Live).await.expect("allowed for a member");
         Self { _client: client, updates, shown: Vec::new(), disconnections: 0 }
     }
 
@@ -42,7 +42,10 @@ impl Screen {
     pub(crate) async fn up_to(&mut self, last: &str) -> Vec<&str> {
         while self.shown.last().is_none_or(|(_, text)| text != last) {
             let update = tokio::time::timeout(Duration::from_secs(120), self.updates.next()).await;
-            match update.unwrap_or_else(|_| panic!("no `{last}` after {:?}", self.shown)).expect("it lives") {
+            match update
+                .unwrap_or_else(|_| panic!("no `{last}` after {:?}", self.shown))
+                .expect("the client is running")
+            {
                 Update::Rewound { head, .. } => self.shown.retain(|(seq, _)| *seq <= head.0),
                 Update::Disconnected => self.disconnections += 1,
                 Update::Event(event, _) => {
@@ -62,7 +65,7 @@ fn doctor(node: &Node) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_a_failover_that_lost_messages_every_client_shows_what_the_store_has() {
+async fn heavy_lossy_failover_rewinds_all_clients() {
     let (folder, primary) = (TempDir::new().expect("a temporary folder"), Server::start());
     let standby = primary.standby();
     let nodes = start_all(&[0, 1].map(|_| Place::new(folder.path(), &both(&primary, &standby)))).await;
@@ -97,7 +100,7 @@ async fn after_a_failover_that_lost_messages_every_client_shows_what_the_store_h
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_failover_that_lost_nothing_disturbs_nobody() {
+async fn lossless_failover_keeps_clients_connected() {
     let (folder, primary) = (TempDir::new().expect("a temporary folder"), Server::start());
     let standby = primary.standby();
     let store = both(&primary, &standby);
@@ -122,7 +125,7 @@ async fn a_failover_that_lost_nothing_disturbs_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_dump_that_is_restored_under_a_running_node_is_noticed() {
+async fn heavy_dump_restored_under_running_node_is_detected() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
     let [store, older] = ["chat", "older"].map(|name| {
         server.sql(&format!("CREATE DATABASE {name}"));
@@ -144,7 +147,7 @@ async fn a_dump_that_is_restored_under_a_running_node_is_noticed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_embedded_store_that_is_put_back_is_noticed_with_or_without_the_rest_of_its_directory() {
+async fn heavy_rollback_of_embedded_store_is_detected() {
     for (put_back, told) in [("hubbub.sqlite", "at least 1 acknowledged"), (".", "may have gone back in time")] {
         let folder = TempDir::new().expect("a temporary folder");
         let (data, copy) = (folder.path().join("data"), folder.path().join("copy"));
@@ -163,7 +166,7 @@ async fn an_embedded_store_that_is_put_back_is_noticed_with_or_without_the_rest_
         screen.up_to("lost").await;
         node.stop();
         assert!(!node.log().contains("back in time"), "{}", node.log());
-        fs::remove_file(data.join("hubbub.sqlite")).expect("our own folder");
+        fs::remove_file(data.join("hubbub.sqlite")).expect("a writable folder");
         cp(&format!("{}/{put_back}", text(&copy)), text(&data));
 
         // At another port first, so that the log has grown past the client's cursor when it comes back.

@@ -1,5 +1,4 @@
-//! The product on PostgreSQL: a node that rides out a restart of its server, the move from the embedded
-//! store, and one clear sentence for what does not fit.
+//! Nodes on PostgreSQL: server restarts, migration from SQLite, backups and error messages.
 
 mod moving;
 
@@ -47,9 +46,9 @@ async fn stored(person: &Person, room: RoomId) -> (BTreeMap<MessageKey, Vec<Seq>
     let mut stored: BTreeMap<MessageKey, Vec<Seq>> = BTreeMap::new();
     let mut after = Seq(0);
     loop {
-        let (pushes, next) = person.rest.events(room, after, 100).await.expect("a member may");
+        let (pushes, next) = person.rest.events(room, after, 100).await.expect("allowed for a member");
         for push in pushes {
-            let event = Event::decode(&push).expect("our own form");
+            let event = Event::decode(&push).expect("a valid event");
             assert_eq!(event.seq, after.next(), "a hole in room {room}");
             after = event.seq;
             if let (EventBody::MessageCreated(_), Some(key)) = (&event.body, event.key) {
@@ -63,13 +62,13 @@ async fn stored(person: &Person, room: RoomId) -> (BTreeMap<MessageKey, Vec<Seq>
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_restart_of_the_server_under_load_loses_and_doubles_nothing() {
+async fn heavy_database_restart_under_load_stores_each_message_once() {
     let server = Arc::new(Server::start());
     let folder = TempDir::new().expect("a temporary folder");
     let node = node_on(server.url(), &folder.path().join("data"));
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
-    let room = owner.rest.create_room(community.id, "hall", false).await.expect("its owner may").id;
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
+    let room = owner.rest.create_room(community.id, "hall", false).await.expect("allowed for the owner").id;
     let told = Arc::new(AtomicUsize::new(0));
     let mut senders = Vec::new();
     for number in 0..3 {
@@ -82,7 +81,10 @@ async fn a_restart_of_the_server_under_load_loses_and_doubles_nothing() {
             let mut acknowledged = Vec::new();
             for count in 0..MESSAGES {
                 let key = MessageKey(Uuid::now_v7());
-                let sent = client.send_as(room, key, &format!("{count}"), None).await.expect("sent in the end");
+                let sent = client
+                    .send_as(room, key, &format!("{count}"), None)
+                    .await
+                    .expect("the send eventually succeeds");
                 acknowledged.push((key, sent.seq));
                 told.fetch_add(1, Ordering::Relaxed);
             }
@@ -132,17 +134,22 @@ fn export(folder: &Path, flags: &[&str]) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn everything_moves_from_the_embedded_store_to_postgres() {
+async fn migration_from_sqlite_keeps_all_data() {
     let folder = TempDir::new().expect("a temporary folder");
     let data = folder.path().join("data");
     let mut node = Node::over(&data, free_port(), &[]);
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
     for name in ["hall", "garden"] {
-        let room = owner.rest.create_room(community.id, name, name == "garden").await.expect("its owner may");
+        let room =
+            owner.rest.create_room(community.id, name, name == "garden").await.expect("allowed for the owner");
         for number in 0..80 {
             let text = format!("message {number} of {name} — ünï\u{E000}cödé");
-            owner.rest.send_message(room.id, MessageKey(Uuid::now_v7()), &text).await.expect("a member may");
+            owner
+                .rest
+                .send_message(room.id, MessageKey(Uuid::now_v7()), &text)
+                .await
+                .expect("allowed for a member");
         }
     }
     assert_eq!(node.stop(), Some(0));
@@ -163,7 +170,7 @@ async fn everything_moves_from_the_embedded_store_to_postgres() {
     assert_eq!(again.status.code(), Some(6), "{}", said(&again));
     assert!(said(&again).contains("is not empty") && said(&again).lines().count() == 1, "{}", said(&again));
 
-    // A command on a stopped node reads where the configuration says.
+    // With the node stopped, the command reads the configured store.
     let set = [("HUBBUB__STORE__URL", url.as_str())];
     let mut command = Command::new(program());
     command.args(["export", "jsonl", "--community", "testers", "--private", "--data-dir", &place]).envs(set);
@@ -177,24 +184,25 @@ async fn everything_moves_from_the_embedded_store_to_postgres() {
     let kept = node.rest().with_token(&owner.signed.access_token);
     let hall = kept.rooms(community.id).await.expect("keys and sessions moved, so the token still counts");
     let hall = hall.iter().find(|room| room.name == "hall").expect("the room moved").id;
-    let sent = kept.send_message(hall, MessageKey(Uuid::now_v7()), "after the move").await.expect("a member may");
-    assert_eq!(kept.history(hall, "limit=1").await.expect("a member may").head, sent.seq);
+    let sent =
+        kept.send_message(hall, MessageKey(Uuid::now_v7()), "after the move").await.expect("allowed for a member");
+    assert_eq!(kept.history(hall, "limit=1").await.expect("allowed for a member").head, sent.seq);
     let epochs = sql(&url, "SELECT max(epoch) > 1 FROM shard_fence");
     assert_eq!(epochs, "t", "the shard was taken over at a fresh epoch");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_database_is_backed_up_with_and_without_its_node_and_restored_into_the_embedded_store() {
+async fn postgres_backup_restores_into_sqlite() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let url = fresh_database();
     let mut node = node_on(&url, &folder.path().join("first"));
     let owner = node.person("owner").await;
-    let community = owner.rest.create_community("testers", true).await.expect("anyone may");
-    let room = owner.rest.rooms(community.id).await.expect("one's own")[0].id;
+    let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
+    let room = owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id;
     for number in 0..20 {
         let text = format!("message {number}");
-        owner.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("a member may");
+        owner.rest.send_message(room, MessageKey(Uuid::now_v7()), &text).await.expect("allowed for a member");
     }
     let before = stored(&owner, room).await;
     let at_work = hubbub(&["backup", "create", &path("one"), "--data-dir", &path("first")]);
@@ -216,7 +224,7 @@ async fn a_database_is_backed_up_with_and_without_its_node_and_restored_into_the
 }
 
 #[test]
-fn a_restored_database_stays_that_of_its_cluster_only_for_a_member() {
+fn restore_keeps_cluster_identity_only_for_member() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let run = |url: &str, data: &str, arguments: &[&str]| {
@@ -238,7 +246,7 @@ fn a_restored_database_stays_that_of_its_cluster_only_for_a_member() {
 }
 
 #[test]
-fn what_does_not_fit_is_refused_in_one_sentence_without_the_password() {
+fn store_errors_are_one_line_without_password() {
     let folder = TempDir::new().expect("a temporary folder");
     let path = |name: &str| folder.path().join(name).display().to_string();
     let good = fresh_database();

@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_one_node_changes_is_gone_at_once_from_the_pages_of_another() {
+async fn public_page_reflects_changes_made_on_other_node() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");
@@ -26,7 +26,7 @@ async fn what_one_node_changes_is_gone_at_once_from_the_pages_of_another() {
     assert_eq!(page().await.0, 404);
 
     let (messages, path) = (format!("/v1/rooms/{room}/messages"), format!("/v1/rooms/{room}"));
-    owner.patch::<Value>(&path, &json!({"published": true})).await.expect("its owner may");
+    owner.patch::<Value>(&path, &json!({"published": true})).await.expect("allowed for the owner");
     let said: Value = owner.post(&messages, &json!({"text": "high water at noon"})).await.expect("a message");
     let is_shown = async {
         while !page().await.1.contains("high water at noon") {
@@ -36,11 +36,11 @@ async fn what_one_node_changes_is_gone_at_once_from_the_pages_of_another() {
     timeout(Duration::from_secs(10), is_shown).await.expect("what is new is shown soon");
 
     let message = format!("{messages}/{}", said["seq"]);
-    owner.patch::<Value>(&message, &json!({"text": "high water at one"})).await.expect("its author may");
+    owner.patch::<Value>(&message, &json!({"text": "high water at one"})).await.expect("allowed for the author");
     let (status, text) = page().await;
     assert!(status == 200 && text.contains("at one") && !text.contains("at noon"), "{text}");
-    owner.delete(&message).await.expect("its author may");
+    owner.delete(&message).await.expect("allowed for the author");
     assert!(!page().await.1.contains("high water"), "it is deleted");
-    owner.patch::<Value>(&path, &json!({"published": false})).await.expect("its owner may");
+    owner.patch::<Value>(&path, &json!({"published": false})).await.expect("allowed for the owner");
     assert_eq!(page().await.0, 404);
 }

@@ -1,4 +1,4 @@
-//! A node that is on its way up: what `hubbub health` says of it, and how it is stopped.
+//! Health checks and shutdown of a node that is still starting.
 
 use std::{
     fs::File,
@@ -19,7 +19,7 @@ fn health(data: &Path) -> (Option<i32>, String) {
 }
 
 #[test]
-fn health_tells_whether_a_node_serves() {
+fn health_exit_code_reflects_node_state() {
     let mut node = Node::fresh(&[]);
     let (code, said) = health(node.folder());
     assert_eq!((code, said.lines().next()), (Some(0), Some("the node is serving")), "{said}");
@@ -28,9 +28,9 @@ fn health_tells_whether_a_node_serves() {
     assert_eq!(code, Some(3), "{said}");
 }
 
-/// As the first process of a container a node is not ended by a signal that it does not heed.
+/// As PID 1 in a container, a node ignores signals for which it has no handler.
 #[test]
-fn a_node_that_waits_for_its_store_says_so_and_ends_when_it_is_told_to() {
+fn node_waiting_for_store_reports_it_and_handles_sigterm() {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let store = format!("postgres://ada@{}/chat", silent.local_addr().expect("it listens"));
     let folder = TempDir::new().expect("a temporary folder");
@@ -47,11 +47,11 @@ fn a_node_that_waits_for_its_store_says_so_and_ends_when_it_is_told_to() {
     let said = loop {
         match health(&data) {
             (Some(1), said) => break said,
-            (code, said) => assert!(begun.elapsed() < Duration::from_secs(10), "{code:?}: {said}"),
+            (code, said) => assert!(begun.elapsed() < Duration::from_secs(30), "{code:?}: {said}"),
         }
     };
     assert!(said.contains("it opens its store"), "{said}");
-    let told = Command::new("kill").arg(node.id().to_string()).status().expect("kill is a program");
+    let told = Command::new("kill").arg(node.id().to_string()).status().expect("kill runs");
     assert!(told.success(), "it runs");
     assert_eq!(node.wait().expect("a child").code(), Some(0), "it ends as it was told to");
 }

@@ -1,4 +1,4 @@
-//! Who may know whom: the layering of ARCHITECTURE.md, read from what cargo resolves, and for the actors from their files.
+//! Checks the layering of ARCHITECTURE.md against cargo's dependency graph and the actors' imports.
 //!
 //! Development dependencies are left out: a crate's own tests may use more than the crate.
 
@@ -7,12 +7,12 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// How far down a rule looks.
+/// Which dependencies a rule covers.
 #[derive(Clone, Copy, Debug)]
 enum Reach {
-    /// What the crate names in its own Cargo.toml.
+    /// Those in the crate's own Cargo.toml.
     Direct,
-    /// Also what comes in through others.
+    /// Transitive ones too.
     Anywhere,
 }
 
@@ -183,7 +183,7 @@ fn text<'a>(value: &'a Value, key: &str) -> &'a str {
 }
 
 #[test]
-fn an_import_of_the_hub_is_found_in_any_form() {
+fn hub_import_is_found_in_any_form() {
     assert!(names_the_hub("use crate::hub::Hub;"));
     assert!(names_the_hub("use crate::{\n    Hub,\n    env::Env,\n};"));
     assert!(names_the_hub("use crate::{env::Env, hub::HubStatus};"));
@@ -191,7 +191,7 @@ fn an_import_of_the_hub_is_found_in_any_form() {
 }
 
 #[test]
-fn what_comes_in_through_others_is_known_too() {
+fn transitive_dependencies_are_found() {
     let edge = |from: &str, to: &str| (from.to_owned(), BTreeSet::from([to.to_owned()]));
     let graph = Graph::from([edge("a", "b"), edge("b", "c")]);
     assert!(known_to(&graph, "a", Reach::Anywhere).contains("c"));

@@ -1,4 +1,4 @@
-//! Names of the code in documents.
+//! Checks that code names used in documents exist.
 
 use std::collections::HashSet;
 
@@ -15,7 +15,7 @@ pub(crate) fn unknown(repository: &Repository) -> Vec<String> {
         let is_known = |code: &str| match (code.ends_with(".rs"), is_item(code)) {
             (true, _) => repository.all().any(|path| path == code || path.ends_with(&format!("/{code}"))),
             (false, true) => code.split("::").all(|word| words.contains(word)),
-            // The evidence for security is the names of tests.
+            // docs/security.md cites tests by name.
             (false, false) if document == "docs/security.md" && is_test(code) => words.contains(code),
             (false, false) => true,
         };
@@ -46,7 +46,7 @@ fn is_test(code: &str) -> bool {
 }
 
 #[test]
-fn types_and_paths_are_told_from_other_code() {
+fn item_names_are_recognised() {
     for item in ["Seq", "Hub::start", "LogStore", "disk::replace"] {
         assert!(is_item(item), "{item}");
     }

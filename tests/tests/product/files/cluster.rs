@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_without_a_shared_storage_refuses_uploads_and_names_the_setting() {
+async fn cluster_without_shared_storage_refuses_uploads() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(2, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of two");
@@ -19,7 +19,7 @@ async fn a_cluster_without_a_shared_storage_refuses_uploads_and_names_the_settin
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn doctor_finds_out_whether_the_other_node_writes_to_the_same_folder() {
+async fn heavy_doctor_detects_unshared_file_storage() {
     let (folder, files) =
         (TempDir::new().expect("a temporary folder"), TempDir::new().expect("a temporary folder"));
     let shared = vec![("HUBBUB__FILES__URL".to_owned(), files.path().display().to_string())];
@@ -28,7 +28,8 @@ async fn doctor_finds_out_whether_the_other_node_writes_to_the_same_folder() {
     let doctor_says = async |wanted: &str| {
         let mut said = String::new();
         for _ in 0..60 {
-            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it ends").stdout).into_owned();
+            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it terminates").stdout)
+                .into_owned();
             if said.contains(wanted) {
                 return;
             }
@@ -38,6 +39,6 @@ async fn doctor_finds_out_whether_the_other_node_writes_to_the_same_folder() {
     };
     doctor_says("1 other nodes use the same storage").await;
     // This is what a folder of the same name on another machine looks like.
-    std::fs::remove_dir_all(files.path().join("nodes")).expect("our own folder");
+    std::fs::remove_dir_all(files.path().join("nodes")).expect("a writable folder");
     doctor_says("uses a different file storage").await;
 }
