@@ -1,6 +1,6 @@
 //! The command line: what can be measured, and with which settings.
 
-use std::{net::SocketAddr, path::PathBuf, str::FromStr, time::Duration};
+use std::{net::SocketAddr, path::PathBuf, time::Duration};
 
 use anyhow::{Result, ensure};
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -55,20 +55,9 @@ pub(crate) enum Command {
     },
     /// Raise the rate until a server breaks a promise or is late, and tell the last rate it kept
     Saturate(SaturateArgs),
-    /// Live a day of real people, faster: messages, reactions, typing, pages of history, connections lost
-    Day(DayArgs),
-    /// Kill the node of a cluster that orders rooms in which people talk, and time until they are taken again
-    Failover {
-        #[arg(long, value_delimiter = ',', default_value = "hubbub3")]
-        peers: Vec<Spec>,
-        #[command(flatten)]
-        turns: TurnArgs,
-    },
     /// Let many clients come at once
     #[command(subcommand)]
     Storm(Storm),
-    /// Append to a store without a node: how much it takes, and how soon it answers at a given rate
-    Store(StoreArgs),
     /// Index millions of messages without a node, and search them while more come in
     Search(SearchArgs),
     /// Read the pages of a published room while people talk in another one
@@ -77,8 +66,15 @@ pub(crate) enum Command {
     Community(CommunityArgs),
     /// Move files beside nginx, send messages meanwhile, and resize a photo beside ImageMagick
     Files(FilesArgs),
-    /// Time what nodes speak by, beside plain TCP: round trips, and frames on one lane
-    Transport(TransportArgs),
+    /// Time a permission check, with few and with many roles and overwrites
+    Permissions {
+        /// Checks in each sample
+        #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(1..))]
+        checks: u64,
+        /// Print JSON lines instead of a table
+        #[arg(long)]
+        json: bool,
+    },
     /// Time the import of generated exports of every format into a running node, beside people who write
     ImportFormats {
         /// Messages in each export
@@ -120,37 +116,6 @@ pub(crate) enum Command {
         #[command(flatten)]
         node: NodeArgs,
         /// Print a JSON line instead of a table
-        #[arg(long)]
-        json: bool,
-    },
-    /// Replay an archive through clients while others look on, and judge what each was shown
-    Replay {
-        /// JSON lines, plain or .gz
-        #[arg(long)]
-        file: PathBuf,
-        /// Clients that look on
-        #[arg(long, default_value_t = 200)]
-        clients: usize,
-        /// Each of them follows one room in so many, with its threads; together they follow all, evenly
-        #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
-        one_room_in: u16,
-        /// Connections through which it is replayed
-        #[arg(long, default_value_t = 64)]
-        connections: usize,
-        #[command(flatten)]
-        node: NodeArgs,
-        /// Print a JSON line instead of a table
-        #[arg(long)]
-        json: bool,
-    },
-    /// Import, export, import and export archives, and compare bytes and logs
-    Roundtrip {
-        /// An archive, plain or .gz; several that belong to one community are joined by commas
-        #[arg(required = true, value_name = "FILE[,FILE...]")]
-        archives: Vec<Together>,
-        #[command(flatten)]
-        node: NodeArgs,
-        /// Print JSON lines instead of a table
         #[arg(long)]
         json: bool,
     },
@@ -198,22 +163,6 @@ pub(crate) struct TurnArgs {
     /// Print JSON lines instead of a table
     #[arg(long)]
     pub(crate) json: bool,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct DayArgs {
-    /// Archives, as JSON lines in *.jsonl.gz [default: $HUBBUB_CORPORA, or a made-up day where there are none]
-    #[arg(long, value_name = "FOLDER")]
-    pub(crate) archives: Option<PathBuf>,
-    #[arg(long, default_value_t = 1_000)]
-    pub(crate) clients: usize,
-    /// How much faster than it happened: 720 makes 2 minutes of a day
-    #[arg(long, default_value_t = 720.0)]
-    pub(crate) speed: f64,
-    #[arg(long, value_delimiter = ',', default_value = "hubbub-pg,hubbub3")]
-    pub(crate) peers: Vec<Spec>,
-    #[command(flatten)]
-    pub(crate) turns: TurnArgs,
 }
 
 #[derive(Debug, Args)]
@@ -268,57 +217,10 @@ impl RunArgs {
     }
 }
 
-/// Archives of one community.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Together(pub(crate) Vec<PathBuf>);
-
-impl FromStr for Together {
-    type Err = std::convert::Infallible;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Ok(Self(text.split(',').map(PathBuf::from).collect()))
-    }
-}
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum FloorMode {
     /// The broadcaster writes to each socket
     Direct,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct StoreArgs {
-    /// An empty PostgreSQL database [default: a server of its own, as tests/postgres starts it]
-    #[arg(long, value_name = "URL", env = "HUBBUB_BENCH_POSTGRES", hide_env_values = true)]
-    pub(crate) url: Option<String>,
-    #[arg(long, default_value_t = 1_000)]
-    pub(crate) rooms: u64,
-    /// Connections that append side by side
-    #[arg(long, default_value_t = 4)]
-    pub(crate) lanes: usize,
-    /// Messages a second for which the time until the answer is measured
-    #[arg(long, default_value_t = 2_000)]
-    pub(crate) rate: u64,
-    /// Seconds of each measurement
-    #[arg(long, default_value_t = 5)]
-    pub(crate) seconds: u64,
-    #[arg(long, default_value_t = 3)]
-    pub(crate) runs: u32,
-    /// Print JSON lines instead of a table
-    #[arg(long)]
-    pub(crate) json: bool,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct TransportArgs {
-    /// Seconds of each measurement
-    #[arg(long, default_value_t = 3)]
-    pub(crate) seconds: u64,
-    #[arg(long, default_value_t = 3)]
-    pub(crate) runs: u32,
-    /// Print JSON lines instead of a table
-    #[arg(long)]
-    pub(crate) json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -379,12 +281,5 @@ mod tests {
         assert_eq!(args.cases.len(), 2);
         let refusal = parse("fan9").expect_err("no such case").to_string();
         assert!(refusal.contains("fan5k, fan20k, small, hot, big, busy125, busy180, event, tiny"), "{refusal}");
-    }
-
-    #[test]
-    fn archives_of_one_community_are_named_together() {
-        let parsed = Cli::try_parse_from(["hubbub-benches", "roundtrip", "a.gz", "b.gz,c.gz"]).expect("two");
-        let Command::Roundtrip { archives, .. } = parsed.command else { panic!("another command was understood") };
-        assert_eq!(archives, [Together(vec!["a.gz".into()]), Together(vec!["b.gz".into(), "c.gz".into()])]);
     }
 }

@@ -9,9 +9,7 @@ mod clients;
 mod community;
 mod compare;
 mod crowd;
-mod day;
 mod evening;
-mod failover;
 mod files;
 mod floor;
 mod idle;
@@ -21,22 +19,19 @@ mod limits;
 mod link;
 mod load;
 mod moving;
-mod observers;
 mod output;
 mod pacer;
 mod pages;
 mod parallel;
 mod participants;
 mod peer;
+mod permissions;
 mod processes;
 mod procfs;
 mod reconnect;
 mod recorder;
-mod replay;
 mod report;
-mod resuming_cases;
 mod resuming_client;
-mod roundtrip;
 mod runtimes;
 mod saturate;
 mod scan;
@@ -45,17 +40,15 @@ mod scratch;
 mod search;
 mod server;
 mod site;
-mod store;
 mod strangers;
 mod texts;
-mod transport;
 mod turns;
 mod wire;
 mod ws;
 
-use std::{path::Path, pin::pin, time::Duration};
+use std::{pin::pin, time::Duration};
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, bail};
 use clap::Parser;
 use tokio::{
     runtime::Runtime,
@@ -63,7 +56,7 @@ use tokio::{
     task::LocalSet,
 };
 
-use self::cli::{Cli, Command, FloorMode, Storm, Together};
+use self::cli::{Cli, Command, FloorMode, Storm};
 use crate::runtimes::{runtime, two_threads};
 
 /// The same allocator as a node's, since parts of a node are measured in this process.
@@ -80,24 +73,21 @@ fn main() -> Result<()> {
         Command::Idle { connections, hold, gather } => {
             run(turns::gather(connections, Duration::from_secs(hold), gather))
         }
-        Command::Day(args) => run(resuming_cases::day(args)),
-        Command::Failover { peers, turns } => run(resuming_cases::failover(&peers, &turns)),
         Command::Storm(Storm::Reconnect { sessions, per_room, at_once, messages, before, peers, turns }) => {
             let before = Duration::from_secs(before);
             let storm = reconnect::Storm { sessions, per_room, at_once, messages_per_s: messages, before };
-            run(resuming_cases::storm(storm, &peers, &turns))
+            run(turns::storm(storm, &peers, &turns))
         }
         Command::Storm(Storm::Connect { connections, gather }) => {
             run(turns::gather(connections, Duration::from_secs(1), gather))
         }
-        Command::Store(args) => store::measure(&args),
         Command::Search(args) => run_on(&two_threads()?, search::measure(args)),
         Command::Community(args) => run_on(&two_threads()?, community::measure(args)),
         Command::Evening(command) => run(evening::measure(command)),
         Command::Crowd(args) => run_on(&two_threads()?, crowd::measure(args)),
         Command::Files(args) => run(files::measure(args)),
         Command::Pages(args) => run(pages::measure(args)),
-        Command::Transport(args) => transport::measure(&args),
+        Command::Permissions { checks, json } => permissions::measure(checks, json),
         Command::ImportFormats { messages, formats, padding, node, json } => {
             two_threads()?.block_on(moving::formats::measure(&node.binary()?, messages, &formats, padding, json))
         }
@@ -114,19 +104,6 @@ fn main() -> Result<()> {
             }
             report::import(&report)
         }
-        Command::Replay { file, clients, one_room_in, connections, node, json } => {
-            let binary = node.binary()?;
-            let every = usize::from(one_room_in);
-            let report = two_threads()?.block_on(replay::replay(&binary, &file, clients, every, connections))?;
-            if json {
-                crate::output::json("replay", &report)?;
-            } else {
-                report::replay(&report)?;
-            }
-            ensure!(report.clean, "a client was not shown every event once and in order");
-            Ok(())
-        }
-        Command::Roundtrip { archives, node, json } => run_roundtrips(&archives, &node.binary()?, json),
     }
 }
 
@@ -145,22 +122,4 @@ fn run_on(runtime: &Runtime, case: impl Future<Output = Result<()>>) -> Result<(
             _ = tokio::signal::ctrl_c() => bail!("it was interrupted"),
         }
     })
-}
-
-fn run_roundtrips(archives: &[Together], binary: &Path, json: bool) -> Result<()> {
-    if !json {
-        report::roundtrip_head()?;
-    }
-    let mut clean = true;
-    for Together(files) in archives {
-        let report = runtime()?.block_on(roundtrip::roundtrip(binary, files))?;
-        clean &= report.is_clean();
-        if json {
-            crate::output::json("roundtrip", &report)?;
-        } else {
-            report::roundtrip_row(&report)?;
-        }
-    }
-    ensure!(clean, "something changed on the way");
-    Ok(())
 }

@@ -44,11 +44,12 @@ pub(crate) async fn pace(
     Ok(sent)
 }
 
+/// Queues each message's number for its sender when it is due. Blocks until the last one.
 #[expect(
     clippy::disallowed_methods,
     reason = "it has a thread of its own, so that the runtime's load cannot delay it"
 )]
-fn keep_time(schedule: &Schedule, queues: &[Sender<u32>]) {
+pub(crate) fn keep_time(schedule: &Schedule, queues: &[Sender<u32>]) {
     for number in 0..schedule.total() {
         let wait = schedule.due(number).saturating_duration_since(Instant::now());
         if !wait.is_zero() {

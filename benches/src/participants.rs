@@ -1,4 +1,4 @@
-//! Reconnecting clients that follow a timeline of actions: the load for storms, failovers and the mixed day.
+//! Reconnecting clients that send on a schedule: the load for reconnect storms.
 //!
 //! Only Hubbub has resumable sessions; other peers use [`clients`](crate::clients).
 
@@ -11,15 +11,12 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use tokio::{
-    sync::mpsc::{Sender, channel},
-    task::JoinSet,
-    time::sleep,
-};
+use tokio::{sync::mpsc::channel, task::JoinSet, time::sleep};
 
-use self::shared::{Action, Counts, Shared, lock};
+use self::shared::{Counts, Shared, lock};
 use crate::{
     ledger::{self, Ledger, Verdict},
+    pacer,
     parallel::in_parallel,
     peer::hubbub::{HubbubPeer, Session},
     recorder::Recorder,
@@ -27,18 +24,10 @@ use crate::{
     schedule::Schedule,
 };
 
-/// Actions queued per client: half a minute offline at 30 a second. Further actions are skipped and counted.
-const ACTIONS_MAX: usize = 1_024;
+/// Sends queued per client: half a minute offline at 30 a second. Further sends are skipped.
+const SENDS_MAX: usize = 1_024;
 /// Extra wait after everything has arrived, to catch duplicates.
 const SETTLE: Duration = Duration::from_millis(300);
-
-/// An action, its client, and its offset from the start of the schedule.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ScheduledAction {
-    pub(crate) after: Duration,
-    pub(crate) client: usize,
-    pub(crate) action: Action,
-}
 
 /// Clients that have joined and are still idle.
 #[derive(Debug)]
@@ -87,28 +76,27 @@ impl JoinedClients {
         Ok(Self { peer: Arc::clone(peer), rooms, assignments })
     }
 
-    /// Starts the clients, which read and perform `actions` in chronological order.
-    pub(crate) fn begin(self, schedule: Schedule, actions: Vec<ScheduledAction>) -> Result<Participants> {
+    /// Starts the clients, which send the messages of `schedule`.
+    pub(crate) fn begin(self, schedule: Schedule) -> Result<Participants> {
         let shared = Arc::new(Shared {
             peer: self.peer,
             schedule,
             recorder: Mutex::new(Recorder::new()?),
             returns: Mutex::default(),
-            answers: Mutex::default(),
             counts: Counts::default(),
         });
         let (mut queues, mut ledgers, mut tasks) = (Vec::new(), Vec::new(), JoinSet::new());
         let rooms: Vec<usize> = self.assignments.iter().map(|(room, _)| *room).collect();
         let places = places(&rooms);
         for (number, (room, session)) in self.assignments.into_iter().enumerate() {
-            let (queue, pending_actions) = channel(ACTIONS_MAX);
+            let (queue, pending_sends) = channel(SENDS_MAX);
             let ledger = Arc::<Mutex<Ledger>>::default();
             let config = ClientConfig {
                 number,
                 place: places[number],
                 room: Arc::clone(&self.rooms[room]),
                 ledger: Arc::clone(&ledger),
-                pending_actions,
+                pending_sends,
                 shared: Arc::clone(&shared),
             };
             queues.push(queue);
@@ -116,8 +104,8 @@ impl JoinedClients {
             tasks.spawn(ResumingClient::new(config, session).run());
         }
         let state = Arc::clone(&shared);
-        let keeper = thread::Builder::new().name("actions".to_owned());
-        let clock = keeper.spawn(move || run_schedule(&state, &queues, actions))?;
+        let keeper = thread::Builder::new().name("pacer".to_owned());
+        let clock = keeper.spawn(move || pacer::keep_time(&state.schedule, &queues))?;
         Ok(Participants { shared, rooms, ledgers, tasks, clock })
     }
 }
@@ -130,23 +118,6 @@ fn places(assignments: &[usize]) -> Vec<usize> {
         next[*room] - 1
     };
     assignments.iter().map(place).collect()
-}
-
-#[expect(
-    clippy::disallowed_methods,
-    reason = "it has a thread of its own, so that the runtime's load cannot delay it"
-)]
-fn run_schedule(shared: &Shared, queues: &[Sender<Action>], actions: Vec<ScheduledAction>) {
-    for ScheduledAction { after, client, action } in actions {
-        let at = shared.schedule.start() + after;
-        let wait = at.saturating_duration_since(Instant::now());
-        if !wait.is_zero() {
-            thread::sleep(wait);
-        }
-        if queues[client].try_send(action).is_err() {
-            shared.counts.skipped.fetch_add(1, Ordering::Relaxed);
-        }
-    }
 }
 
 impl Participants {
@@ -172,7 +143,7 @@ impl Participants {
     /// Ends the run and verifies what each client received.
     pub(crate) async fn finish(mut self) -> Result<Outcome> {
         self.tasks.shutdown().await;
-        self.clock.join().map_err(|_| anyhow::anyhow!("the thread that schedules actions panicked"))?;
+        self.clock.join().map_err(|_| anyhow::anyhow!("the pacer panicked"))?;
         let ledgers = self.ledgers.into_iter().map(|ledger| {
             let ledger = Arc::into_inner(ledger).context("a client outlived the run")?;
             Ok(ledger.into_inner().unwrap_or_else(PoisonError::into_inner))
@@ -180,7 +151,7 @@ impl Participants {
         let ledgers: Vec<Ledger> = ledgers.collect::<Result<_>>()?;
         let shared = Arc::into_inner(self.shared).context("a client outlived the run")?;
         let sent: Vec<u32> = (0..shared.schedule.total()).collect();
-        // Messages of skipped actions were never sent, and count as lost and unanswered.
+        // Skipped sends count as lost and unanswered.
         let mut verdict = ledger::judge(&ledgers, |client| self.rooms[client], &shared.schedule, &sent, true);
         verdict.closed = shared.counts.away.load(Ordering::Relaxed);
         Ok(Outcome { verdict, shared })

@@ -6,7 +6,6 @@
 //! arm in `launch::start`.
 
 pub(crate) mod accounts;
-mod ejabberd;
 pub(crate) mod floor;
 pub(crate) mod hubbub;
 pub(crate) mod installed;

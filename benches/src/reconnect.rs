@@ -15,8 +15,8 @@ use tokio::time::{sleep, sleep_until};
 use crate::{
     ledger::Verdict,
     participants::{
-        JoinedClients, ScheduledAction,
-        shared::{Action, Resumption},
+        JoinedClients,
+        shared::{Resumption, lock},
     },
     peer::{Peer, hubbub::HubbubPeer},
     recorder::{Latency, summary},
@@ -93,7 +93,7 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
         drain: DRAIN_MAX,
     };
     let schedule = Schedule::new(case, timing, Instant::now() + LEAD);
-    let participants = joined.begin(schedule.clone(), sends(&schedule))?;
+    let participants = joined.begin(schedule.clone())?;
 
     sleep_until(schedule.start().into()).await;
     let calm = peer.statements().await?;
@@ -113,6 +113,7 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
     let outcome = participants.finish().await?;
 
     let shared = outcome.shared;
+    let delivery = lock(&shared.recorder).delivery_latency();
     let returns = shared.returns.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
     let times: Vec<Duration> = returns.iter().map(|back| back.back.saturating_duration_since(died)).collect();
     let in_time = times.iter().filter(|time| **time <= BACK_WITHIN).count();
@@ -136,21 +137,7 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
         statements_before_per_s: calm_rate,
         statements_during_per_s: storm_rate,
         statements_rise_percent: calm_rate.zip(storm_rate).map(|(calm, storm)| 100.0 * (storm / calm - 1.0)),
-        delivery: latency_of(&shared.recorder),
+        delivery,
         verdict: outcome.verdict,
     })
-}
-
-pub(crate) fn latency_of(recorder: &std::sync::Mutex<crate::recorder::Recorder>) -> Latency {
-    crate::participants::shared::lock(recorder).delivery_latency()
-}
-
-/// A send action for every message of a schedule.
-pub(crate) fn sends(schedule: &Schedule) -> Vec<ScheduledAction> {
-    let scheduled = |number| ScheduledAction {
-        after: schedule.due(number).saturating_duration_since(schedule.start()),
-        client: schedule.sender(number),
-        action: Action::Send(number),
-    };
-    (0..schedule.total()).map(scheduled).collect()
 }

@@ -24,7 +24,7 @@ use uuid::Uuid;
 use crate::{
     ledger::{Entry, Ledger},
     link::Link,
-    participants::shared::{Action, Resumption, Shared, lock},
+    participants::shared::{Resumption, Shared, lock},
     peer::{Peer, hubbub::Session},
     scan::{Heard, text_of},
     schedule::BODY_BYTES,
@@ -36,8 +36,6 @@ use crate::{
 const HEARTBEAT: Duration = Duration::from_secs(20);
 /// Delay after a retryable refusal.
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
-/// Ids for requests other than sends, above every message number.
-const OTHER: u32 = u32::MAX - 8;
 
 #[derive(Debug)]
 pub(crate) struct ResumingClient {
@@ -53,7 +51,7 @@ pub(crate) struct ResumingClient {
     /// Where to resume from if nothing has been received yet.
     head: u64,
     unanswered: BTreeMap<u32, Unanswered>,
-    pending_actions: Receiver<Action>,
+    pending_sends: Receiver<u32>,
     heartbeat: Interval,
 }
 
@@ -70,13 +68,13 @@ pub(crate) struct ClientConfig {
     pub(crate) place: usize,
     pub(crate) room: Arc<str>,
     pub(crate) ledger: Arc<Mutex<Ledger>>,
-    pub(crate) pending_actions: Receiver<Action>,
+    pub(crate) pending_sends: Receiver<u32>,
     pub(crate) shared: Arc<Shared>,
 }
 
 impl ResumingClient {
     pub(crate) fn new(config: ClientConfig, session: Session) -> Self {
-        let ClientConfig { number, place, room, ledger, pending_actions, shared } = config;
+        let ClientConfig { number, place, room, ledger, pending_sends, shared } = config;
         // Jitter, so that clients that connect together do not send heartbeats together.
         let first = Instant::now() + HEARTBEAT.mul_f64(rand::random());
         let mut heartbeat = interval_at(first.into(), HEARTBEAT);
@@ -94,7 +92,7 @@ impl ResumingClient {
             ledger,
             head,
             unanswered,
-            pending_actions,
+            pending_sends,
             heartbeat,
         }
     }
@@ -102,42 +100,37 @@ impl ResumingClient {
     /// Runs, reconnecting as needed, until its task is aborted.
     pub(crate) async fn run(mut self) {
         loop {
-            let willingly = self.stay().await;
-            self.come_back(willingly).await;
+            self.run_connection().await;
+            self.reconnect().await;
         }
     }
 
-    /// Runs until the connection ends; true if the client disconnected on purpose.
-    async fn stay(&mut self) -> bool {
+    /// Runs until the connection ends.
+    async fn run_connection(&mut self) {
         if !self.take(&mut []) {
-            return false;
+            return;
         }
         loop {
             let again_at = self.unanswered.values().filter_map(|waiting| waiting.again_at).min();
             let again = sleep_until(again_at.unwrap_or_else(Instant::now).into());
-            let stays = tokio::select! {
+            let is_open = tokio::select! {
                 ready = self.link.stream().readable() => ready.is_ok() && self.read(),
-                Some(action) = self.pending_actions.recv() => match action {
-                    Action::Reconnect => return true,
-                    action => self.action(action).await,
-                },
+                Some(number) = self.pending_sends.recv() => self.send(number).await,
                 _ = self.heartbeat.tick() => self.say(&format!(r#"{{"id":{},"op":"heartbeat"}}"#, u32::MAX)).await,
                 () = again, if again_at.is_some() => self.send_again(Some(Instant::now())).await,
             };
-            if !stays {
-                return false;
+            if !is_open {
+                return;
             }
         }
     }
 
-    async fn come_back(&mut self, willingly: bool) {
+    async fn reconnect(&mut self) {
         self.shared.counts.away.fetch_add(1, Ordering::Relaxed);
         let mut failures = 0;
         let session = loop {
-            if !willingly || failures > 0 {
-                sleep(Backoff::default().wait(failures, rand::random())).await;
-            }
-            self.place += usize::from(!willingly || failures > 0);
+            sleep(Backoff::default().wait(failures, rand::random())).await;
+            self.place += 1;
             match self.session().await {
                 Some(session) => break session,
                 None => failures += 1,
@@ -193,24 +186,17 @@ impl ResumingClient {
         let now = Instant::now();
         match entry {
             Entry::Delivery { number } => lock(&self.shared.recorder).delivery(number, now, &self.shared.schedule),
-            Entry::Answer { number } => {
-                lock(&self.shared.recorder).answer(number, now, &self.shared.schedule);
-                lock(&self.shared.answers).push((number, now));
-            }
+            Entry::Answer { number } => lock(&self.shared.recorder).answer(number, now, &self.shared.schedule),
             Entry::Nothing => {}
         }
     }
 
     /// Decides how a reply is recorded.
     fn answered(&mut self, id: u32, ok: bool, payload: &[u8]) -> Heard {
-        let counts = &self.shared.counts;
         let Some(waiting) = self.unanswered.get_mut(&id) else {
-            counts.other_answers.fetch_add(1, Ordering::Relaxed);
-            counts.other_refusals.fetch_add(u64::from(!ok), Ordering::Relaxed);
             return Heard::Other;
         };
         if !ok && is_retryable(payload) {
-            counts.again.fetch_add(1, Ordering::Relaxed);
             waiting.again_at = Some(Instant::now() + AGAIN_AFTER);
             return Heard::Other;
         }
@@ -218,24 +204,10 @@ impl ResumingClient {
         Heard::Reply { id, ok }
     }
 
-    async fn action(&mut self, action: Action) -> bool {
-        let room = &self.room;
-        let request = match action {
-            Action::Send(number) => {
-                let key = Uuid::now_v7();
-                self.unanswered.insert(number, Unanswered { key, again_at: None });
-                self.shared.peer.say(number, room, key, &text_of(number, BODY_BYTES))
-            }
-            Action::React => {
-                let seq = lock(&self.ledger).last_message();
-                let Some(seq) = seq else { return true };
-                format!(r#"{{"id":{OTHER},"op":"react","room":"{room}","seq":{seq},"emoji":"👍"}}"#)
-            }
-            Action::Type => format!(r#"{{"id":{OTHER},"op":"typing","room":"{room}"}}"#),
-            Action::Page => format!(r#"{{"id":{OTHER},"op":"history","room":"{room}","limit":50}}"#),
-            // Its connection ends instead.
-            Action::Reconnect => return false,
-        };
+    async fn send(&mut self, number: u32) -> bool {
+        let key = Uuid::now_v7();
+        self.unanswered.insert(number, Unanswered { key, again_at: None });
+        let request = self.shared.peer.say(number, &self.room, key, &text_of(number, BODY_BYTES));
         self.say(&request).await
     }
 

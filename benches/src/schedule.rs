@@ -10,7 +10,7 @@
 //!
 //! # Invariants
 //! - The number of a message tells everything else: its sender, its room, its time, whether it is in the window.
-//! - Of a steady pace, client `c` sits in room `c % rooms`, and sender `s` is client `s`; a recorded one names both.
+//! - Client `c` is in room `c % rooms`, and sender `s` is client `s`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -85,27 +85,12 @@ pub(crate) struct Timing {
     pub(crate) drain: Duration,
 }
 
-/// When a message is due, from the start, and whose and where it is.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Due {
-    pub(crate) after: Duration,
-    pub(crate) sender: usize,
-    pub(crate) room: usize,
-}
-
-#[derive(Debug, Clone)]
-enum Pace {
-    Steady(Case),
-    /// At random moments, in the order of time.
-    Random(Case, Arc<[Duration]>),
-    /// In the order of time.
-    Recorded(Arc<[Due]>),
-}
-
 #[derive(Debug, Clone)]
 pub(crate) struct Schedule {
     start: Instant,
-    pace: Pace,
+    case: Case,
+    /// Sorted offsets from `start` for random arrivals; `None` for even ones.
+    offsets: Option<Arc<[Duration]>>,
     total: u32,
     window: Range<u32>,
 }
@@ -115,17 +100,8 @@ impl Schedule {
         let count = |time: Duration| (time.as_secs_f64() * f64::from(case.messages_per_s)).round() as u32;
         let warm = count(timing.warm_up);
         let total = warm + count(timing.window);
-        let pace = match timing.arrivals {
-            Arrivals::Even => Pace::Steady(case),
-            Arrivals::Random => Pace::Random(case, moments(total, timing.warm_up + timing.window)),
-        };
-        Self { start, pace, total, window: warm..total }
-    }
-
-    /// One of given times, all measured.
-    pub(crate) fn recorded(dues: Vec<Due>, start: Instant) -> Self {
-        let total = u32::try_from(dues.len()).unwrap_or(u32::MAX);
-        Self { start, pace: Pace::Recorded(dues.into()), total, window: 0..total }
+        let offsets = (timing.arrivals == Arrivals::Random).then(|| moments(total, timing.warm_up + timing.window));
+        Self { start, case, offsets, total, window: warm..total }
     }
 
     pub(crate) fn start(&self) -> Instant {
@@ -138,16 +114,10 @@ impl Schedule {
     }
 
     pub(crate) fn due(&self, number: u32) -> Instant {
-        match &self.pace {
-            Pace::Steady(case) => self.start + Duration::from_secs(1) * number / case.messages_per_s,
-            Pace::Random(_, moments) => {
-                let moment = moments.get(number as usize).or(moments.last());
-                self.start + moment.copied().unwrap_or_default()
-            }
-            // Behind the last one nothing is due; the window ends with it.
-            Pace::Recorded(dues) => {
-                let due = dues.get(number as usize).or(dues.last());
-                self.start + due.map_or(Duration::ZERO, |due| due.after)
+        match &self.offsets {
+            None => self.start + Duration::from_secs(1) * number / self.case.messages_per_s,
+            Some(offsets) => {
+                self.start + offsets.get(number as usize).or(offsets.last()).copied().unwrap_or_default()
             }
         }
     }
@@ -167,17 +137,11 @@ impl Schedule {
     }
 
     pub(crate) fn sender(&self, number: u32) -> usize {
-        match &self.pace {
-            Pace::Steady(case) | Pace::Random(case, _) => number as usize % case.senders,
-            Pace::Recorded(dues) => dues[number as usize].sender,
-        }
+        number as usize % self.case.senders
     }
 
     pub(crate) fn room(&self, number: u32) -> usize {
-        match &self.pace {
-            Pace::Steady(case) | Pace::Random(case, _) => case.room_of_client(self.sender(number)),
-            Pace::Recorded(dues) => dues[number as usize].room,
-        }
+        self.case.room_of_client(self.sender(number))
     }
 }
 
@@ -237,17 +201,6 @@ mod tests {
         let long = gaps.filter(|gap| *gap > Duration::from_millis(20)).count();
         // Of a Poisson process a gap is longer than the mean one with a probability of 1/e: 147 of 399.
         assert!((100..200).contains(&long), "{long}");
-    }
-
-    #[test]
-    fn a_recorded_pace_is_as_it_was_written_down() {
-        let due = |ms, sender, room| Due { after: Duration::from_millis(ms), sender, room };
-        let start = Instant::now();
-        let schedule = Schedule::recorded(vec![due(0, 4, 1), due(700, 2, 0)], start);
-        assert_eq!((schedule.total(), schedule.sender(1), schedule.room(0)), (2, 2, 1));
-        assert_eq!(schedule.due(1), start + Duration::from_millis(700));
-        assert_eq!(schedule.window_end(), schedule.due(1));
-        assert!(schedule.is_measured(0) && !schedule.is_measured(2));
     }
 
     #[test]

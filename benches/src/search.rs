@@ -4,7 +4,6 @@
 //! scheduled at fixed intervals whether or not earlier ones have finished, and latency counts from the scheduled
 //! time.
 
-mod postgres;
 pub(crate) mod setup;
 mod store;
 
@@ -27,7 +26,7 @@ use tokio::{
 };
 
 use self::{
-    setup::{MESSAGES, MIB, SearchArgs, index, merged, request_for},
+    setup::{MIB, SearchArgs, index, merged, request_for},
     store::{BITS, EndlessStore},
 };
 use crate::{
@@ -60,24 +59,20 @@ struct MemoryPeak {
 
 /// Runs the benchmark and prints the results.
 pub(crate) async fn measure(args: SearchArgs) -> Result<()> {
-    ensure!(args.queries_for > 0 && args.rate > 0 && args.messages != Some(0), "nothing is nothing to measure");
+    ensure!(args.queries_for > 0 && args.rate > 0 && args.messages > 0, "nothing is nothing to measure");
     let texts = Arc::new(Texts::read(args.archives.as_deref())?);
-    if args.beside_postgres {
-        let pairs = Box::pin(postgres::compare(&args, &texts)).await?;
-        return report::pairs("search", "PostgreSQL", &pairs, args.json);
-    }
-    let figures = Box::pin(alone(&args, &texts)).await?;
+    let figures = Box::pin(index_and_search(&args, &texts)).await?;
     report::figures("search", &figures, args.json)
 }
 
-async fn alone(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
+async fn index_and_search(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
     let own = args.index.is_none().then(|| TempDir::with_prefix("hubbub-bench-")).transpose()?;
     let folder = args.index.as_deref().or(own.as_ref().map(TempDir::path)).context("the index has no folder")?;
     fs::create_dir_all(folder)?;
     // A reused index also contains the messages that arrived while it was being searched.
     let count_file = folder.join("messages");
     let kept: u64 = fs::read_to_string(&count_file).ok().and_then(|count| count.trim().parse().ok()).unwrap_or(0);
-    let store = Arc::new(EndlessStore::new(texts.clone(), args.messages.unwrap_or(MESSAGES).max(kept)));
+    let store = Arc::new(EndlessStore::new(texts.clone(), args.messages.max(kept)));
 
     let memory = MemoryPeak::watch();
     let searcher = Searcher::open(Settings::in_folder(folder.join("index")), store.clone(), BITS).await;
@@ -95,7 +90,7 @@ async fn alone(args: &SearchArgs, texts: &Arc<Texts>) -> Result<Vec<Figure>> {
 
     let mut figures = Vec::new();
     if is_new {
-        let messages = args.messages.unwrap_or(MESSAGES).max(kept) as f64;
+        let messages = args.messages.max(kept) as f64;
         figures
             .push(Figure::new("messages indexed", messages / indexed.as_secs_f64(), "a second").at_least(20_000.0));
         figures.push(Figure::new("CPU time of each", cpu.as_secs_f64() * 1e6 / messages, "µs"));

@@ -10,7 +10,7 @@ use anyhow::{Context, Result, ensure};
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use serde::Deserialize;
 
-use crate::{archives, day::recorded::archives_in, output};
+use crate::{archives, output};
 
 /// Lines taken from each archive: enough to cover its vocabulary, and few enough to keep in memory.
 const LINES_MAX: usize = 50_000;
@@ -109,11 +109,20 @@ fn spread(from: usize, to: usize, dice: &mut StdRng) -> usize {
     (place as usize).clamp(1, to)
 }
 
-/// A word without surrounding punctuation, if it is a plausible search term. `or` is an operator in PostgreSQL.
+/// A word without surrounding punctuation, if it is a plausible search term.
 fn plain(word: &str) -> Option<&str> {
     let word = word.trim_matches(|letter: char| !letter.is_alphanumeric());
     let is_word = (2..=20).contains(&word.chars().count()) && word.chars().all(char::is_alphanumeric);
-    (is_word && !word.eq_ignore_ascii_case("or")).then_some(word)
+    is_word.then_some(word)
+}
+
+/// The archives in `folder`, sorted by name.
+fn archives_in(folder: &Path) -> Result<Vec<PathBuf>> {
+    let entries = std::fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))?;
+    let mut files: Vec<PathBuf> = entries.map(|entry| Ok(entry?.path())).collect::<Result<_>>()?;
+    files.retain(|file| file.to_string_lossy().ends_with(".jsonl.gz"));
+    files.sort();
+    Ok(files)
 }
 
 fn lines_of(file: &Path) -> Result<Vec<Box<str>>> {

@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use anyhow::{Result, ensure};
 
 use crate::{
-    cli::{CompareArgs, GatherArgs, SaturateArgs},
+    cli::{CompareArgs, GatherArgs, SaturateArgs, TurnArgs},
     compare::{self, summarise},
     idle::{self, IdleConnections},
     limits,
@@ -13,8 +13,10 @@ use crate::{
     output,
     peer::{
         Peer, Spec,
+        hubbub::HubbubPeer,
         launch::{self, NodeArgs},
     },
+    reconnect::{self, Storm},
     report,
     saturate::{self, Climb},
 };
@@ -108,4 +110,23 @@ pub(crate) async fn gather(connections: usize, hold: Duration, args: GatherArgs)
         return summaries.iter().try_for_each(|summary| output::json("gathers", summary));
     }
     report::gather_summaries(&summaries)
+}
+
+/// Runs reconnect storms, using a fresh server for each run.
+pub(crate) async fn storm(storm: Storm, peers: &[Spec], turns: &TurnArgs) -> Result<()> {
+    limits::raise(storm.sessions)?;
+    if !turns.json {
+        report::storm_head()?;
+    }
+    for run in 1..=turns.runs {
+        for spec in peers {
+            ensure!(spec.kind.is_ours(), "`{spec}` has no sessions to resume: measure a peer of Hubbub");
+            let spec = Spec { counts_statements: true, ..spec.clone() };
+            let peer = Arc::new(HubbubPeer::start(&spec, &turns.node.binary()?).await?);
+            let report = reconnect::storm(&peer, storm, run).await?;
+            peer.stop().await?;
+            if turns.json { output::json("storm", &report)? } else { report::storm_row(&report)? }
+        }
+    }
+    Ok(())
 }

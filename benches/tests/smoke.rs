@@ -1,15 +1,10 @@
-//! Each case of the load generator at a size that takes seconds: it runs, says what it should, and finds no fault in a
-//! floor and in a node of this build.
+//! Runs each benchmark at a tiny size, and checks that it reports its figures and finds no fault.
 //!
-//! Figures of an unoptimised build beside other tests mean nothing and are not looked at. `failover` needs a settled
-//! cluster of three and is left to `tests/chaos`, which kills owners too.
+//! The values are not checked: they mean nothing for an unoptimised build beside other tests.
 
-use std::fs::File;
 use std::process::Command;
 
-use flate2::Compression;
-use flate2::write::GzEncoder;
-use hubbub_tests::{archive, program};
+use hubbub_tests::program;
 use serde_json::Value;
 
 /// Runs the load generator against the node of this build; returns the lines of one kind.
@@ -87,20 +82,6 @@ fn a_climb_ends_with_the_last_rate_of_all_that_are_kept() {
 }
 
 #[test]
-fn what_nodes_speak_by_is_measured_beside_plain_tcp() {
-    let runs = measured_alone("transport", &["transport", "--seconds", "1", "--runs", "2"]);
-    let ways: Vec<_> = runs.iter().filter_map(|run| run["way"].as_str()).collect();
-    assert_eq!(ways, ["tcp", "quic", "tcp", "quic"]);
-    for run in &runs {
-        assert!(number(run, "asks") > 10.0 && number(run, "frames") > 1_000.0, "{run}");
-        assert!(number(run, "rtt_p99_us") >= number(run, "rtt_p50_us"), "{run}");
-        for cpu in ["cpu_us_per_ask", "cpu_us_per_frame"] {
-            assert!(number(run, cpu) > 0.0, "{cpu}: {run}");
-        }
-    }
-}
-
-#[test]
 fn silent_connections_and_those_that_come_at_once_are_counted() {
     let idle =
         ["idle", "--connections", "20", "--per-room", "10", "--hold", "1", "--peers", "floor,hubbub,hubbub-tls"];
@@ -135,24 +116,6 @@ fn sessions_of_a_node_that_died_come_back_and_miss_nothing() {
     assert_eq!((&storm["cut_off"], &storm["sessions_lost"]), (&20.into(), &0.into()), "{storm}");
     assert_eq!(storm["back"]["count"], 20, "{storm}");
     assert_eq!(storm["verdict"]["unanswered"], 0, "{storm}");
-}
-
-#[test]
-fn a_recorded_day_is_lived_with_all_that_people_do() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let file = File::create(folder.path().join("made-up.jsonl.gz")).expect("writable");
-    let mut packed = GzEncoder::new(file, Compression::fast());
-    let lines = archive::written(&archive::made_up(100));
-    std::io::Write::write_all(&mut packed, &lines).expect("written");
-    packed.finish().expect("written");
-    let archives = folder.path().display().to_string();
-    let arguments = ["--archives", &archives, "--clients", "20", "--speed", "40", "--runs", "1"];
-    let days = measured("day", &[&["day", "--peers", "hubbub"], &arguments[..]].concat());
-    let [day] = &days[..] else { panic!("one day: {days:?}") };
-    assert_clean(day);
-    assert_eq!((&day["messages"], &day["clients"]), (&100.into(), &20.into()), "{day}");
-    assert!(number(day, "acts") > 100.0, "people type and react and read: {day}");
-    assert!(number(day, "resumed") >= 4.0, "one message in twenty costs a connection: {day}");
 }
 
 #[test]
@@ -231,4 +194,10 @@ fn tokens_are_timed_and_strangers_flood_beside_a_member() {
     let done = bench.args(["strangers", "--messages", "2", "--hubbub"]).arg(program()).output().expect("run");
     let said = String::from_utf8_lossy(&done.stdout);
     assert!(done.status.success() && said.contains("| ES256") && said.contains("| public requests"), "{done:?}");
+}
+
+#[test]
+fn permission_checks_are_timed() {
+    let figures = measured_alone("permissions", &["permissions", "--checks", "10"]);
+    assert!(figures.len() == 3 && figures.iter().all(|figure| number(figure, "measured") > 0.0), "{figures:?}");
 }

@@ -11,11 +11,9 @@ mod published;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
-use std::time::Duration;
 
 use anyhow::{Context, Result};
 use async_trait::async_trait;
-use hubbub_protocol::ids::RoomId;
 use reqwest::Method;
 use serde_json::json;
 use uuid::Uuid;
@@ -35,9 +33,6 @@ const CALLS_AT_ONCE: usize = 8;
 /// Rooms of one community. Every member is shown all of them when signing in, so a single community of all rooms of a
 /// large case would measure lists of a thousand rooms instead of sign-ins.
 const ROOMS_PER_COMMUNITY: usize = 20;
-
-/// How long a cluster rests once it is well, so that the next death finds a settled one.
-const REST: Duration = Duration::from_secs(3);
 
 const SUBPROTOCOL: &str = "hubbub.v1.json";
 
@@ -144,26 +139,6 @@ impl HubbubPeer {
     /// Starts a node that was killed.
     pub(crate) async fn start_again(&self, node: usize) -> Result<()> {
         self.deployment.start_again(node).await
-    }
-
-    /// Waits until a cluster can lose any node; a single node is always ready.
-    pub(crate) async fn settled(&self) -> Result<()> {
-        match self.deployment.members() {
-            Some(members) => members.settled(REST).await,
-            None => Ok(()),
-        }
-    }
-
-    /// The node of a cluster that orders `room`.
-    pub(crate) async fn owner(&self, room: &str) -> Result<Option<usize>> {
-        let room: RoomId = room.parse().ok().with_context(|| format!("`{room}` is no room"))?;
-        let members = self.deployment.members().context("a single node is no cluster")?;
-        Ok(members.owner(room).await)
-    }
-
-    /// The node that leads the cluster.
-    pub(crate) async fn leader(&self) -> Option<usize> {
-        self.deployment.members()?.leader().await
     }
 
     /// Statements that the database has carried out; `None` of an embedded store. Asking is not one of them.

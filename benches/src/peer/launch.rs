@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use clap::Args;
 
 use super::{
-    Peer, ejabberd, floor,
+    Peer, floor,
     hubbub::{self, default_binary},
     socketio,
     spec::{Kind, Spec},
@@ -21,7 +21,6 @@ pub(crate) async fn start(spec: &Spec, node: &NodeArgs) -> Result<Arc<dyn Peer>>
         }
         Kind::SocketIo => Arc::new(socketio::SocketIoPeer::start("socketio", 1).await?),
         Kind::SocketIo2 => Arc::new(socketio::SocketIoPeer::start("socketio2", 2).await?),
-        Kind::Ejabberd => Arc::new(ejabberd::EjabberdPeer::start().await?),
     })
 }
 

@@ -31,8 +31,6 @@ pub(crate) enum Kind {
     /// Two processes of Socket.IO that share rooms through Redis
     #[value(name = "socketio2")]
     SocketIo2,
-    /// ejabberd, with rooms archived in PostgreSQL
-    Ejabberd,
 }
 
 impl Kind {
@@ -145,7 +143,7 @@ mod tests {
     #[test]
     fn a_peer_that_is_none_is_told_which_there_are() {
         let refused = |text: &str| text.parse::<Spec>().expect_err("no peer");
-        let known = "floor, hubbub, hubbub-pg, hubbub2, hubbub3, hubbub6, socketio, socketio2, ejabberd";
+        let known = "floor, hubbub, hubbub-pg, hubbub2, hubbub3, hubbub6, socketio, socketio2";
         assert!(refused("hubub").contains(known));
         assert!(refused("hubub").ends_with("Hubbub's may end in -redis, a single node in -tls"));
         assert_eq!(refused("hubbub@fast"), "`fast` sets nothing; write @KEY=VALUE");

@@ -1,4 +1,4 @@
-//! Tables of figures, each next to its target or to another system's figure.
+//! Tables of figures, each next to its target.
 
 use anyhow::Result;
 use serde::Serialize;
@@ -45,38 +45,12 @@ impl Figure {
     }
 }
 
-/// One measurement, taken for both Hubbub and another system.
-#[derive(Debug, Clone, Serialize)]
-pub(crate) struct Pair {
-    pub(crate) what: &'static str,
-    pub(crate) unit: &'static str,
-    pub(crate) ours: f64,
-    pub(crate) other: f64,
-}
-
 pub(crate) fn figures(kind: &str, figures: &[Figure], as_json: bool) -> Result<()> {
     if as_json {
         return figures.iter().try_for_each(|figure| json(kind, figure));
     }
     let rows: String = figures.iter().map(|figure| row(&figure.cells())).collect();
     say(&format!("{}{rows}", head(&["what", "measured", "aim", "kept"])))
-}
-
-/// Prints pairs, with the ratio of the other figure to Hubbub's.
-pub(crate) fn pairs(kind: &str, other: &str, pairs: &[Pair], as_json: bool) -> Result<()> {
-    if as_json {
-        return pairs.iter().try_for_each(|pair| json(kind, pair));
-    }
-    let cells = |pair: &Pair| {
-        let with_unit = |measured| format!("{} {}", number(measured), pair.unit);
-        row(&[pair.what.to_owned(), with_unit(pair.ours), with_unit(pair.other), times(pair)])
-    };
-    let rows: String = pairs.iter().map(cells).collect();
-    say(&format!("{}{rows}", head(&["what", "Hubbub", other, "times Hubbub"])))
-}
-
-fn times(pair: &Pair) -> String {
-    if pair.ours > 0.0 { format!("{:.2}", pair.other / pair.ours) } else { "-".to_owned() }
 }
 
 /// Shows what settings save, by comparing each server with the same server plus extra settings.
@@ -129,6 +103,5 @@ mod tests {
             ["7.25 a second", "at least 7", "yes"]
         );
         assert_eq!(Figure::new("size", 100.0, "MiB").cells()[1..], ["100 MiB", "", ""]);
-        assert_eq!(times(&Pair { what: "size", unit: "MiB", ours: 2.0, other: 5.0 }), "2.50");
     }
 }

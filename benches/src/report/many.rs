@@ -1,14 +1,12 @@
-//! Tables for the cases with many connections: idle connections, climbs, storms, failovers and days.
+//! Tables for the cases with many connections: idle connections, load ramps and reconnect storms.
 
 use anyhow::Result;
 
 use super::other_faults;
 use crate::{
-    day::DayReport,
-    failover::FailoverReport,
     idle::{GatherReport, GatherSummary},
     ledger::Verdict,
-    output::{head, mib, row, say},
+    output::{head, row, say},
     reconnect::StormReport,
     saturate::{ClimbReport, StepReport},
 };
@@ -151,76 +149,6 @@ pub(crate) fn storm_row(report: &StormReport) -> Result<()> {
         report.sessions_lost.to_string(),
         format!("{} / {}", number(before), number(during)),
         number(report.statements_rise_percent),
-        order(&report.verdict),
-        other_faults(&report.verdict, 0),
-    ];
-    say(&row(&cells))
-}
-
-const FAILOVER_HEAD: [&str; 9] = [
-    "run",
-    "peer",
-    "led",
-    "rooms it ordered",
-    "taken again p50 / max ms",
-    "never",
-    "p99 ms of all",
-    "lost/doubled/unordered/diverged",
-    "other faults",
-];
-
-pub(crate) fn failover_head() -> Result<()> {
-    say(&head(&FAILOVER_HEAD))
-}
-
-pub(crate) fn failover_row(report: &FailoverReport) -> Result<()> {
-    let cells: [String; FAILOVER_HEAD.len()] = [
-        report.run.to_string(),
-        report.peer.clone(),
-        if report.led { "yes" } else { "no" }.to_owned(),
-        report.rooms.to_string(),
-        format!("{:.0} / {:.0}", report.pause.p50_ms, report.pause.max_ms),
-        report.never.to_string(),
-        format!("{:.0}", report.delivery.p99_ms),
-        order(&report.verdict),
-        other_faults(&report.verdict, 0),
-    ];
-    say(&row(&cells))
-}
-
-const DAY_HEAD: [&str; 13] = [
-    "run",
-    "peer",
-    "clients",
-    "rooms",
-    "messages",
-    "other acts",
-    "deliveries",
-    "us/delivery",
-    "bytes/delivery",
-    "p50 / p99 ms",
-    "RSS MiB",
-    "lost/doubled/unordered/diverged",
-    "other faults",
-];
-
-pub(crate) fn day_head() -> Result<()> {
-    say(&head(&DAY_HEAD))
-}
-
-pub(crate) fn day_row(report: &DayReport) -> Result<()> {
-    let cells: [String; DAY_HEAD.len()] = [
-        report.run.to_string(),
-        report.peer.clone(),
-        report.clients.to_string(),
-        report.rooms.to_string(),
-        report.messages.to_string(),
-        report.other_actions.to_string(),
-        report.deliveries.to_string(),
-        format!("{:.1}", report.cpu_us_per_delivery),
-        format!("{:.0}", report.bytes_per_delivery),
-        format!("{:.1} / {:.1}", report.delivery.p50_ms, report.delivery.p99_ms),
-        mib(report.rss_kib as f64),
         order(&report.verdict),
         other_faults(&report.verdict, 0),
     ];

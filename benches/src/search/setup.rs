@@ -14,10 +14,8 @@ use tokio::time::{Instant, sleep};
 use super::store::{BITS, EndlessStore};
 use crate::{output, procfs};
 
-pub(super) const MESSAGES: u64 = 10_000_000;
-
 /// Hits per response, as a client requests them.
-pub(super) const HITS: usize = 25;
+const HITS: usize = 25;
 
 /// How often progress is reported.
 const TELL_EVERY: Duration = Duration::from_secs(5);
@@ -29,9 +27,9 @@ pub(super) const MIB: f64 = 1_048_576.0;
 
 #[derive(Debug, Args)]
 pub(crate) struct SearchArgs {
-    /// Messages that are indexed [default: 10,000,000, and 1,000,000 beside PostgreSQL]
-    #[arg(long)]
-    pub(super) messages: Option<u64>,
+    /// Messages that are indexed
+    #[arg(long, default_value_t = 10_000_000)]
+    pub(super) messages: u64,
     /// Seconds for which is searched
     #[arg(long, default_value_t = 30)]
     pub(super) queries_for: u32,
@@ -47,9 +45,6 @@ pub(crate) struct SearchArgs {
     /// Keep the index in this folder, and go on with the one that is there
     #[arg(long, value_name = "FOLDER")]
     pub(super) index: Option<PathBuf>,
-    /// Compare with the full text search of PostgreSQL, over the same messages and in turns
-    #[arg(long, conflicts_with_all = ["index", "rate", "incoming"])]
-    pub(super) beside_postgres: bool,
     /// Print JSON lines instead of a table
     #[arg(long)]
     pub(super) json: bool,
