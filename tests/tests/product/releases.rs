@@ -1,12 +1,12 @@
-//! What earlier releases promised, held by what they did: `tests/releases/NAME` is of the release of that name.
+//! Compatibility with earlier releases, each recorded in `tests/releases/NAME` by `tests/releases/record`.
 //!
-//! `tests/releases/record` writes such a folder with the program of a release. The tests play the same on today's, and
-//! demand all that was there: additions are fine.
+//! The tests replay the recordings against this build. Everything recorded must still be there; additions are fine.
 
 mod calls;
 mod commands;
 mod interface;
 mod names;
+mod passkey;
 mod play;
 mod stores;
 mod upgrading;
@@ -30,11 +30,14 @@ fn recorded() -> Option<PathBuf> {
     std::env::var_os(RECORDED).map(|name| folder().join(name))
 }
 
-/// The folders of all releases that have a file of this name.
-fn releases(file: &str) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder()).expect("the folder is there").map(|entry| entry.expect("an entry").path());
-    let releases: Vec<PathBuf> = entries.filter(|path| path.join(file).is_file()).collect();
-    assert!(!releases.is_empty(), "no release has a {file}");
+/// The folders of all releases, oldest first.
+fn releases() -> Vec<PathBuf> {
+    let order = fs::read_to_string(folder().join("order")).expect("the list of releases");
+    let releases: Vec<PathBuf> = order.lines().map(|name| folder().join(name)).collect();
+    for entry in fs::read_dir(folder()).expect("the folder exists") {
+        let path = entry.expect("an entry").path();
+        assert!(!path.is_dir() || releases.contains(&path), "{} is not listed in `order`", path.display());
+    }
     releases
 }
 

@@ -1,6 +1,9 @@
 //! The calls of clients, answered as every release before has answered them.
 
-use std::time::Duration;
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use hubbub_tests::Node;
 use serde_json::Value;
@@ -41,7 +44,7 @@ fn replay(node: &Node) -> Replay {
     replay
 }
 
-async fn record(folder: &std::path::Path) {
+async fn record(folder: &Path) {
     let node = node();
     let mut replay = replay(&node);
     let mut steps = lines(&super::folder().join("calls.jsonl"));
@@ -84,12 +87,29 @@ async fn differences(steps: &[Value]) -> Vec<String> {
     found
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_call_of_earlier_releases_is_answered_as_it_was() {
-    if let Some(folder) = recorded() {
-        return record(&folder).await;
+/// A release's steps without their results.
+fn script(release: &Path) -> Vec<Value> {
+    let mut steps = lines(&release.join("calls.jsonl"));
+    for step in steps.iter_mut().filter_map(Value::as_object_mut) {
+        step.remove("answer");
+        step.remove("told");
     }
-    for release in releases("calls.jsonl") {
+    steps
+}
+
+/// The newest release with each distinct script, and all other releases.
+fn distinct_and_repeated() -> (Vec<PathBuf>, Vec<PathBuf>) {
+    let mut seen = Vec::new();
+    releases().into_iter().rev().partition(|release| {
+        let script = script(release);
+        let is_new = !seen.contains(&script);
+        seen.push(script);
+        is_new
+    })
+}
+
+async fn check(releases: &[PathBuf]) {
+    for release in releases {
         let mut found = differences(&lines(&release.join("calls.jsonl"))).await;
         let corrected = CORRECTED.iter().filter(|(name, _)| release.ends_with(name)).flat_map(|(_, list)| *list);
         for (begin, why) in corrected {
@@ -99,4 +119,17 @@ async fn every_call_of_earlier_releases_is_answered_as_it_was() {
         }
         assert!(found.is_empty(), "{} had it otherwise:\n{}", release.display(), found.join("\n"));
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn distinct_scripts_get_recorded_responses() {
+    match recorded() {
+        Some(folder) => record(&folder).await,
+        None => check(&distinct_and_repeated().0).await,
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn heavy_repeated_scripts_get_recorded_responses() {
+    check(&distinct_and_repeated().1).await;
 }

@@ -89,7 +89,8 @@ async fn every_command_of_earlier_releases_is_taken_and_ends_as_it_did() {
         return;
     }
     let today = flags(&[]);
-    for release in releases("commands.jsonl") {
+    let mut found: Vec<Value> = Vec::new();
+    for release in releases() {
         let (flags, ended): (Vec<Value>, Vec<Value>) =
             lines(&release.join("commands.jsonl")).into_iter().partition(|line| line.get("flags").is_some());
         for before in flags {
@@ -100,7 +101,10 @@ async fn every_command_of_earlier_releases_is_taken_and_ends_as_it_did() {
                 assert!(taken, "`hubbub {}` does not take {flag} any more", before["command"]);
             }
         }
-        let found = play(ended.clone()).await;
+        // Consecutive releases with the same script share one run.
+        if !found.iter().map(|step| &step["line"]).eq(ended.iter().map(|step| &step["line"])) {
+            found = play(ended.clone()).await;
+        }
         let mut other = Vec::new();
         for (before, now) in ended.iter().zip(&found).filter(|(before, now)| before != now) {
             // What was no command may be one by now.

@@ -1,16 +1,22 @@
-//! People who do what is written down, one thing after the other, on a node.
+//! Runs the steps of a script against a node.
 //!
-//! A step is an object of one line:
+//! A step is a JSON object on one line:
 //!
-//! | step | does | gives |
+//! | step | action | result |
 //! |---|---|---|
-//! | `{"by": "ada", "call": "GET /v1/…", "headers"?, "body"?}` | a REST request with `<ada token>`, or with none | `status`, `headers`, `body` |
+//! | `{"by"?: "ada", "call": "GET /v1/…", "headers"?, "body"?}` | a request with `<ada token>` | the response |
 //! | `{"on": "ada 1", "connect": "hubbub.v1.json"}` | opens a socket of that name | its `hello` |
-//! | `{"on": "ada 1", "send": {"op": …}}` | a request with the next id | the answer without that |
-//! | `{"on": "ada 1", "raw": "…"}` | a text frame that ends the connection | the code it is `closed` with |
-//! | `{"on": "ada 1", "told": …}` | waits for pushes | those that came and were not told yet |
+//! | `{"on": "ada 1", "send": {"op": …}}` | a request with the next id | the response without the id |
+//! | `{"on": "ada 1", "raw": "…"}` | a text frame that ends the connection | the close code, as `closed` |
+//! | `{"on": "ada 1", "told": …}` | waits for pushes | those not matched before |
 //!
-//! `"keep": {"name": "/pointer"}` names a part of what it gives for later steps.
+//! | option | effect |
+//! |---|---|
+//! | `"keep": {"name": "/pointer"}` | binds `<name>` to a part of the result, for later steps |
+//! | `"omit": ["field"]` | drops fields that vary between runs from the result, at any depth |
+//! | `"upload": "…"` | sends this text as the body |
+//! | `"download": true` | returns the body as text instead of JSON |
+//! | `"passkey": "create"` or `"get"` | sends a passkey's response to `<challenge>` as the body |
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -25,7 +31,7 @@ use tokio_tungstenite::{
     tungstenite::{Message, client::IntoClientRequest as _},
 };
 
-use super::{interface, names::Names};
+use super::{interface, names::Names, passkey};
 
 /// How long the node may take to say something that it has to say.
 const SAYS_WITHIN: Duration = Duration::from_secs(10);
@@ -114,7 +120,7 @@ impl Replay {
     pub(super) async fn play(&mut self, step: &Value) -> Value {
         let step = &self.names.filled(step);
         let text = |field: &str| step[field].as_str().unwrap_or_default();
-        let came = if !text("call").is_empty() {
+        let mut came = if !text("call").is_empty() {
             self.call(text("by"), step).await
         } else if !text("connect").is_empty() {
             let mut socket = Socket::connect(&format!("{}/v1/ws", self.url), text("connect")).await;
@@ -134,6 +140,9 @@ impl Replay {
             let kept = came.pointer(pointer.as_str().expect("a pointer")).and_then(Value::as_str);
             self.names.keep(name, kept.unwrap_or_else(|| panic!("nothing at {pointer} of {came} after {step}")));
         }
+        for field in step["omit"].as_array().into_iter().flatten() {
+            omit(&mut came, field.as_str().expect("a field name"));
+        }
         came
     }
 
@@ -149,11 +158,20 @@ impl Replay {
         }
         if let Some(body) = step.get("body") {
             request = request.json(body);
+        } else if let Some(text) = step["upload"].as_str() {
+            request = request.body(text.to_owned());
+        } else if let Some(ceremony) = step["passkey"].as_str() {
+            let challenge = self.names.get("challenge").expect("an earlier step kept a challenge");
+            request = request.json(&passkey::body(ceremony, challenge, &self.url));
         }
         let answer = request.send().await.expect("the node answers");
-        let (status, headers) = (answer.status().as_u16(), told(answer.headers()));
+        let (status, headers) = (answer.status().as_u16(), recorded_headers(answer.headers()));
         let body = answer.text().await.expect("a body");
-        let body = if body.is_empty() { Value::Null } else { serde_json::from_str(&body).unwrap_or(Value::Null) };
+        let body = if step["download"] == true {
+            Value::String(body)
+        } else {
+            serde_json::from_str(&body).unwrap_or(Value::Null)
+        };
         let body = if path == "/v1/openapi.json" { interface::of(&body) } else { body };
         json!({"status": status, "headers": headers, "body": body})
     }
@@ -204,9 +222,9 @@ impl Replay {
 }
 
 /// The headers that matter; of cookies, their names and what else is said of them.
-fn told(headers: &HeaderMap) -> Value {
+fn recorded_headers(headers: &HeaderMap) -> Value {
     let text = |name: &str| Some((name.to_owned(), headers.get(name)?.to_str().ok()?.into()));
-    let mut told: Map<String, Value> = HEADERS.into_iter().filter_map(text).collect();
+    let mut recorded: Map<String, Value> = HEADERS.into_iter().filter_map(text).collect();
     let cookies = headers.get_all("set-cookie").iter().filter_map(|line| line.to_str().ok());
     let cookies = cookies.filter_map(|line| {
         let (name, rest) = line.split_once('=')?;
@@ -214,7 +232,19 @@ fn told(headers: &HeaderMap) -> Value {
     });
     let cookies: Vec<Value> = cookies.collect();
     if !cookies.is_empty() {
-        told.insert("set-cookie".to_owned(), cookies.into());
+        recorded.insert("set-cookie".to_owned(), cookies.into());
     }
-    told.into()
+    recorded.into()
+}
+
+/// Removes `field` from all objects in `value`.
+fn omit(value: &mut Value, field: &str) {
+    match value {
+        Value::Object(fields) => {
+            fields.remove(field);
+            fields.values_mut().for_each(|value| omit(value, field));
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| omit(item, field)),
+        _ => {}
+    }
 }

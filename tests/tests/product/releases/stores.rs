@@ -82,7 +82,24 @@ async fn fill(node: &Node) -> Vec<Value> {
         let (events, messages) = (events(&mut replay, &room).await, messages(&mut replay, &room).await);
         told.push(json!({"room": room, "events": events, "messages": messages}));
     }
+    told.push(json!({"checks": add_features(node).await}));
     told
+}
+
+/// Runs `stored.jsonl`, and returns the steps that read its data back, with their responses.
+async fn add_features(node: &Node) -> Vec<Value> {
+    let mut replay = Replay::of(node);
+    let mut checks = Vec::new();
+    for step in lines(&super::folder().join("stored.jsonl")) {
+        let response = replay.play(&step).await;
+        assert!(response["status"].as_u64().is_some_and(|status| status < 300), "{step}: {response}");
+        if step["check"] == true {
+            let mut check = replay.names.filled(&step);
+            check["answer"] = response;
+            checks.push(check);
+        }
+    }
+    checks
 }
 
 /// Messages with all that can become of one; gives the thread that was begun.
@@ -173,9 +190,12 @@ async fn record(release: &Path) {
     let packed = release.join("embedded.tar.gz").display().to_string();
     run("tar", &["-czf", &packed, "-C", &folder.path().display().to_string(), "data"]);
     let url = postgres::fresh_database();
-    let mut node = Node::fresh(&["--store", &url]);
+    let data = folder.path().join("postgres");
+    let mut node = Node::over(&data, free_port(), &["--store", &url]);
     write_lines(&release.join("postgres.jsonl"), &fill(&node).await);
     assert_eq!(node.stop(), Some(0));
+    let packed = release.join("postgres-files.tar.gz").display().to_string();
+    run("tar", &["-czf", &packed, "-C", &folder.path().display().to_string(), "postgres/files"]);
     postgres::sql(&url, FAR_AHEAD);
     let dump = run("pg_dump", &["--no-owner", "--no-privileges", &url]);
     let file = File::create(release.join("postgres.sql.gz")).expect("a writable folder");
@@ -226,6 +246,11 @@ async fn find_all(node: &Node, told: Vec<Value>) {
             assert_eq!(replay.names.compare(&written.into(), &found.into()), Ok(()), "the log of {room}");
             let found = messages(&mut replay, room).await;
             assert_eq!(replay.names.compare(&page["messages"], &found), Ok(()), "the messages of {room}");
+        } else if let Some(checks) = page["checks"].as_array() {
+            for check in checks {
+                let response = replay.play(check).await;
+                assert_eq!(replay.names.compare(&check["answer"], &response), Ok(()), "{}", check["call"]);
+            }
         } else {
             let code = page["invite"].as_str().expect("a code");
             let found = replay.play(&json!({"call": format!("GET /v1/invites/{code}")})).await;
@@ -243,29 +268,50 @@ fn mark_as_original(witness: &Path) {
     write_lines(witness, &saved);
 }
 
+/// Opens and checks both stores of a release.
+#[expect(clippy::print_stderr, reason = "a failed test's output must name the release")]
+async fn check_stores(release: &Path) {
+    eprintln!("opening the stores of {}", release.display());
+    let folder = TempDir::new().expect("a temporary folder");
+    let packed = release.join("embedded.tar.gz").display().to_string();
+    run("tar", &["-xzf", &packed, "-C", &folder.path().display().to_string()]);
+    mark_as_original(&folder.path().join("data/witness"));
+    let node = Node::over(&folder.path().join("data"), free_port(), &[]);
+    find_all(&node, lines(&release.join("embedded.jsonl"))).await;
+    drop(node);
+    let url = postgres::fresh_database();
+    let mut dump = String::new();
+    let file = File::open(release.join("postgres.sql.gz")).expect("a dump");
+    GzDecoder::new(file).read_to_string(&mut dump).expect("it is whole");
+    let script = folder.path().join("dump.sql");
+    fs::write(&script, dump).expect("a writable folder");
+    run("psql", &[&url, "-qv", "ON_ERROR_STOP=1", "-f", &script.display().to_string()]);
+    // A node recognises a restored dump by its lineage, and then ends all sessions too.
+    postgres::sql(&url, "DELETE FROM secret WHERE name = 'lineage'");
+    // Early recordings have no uploaded files.
+    let files = release.join("postgres-files.tar.gz");
+    if files.exists() {
+        run("tar", &["-xzf", &files.display().to_string(), "-C", &folder.path().display().to_string()]);
+    }
+    let node = Node::over(&folder.path().join("postgres"), free_port(), &["--store", &url]);
+    find_all(&node, lines(&release.join("postgres.jsonl"))).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_store_of_earlier_releases_opens_whole() {
+async fn oldest_and_newest_stores_keep_all_data() {
     if let Some(release) = recorded() {
         return record(&release).await;
     }
-    for release in releases("embedded.tar.gz") {
-        let folder = TempDir::new().expect("a temporary folder");
-        let packed = release.join("embedded.tar.gz").display().to_string();
-        run("tar", &["-xzf", &packed, "-C", &folder.path().display().to_string()]);
-        mark_as_original(&folder.path().join("data/witness"));
-        let node = Node::over(&folder.path().join("data"), free_port(), &[]);
-        find_all(&node, lines(&release.join("embedded.jsonl"))).await;
-        drop(node);
-        let url = postgres::fresh_database();
-        let mut dump = String::new();
-        let file = File::open(release.join("postgres.sql.gz")).expect("a dump");
-        GzDecoder::new(file).read_to_string(&mut dump).expect("it is whole");
-        let script = folder.path().join("dump.sql");
-        fs::write(&script, dump).expect("a writable folder");
-        run("psql", &[&url, "-qv", "ON_ERROR_STOP=1", "-f", &script.display().to_string()]);
-        // A node recognises a restored dump by its lineage, and then ends all sessions too.
-        postgres::sql(&url, "DELETE FROM secret WHERE name = 'lineage'");
-        let node = Node::fresh(&["--store", &url]);
-        find_all(&node, lines(&release.join("postgres.jsonl"))).await;
+    let releases = releases();
+    for release in [&releases[0], &releases[releases.len() - 1]] {
+        check_stores(release).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn heavy_intermediate_stores_keep_all_data() {
+    let releases = releases();
+    for release in &releases[1..releases.len() - 1] {
+        check_stores(release).await;
     }
 }
