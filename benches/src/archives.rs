@@ -1,4 +1,4 @@
-//! Archives as files: plain or gzip by their name.
+//! Opens archives, plain or gzipped according to their extension.
 
 use std::fs::File;
 use std::io::Read;
@@ -7,7 +7,6 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use flate2::read::MultiGzDecoder;
 
-/// The bytes of an archive, unzipped.
 pub(crate) fn open(file: &Path) -> Result<Box<dyn Read>> {
     let opened = File::open(file).with_context(|| format!("cannot open {}", file.display()))?;
     Ok(match file.extension() {
@@ -16,7 +15,7 @@ pub(crate) fn open(file: &Path) -> Result<Box<dyn Read>> {
     })
 }
 
-/// Its name, without its folder.
+/// The file name without its folder.
 pub(crate) fn name(file: &Path) -> String {
     file.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// Longest wait for in-flight deliveries after a run's last message is sent.
-const DRAIN_MAX: Duration = Duration::from_secs(10);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Measures a Hubbub node beside a floor program, with a ledger of what every client saw.
 #[derive(Debug, Parser)]
@@ -153,7 +153,7 @@ pub(crate) enum Storm {
     },
 }
 
-/// How often, of what, and how it is told.
+/// Options for repetitions, the binary and the output.
 #[derive(Debug, Args)]
 pub(crate) struct TurnArgs {
     #[arg(long, default_value_t = 3)]
@@ -184,7 +184,7 @@ pub(crate) struct SaturateArgs {
     pub(crate) runs: RunArgs,
 }
 
-/// How often and how long, and how it is told.
+/// Options for repetitions, durations and the output.
 #[derive(Debug, Args)]
 pub(crate) struct RunArgs {
     #[arg(long, default_value_t = 3)]
@@ -212,7 +212,7 @@ impl RunArgs {
             arrivals: self.arrivals,
             warm_up: Duration::from_secs(self.warm_up),
             window: Duration::from_secs(self.window),
-            drain: DRAIN_MAX,
+            drain: DRAIN_TIMEOUT,
         })
     }
 }
@@ -272,11 +272,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_line_is_sound_and_knows_its_cases() {
+    fn command_line_accepts_only_known_cases() {
         Cli::command().debug_assert();
         let parse = |cases: &str| Cli::try_parse_from(["hubbub-benches", "compare", "--cases", cases]);
         let Command::Compare(args) = parse("hot,small").expect("known cases").command else {
-            panic!("another command was understood");
+            panic!("parsed as another command");
         };
         assert_eq!(args.cases.len(), 2);
         let refusal = parse("fan9").expect_err("no such case").to_string();

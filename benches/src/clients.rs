@@ -1,8 +1,8 @@
-//! The clients of a run: joined, then each read by a task of its own, with a ledger and one common recorder.
+//! The clients of a run. Each has a reader task and a ledger; all share one recorder.
 //!
 //! # Invariants
-//! - A connection is quiet until [`Clients::listen`]: what arrives before is read then and entered like the rest.
-//! - All clients say their heartbeat once within [`HEARTBEAT`], spread evenly, so no window sees a burst of them.
+//! - Nothing is read before [`Clients::listen`]; earlier frames are recorded then.
+//! - Heartbeats are spread evenly over [`HEARTBEAT`], so no window sees a burst of them.
 //!
 //! Tasks end with the clients; the ledgers outlive them.
 
@@ -18,12 +18,12 @@ use crate::link::Link;
 use crate::parallel::in_parallel;
 use crate::peer::{Acknowledgement, Peer};
 use crate::recorder::Recorder;
-use crate::scan::Heard;
+use crate::scan::Incoming;
 use crate::schedule::Schedule;
 use crate::scratch;
 use crate::ws::{self, Inbox};
 
-/// How often a client says that it is there: within the 30 s a Hubbub node announces, also after a slow joining.
+/// Shorter than the 30 s that a node announces, with a margin for slow joins.
 const HEARTBEAT: Duration = Duration::from_secs(20);
 const HEARTBEAT_SLICES: usize = 20;
 
@@ -39,14 +39,14 @@ pub(crate) struct Clients {
 #[derive(Debug)]
 struct Client {
     link: Arc<Link>,
-    /// Until a reader has it.
+    /// Moved to the reader when that starts.
     inbox: Inbox,
     room: Arc<str>,
     ledger: Arc<Mutex<Ledger>>,
 }
 
 impl Clients {
-    /// Lets `clients` clients join, `at_once` at a time; client `c` joins `rooms[c % rooms.len()]`.
+    /// Connects `clients` clients, `at_once` at a time; client `c` joins `rooms[c % rooms.len()]`.
     pub(crate) async fn join(
         peer: &Arc<dyn Peer>,
         rooms: &[String],
@@ -105,12 +105,12 @@ impl Clients {
         lock(&self.recorder).delivered()
     }
 
-    /// Bytes that clients have read, without what TCP and IP put around them.
+    /// Bytes that clients have read, excluding TCP and IP overhead.
     pub(crate) fn received_bytes(&self) -> u64 {
         lock(&self.recorder).received_bytes()
     }
 
-    /// Ends all tasks and connections and gives what they wrote down.
+    /// Stops all tasks and connections, and returns what they recorded.
     pub(crate) async fn finish(mut self) -> Result<(Vec<Ledger>, Recorder)> {
         self.tasks.shutdown().await;
         let ledgers = self.clients.into_iter().map(|client| take(client.ledger));
@@ -128,7 +128,7 @@ struct Reader {
     recorder: Arc<Mutex<Recorder>>,
     schedule: Arc<Schedule>,
     peer: Arc<dyn Peer>,
-    /// Whether its own copy tells a sender that a message was taken.
+    /// Whether the sender's own copy of a message is its acknowledgement.
     echoes: bool,
 }
 
@@ -149,7 +149,7 @@ impl Reader {
     fn enter(&self, opcode: u8, payload: &[u8]) {
         let heard = match opcode {
             ws::TEXT => self.peer.hear(payload, &self.room),
-            _ => Heard::Other,
+            _ => Incoming::Other,
         };
         let entry = lock(&self.ledger).enter(heard, &self.schedule);
         let now = Instant::now();
@@ -168,8 +168,8 @@ impl Reader {
     }
 }
 
-/// Which of a server's nodes client `client` is at: members of a room follow each other around the nodes, and rooms
-/// begin at different ones, so that senders are spread as well.
+/// Assigns a client to a node, round-robin within its room. Each room starts at a different node, which spreads the
+/// senders too.
 fn place(client: usize, rooms: usize) -> usize {
     client / rooms + client % rooms
 }
@@ -180,7 +180,7 @@ async fn heartbeats(links: Vec<Arc<Link>>, text: &'static str) {
     for slice in (0..HEARTBEAT_SLICES).cycle() {
         ticks.tick().await;
         for link in links.iter().skip(slice).step_by(HEARTBEAT_SLICES) {
-            // A link that fails here has failed its reader too, which writes it down.
+            // The link's reader records the failure.
             let _ = link.send(ws::TEXT, text.as_bytes()).await;
         }
     }
@@ -200,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_of_every_room_and_all_senders_are_spread_over_the_nodes() {
+    fn members_and_senders_are_spread_evenly_over_nodes() {
         for (rooms, members, senders, nodes) in
             [(10, 100, 20, 3), (1, 500, 20, 2), (100, 10, 200, 3), (2, 30, 4, 3)]
         {

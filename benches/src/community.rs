@@ -1,4 +1,4 @@
-//! Measures what may grow with the size of a community.
+//! Measures the costs that may grow with the size of a community.
 //!
 //! The actors run in this process, on SQLite, with connections that only count what they are given: sockets would
 //! add the same cost to both sizes, and 100,000 of them do not fit beside their clients on a small machine.
@@ -28,11 +28,11 @@ use crate::{
     report::{self, Figure},
 };
 
-/// Rounds of sending, which the two communities take in turns.
+/// Rounds of sending; the two communities alternate.
 const ROUNDS: usize = 5;
 /// People whose presence a watcher follows: about what a member list shows.
 const WATCHED: usize = 100;
-/// Longer than a node collects changes of presence before it sends them.
+/// Longer than a node batches presence changes.
 const SETTLE: Duration = Duration::from_millis(2_500);
 
 #[derive(Debug, Args)]
@@ -89,7 +89,7 @@ async fn sending(worlds: &[World; 2], viewers: usize, messages: usize) -> Result
     for world in worlds {
         let people = world.connect(viewers).await?;
         for person in &people {
-            person.ask(Op::Subscribe { room: world.room, after: None, mode: Mode::Live }).await;
+            person.request(Op::Subscribe { room: world.room, after: None, mode: Mode::Live }).await;
         }
         audiences.push(people);
     }
@@ -168,7 +168,7 @@ async fn presence(world: &World, online: usize) -> Result<Vec<Figure>> {
     let (watchers, others) = people.split_at(online.div_ceil(2).min(500));
     for (at, watcher) in watchers.iter().enumerate() {
         let users = (0..WATCHED).map(|row| World::user((at * WATCHED + row) % online)).collect();
-        watcher.ask(Op::Watch(WatchTarget::Users(users))).await;
+        watcher.request(Op::Watch(WatchTarget::Users(users))).await;
     }
     tokio::time::sleep(SETTLE).await;
     let take = |people: &[Person]| {
@@ -177,7 +177,7 @@ async fn presence(world: &World, online: usize) -> Result<Vec<Figure>> {
     };
     take(&people);
     for person in &people {
-        person.ask(Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
+        person.request(Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
     }
     tokio::time::sleep(SETTLE).await;
     Ok(vec![

@@ -1,6 +1,6 @@
-//! Runs of several servers, interleaved, so that what else the machine does hits all of them alike.
+//! Interleaves the runs of several servers, so that background load affects them equally.
 //!
-//! For each case, each round runs every peer once; what is compared are the medians over the rounds.
+//! For each case, each round runs every peer once. The medians over the rounds are compared.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::peer::Peer;
 use crate::peer::floor::FloorPeer;
 use crate::schedule::{Case, Timing};
 
-/// Runs every case `runs` times on each of `peers` and tells `show` of each run as it ends.
+/// Runs every case `runs` times on each of `peers`, and calls `show` after each run.
 pub(crate) async fn compare(
     peers: &[Arc<dyn Peer>],
     cases: &[Case],
@@ -44,7 +44,7 @@ pub(crate) struct Summary {
     /// The part of the median that the server's own program used, without its database and cache.
     pub(crate) node_cpu_us_median: f64,
     pub(crate) bytes_per_delivery: f64,
-    /// Times the floor's median of the same case, where it ran.
+    /// Ratio to the floor's median for the same case, if the floor ran.
     pub(crate) times_floor: Option<f64>,
     pub(crate) delivery_p50_ms: f64,
     pub(crate) delivery_p99_ms: f64,
@@ -63,8 +63,8 @@ pub(crate) fn summarise(reports: &[RunReport]) -> Vec<Summary> {
         }
     }
     let of = |case: &str, peer: &str| -> Vec<&RunReport> {
-        let is_it = |report: &&RunReport| (report.case, report.peer.as_str()) == (case, peer);
-        reports.iter().filter(is_it).collect()
+        let is_match = |report: &&RunReport| (report.case, report.peer.as_str()) == (case, peer);
+        reports.iter().filter(is_match).collect()
     };
     let cpu = |runs: &[&RunReport]| median(runs, |run| run.cpu_us_per_delivery);
     let summary = |case: &'static str, peer: &str| {
@@ -92,7 +92,7 @@ pub(crate) fn summarise(reports: &[RunReport]) -> Vec<Summary> {
     keys.into_iter().map(|(case, peer)| summary(case, peer)).collect()
 }
 
-/// The middle value, the mean of the two middle ones of an even number, 0 of none.
+/// Returns 0 if there are no runs.
 pub(crate) fn median<R>(runs: &[&R], value: impl Fn(&R) -> f64) -> f64 {
     let mut values: Vec<f64> = runs.iter().map(|run| value(run)).collect();
     values.sort_by(f64::total_cmp);
@@ -134,7 +134,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn medians_are_compared_with_the_floors_and_dirty_runs_are_counted() {
+    fn summary_has_floor_ratio_and_counts_clean_runs() {
         let reports = [
             report("floor", 10.0, 0),
             report("hubbub", 14.0, 0),
@@ -154,7 +154,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn without_a_floor_there_is_no_ratio_and_an_even_number_has_a_median() {
+    fn summary_of_two_runs_without_floor_has_no_ratio() {
         let summaries = summarise(&[report("hubbub", 14.0, 0), report("hubbub", 16.0, 0)]);
         assert_eq!((summaries[0].times_floor, summaries[0].cpu_us_median), (None, 15.0));
     }

@@ -1,7 +1,7 @@
 //! Measures the real actors with more members online than this machine has sockets for.
 //!
-//! The actors run in this process, on SQLite, with connections that only count. The talk is that of the evening
-//! without its changes of rooms and its comings and goings, and it goes on during the rename and the `@everyone`.
+//! The actors run in this process, on SQLite, with stub connections. The load is the talk phase of `evening` without
+//! room changes or reconnects, and continues during the rename and the `@everyone`.
 
 mod people;
 mod probe;
@@ -33,7 +33,7 @@ use self::{
 };
 use crate::{
     community::world::World,
-    evening::plan::{Dice, RENAMED_ROOM, TEXT_BYTES},
+    evening::plan::{RENAMED_ROOM, SplitMix, TEXT_BYTES},
     output,
     procfs::{own_cpu, status_kib},
     report::{self, Figure},
@@ -42,8 +42,8 @@ use crate::{
 
 /// How long an author types before sending.
 const TYPING: Duration = Duration::from_secs(1);
-/// Longest wait for everybody to be told something.
-const TOLD_WITHIN: Duration = Duration::from_secs(120);
+/// Longest wait for a change to reach all members.
+const NOTIFY_TIMEOUT: Duration = Duration::from_secs(120);
 
 #[derive(Debug, Args)]
 pub(crate) struct CrowdArgs {
@@ -79,8 +79,8 @@ pub(crate) async fn measure(args: CrowdArgs) -> Result<()> {
     let world = World::with(args.members as usize).await?;
     let (room_manager, mut rooms) = (world.hub.room_manager(), vec![world.room]);
     for room in 1..args.rooms {
-        let wanted: CreateRoom = serde_json::from_value(serde_json::json!({"name": format!("room-{room}")}))?;
-        rooms.push(room_manager.create_room(world.owner, world.community, wanted).await?.id);
+        let request: CreateRoom = serde_json::from_value(serde_json::json!({"name": format!("room-{room}")}))?;
+        rooms.push(room_manager.create_room(world.owner, world.community, request).await?.id);
     }
     output::note("the community is filled");
 
@@ -106,10 +106,10 @@ pub(crate) async fn measure(args: CrowdArgs) -> Result<()> {
     let owner = crowd.world.owner;
     let change = UpdateRoom { name: Some("renamed".to_owned()), ..UpdateRoom::default() };
     let rename = async { Ok(room_manager.update_room(owner, rooms[RENAMED_ROOM], change).await.map(drop)?) };
-    crowd.tell("rename", &crowd.totals.rename, rename).await?;
+    crowd.broadcast("rename", &crowd.totals.rename, rename).await?;
     let post = NewPost::of(MessageKey(Uuid::now_v7()), "@everyone high tide".to_owned());
     let mention = async { Ok(crowd.world.hub.rooms().post(owner, rooms[0], post).await.map(drop)?) };
-    crowd.tell("@everyone", &crowd.totals.everyone, mention).await?;
+    crowd.broadcast("@everyone", &crowd.totals.everyone, mention).await?;
 
     let faults = crowd.totals.faults.load(Relaxed);
     ensure!(faults == 0, "refusals, closed connections, and lost or doubled events: {faults}");
@@ -129,24 +129,24 @@ impl Crowd {
         report::figures(step, &figures, self.args.json)
     }
 
-    /// Does something that everybody must learn of, and talks until they have.
-    async fn tell(&self, step: &str, news: &News, act: impl Future<Output = Result<()>>) -> Result<()> {
-        let untold = || self.people.len() as u64 - news.told.load(Relaxed);
-        let (mut acted, mut answered, mut told) = (Ok(()), Duration::ZERO, Duration::ZERO);
+    /// Runs `act`, and keeps sending messages until all members have been notified of it.
+    async fn broadcast(&self, step: &str, news: &News, act: impl Future<Output = Result<()>>) -> Result<()> {
+        let remaining = || self.people.len() as u64 - news.notified.load(Relaxed);
+        let (mut acted, mut answered, mut notified) = (Ok(()), Duration::ZERO, Duration::ZERO);
         let telling = async {
             let began = *news.since.get_or_init(Instant::now);
             acted = act.await;
             answered = began.elapsed();
-            while acted.is_ok() && untold() > 0 && began.elapsed() < TOLD_WITHIN {
+            while acted.is_ok() && remaining() > 0 && began.elapsed() < NOTIFY_TIMEOUT {
                 sleep(Duration::from_millis(5)).await;
             }
-            told = began.elapsed();
+            notified = began.elapsed();
         };
         let mut figures = self.talk(Box::pin(telling)).await?;
         acted?;
-        ensure!(untold() == 0, "{step}: {} members were not told within {TOLD_WITHIN:?}", untold());
+        ensure!(remaining() == 0, "{step}: {} members were not notified within {NOTIFY_TIMEOUT:?}", remaining());
         figures.push(Figure::new("time until it is answered", answered.as_secs_f64() * 1e3, "ms"));
-        figures.push(Figure::new("time until all are told", told.as_secs_f64() * 1e3, "ms"));
+        figures.push(Figure::new("time until all are notified", notified.as_secs_f64() * 1e3, "ms"));
         self.print(step, figures)
     }
 
@@ -155,17 +155,17 @@ impl Crowd {
         let frames = || self.people.iter().map(|person| person.probe.frames.load(Relaxed)).sum::<u64>();
         let viewers: Vec<_> = self.people.iter().filter_map(|person| Some((person, person.room?))).collect();
         let (frames_before, cpu, began) = (frames(), own_cpu()?, Instant::now());
-        let (mut sends, mut dice) = (JoinSet::new(), Dice(self.totals.times().due.len() as u64));
+        let (mut sends, mut rng) = (JoinSet::new(), SplitMix(self.totals.times().due.len() as u64));
         let writing = async {
             for number in 0.. {
                 let at = began + Duration::from_secs(1) * number / self.args.rate;
                 sleep_until(at.into()).await;
-                let (author, room) = viewers[dice.below(viewers.len())];
+                let (author, room) = viewers[rng.below(viewers.len())];
                 author.session.request(3, Op::Typing { room });
                 sends.spawn(self.write(author, room, at + TYPING));
             }
         };
-        // It is under way before the first message is due.
+        // `meanwhile` starts before the first message is due.
         let meanwhile = async {
             sleep(TYPING).await;
             meanwhile.await;
@@ -180,7 +180,7 @@ impl Crowd {
             |(person, room): &(&Person, RoomId)| heads.get(room) > Some(&person.probe.cursor.load(Relaxed));
         let sent = Instant::now();
         while viewers.iter().any(is_behind) {
-            ensure!(sent.elapsed() < TOLD_WITHIN, "a viewer has missed messages");
+            ensure!(sent.elapsed() < NOTIFY_TIMEOUT, "a viewer has missed messages");
             sleep(Duration::from_millis(50)).await;
         }
         let (wall, cpu) = (began.elapsed().as_secs_f64(), (own_cpu()? - cpu).as_secs_f64());

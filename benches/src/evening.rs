@@ -1,6 +1,6 @@
 //! An evening in one community, with members who make the requests of a real client; see `docs/benchmarks.md`.
 //!
-//! A run that fails or is invalid does not stop the others; the command fails when all have had their turn.
+//! A failed or invalid run does not stop the others; the command fails after the last one.
 
 mod acts;
 mod aims;
@@ -64,7 +64,7 @@ pub(crate) async fn measure(command: EveningCommand) -> Result<()> {
     }
 }
 
-/// Runs on a set of tasks of its own, so that no member outlives the run.
+/// Uses a separate `LocalSet`, so that no member's task outlives the run.
 async fn isolated<T>(run: impl Future<Output = T>) -> T {
     LocalSet::new().run_until(Box::pin(run)).await
 }
@@ -84,7 +84,7 @@ async fn evenings(args: &EveningArgs) -> Result<()> {
             }
         }
         rounds.push(evenings);
-        // A machine that gets slower or faster then favours no build.
+        // Alternate the order, so that drift in the machine's speed favours no build.
         targets.reverse();
     }
     if !json {

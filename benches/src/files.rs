@@ -1,4 +1,4 @@
-//! Measures files: transfers beside nginx, their effect on messages, and pictures beside ImageMagick.
+//! Compares file transfers with nginx and image resizing with ImageMagick, and measures the effect on messages.
 
 mod pictures;
 mod servers;
@@ -65,7 +65,7 @@ pub(crate) async fn measure(args: FilesArgs) -> Result<()> {
     report::figures("files", &figures, args.json)
 }
 
-/// Writes a file that no other equals, so that the node stores each.
+/// Writes a unique file, so that the node cannot deduplicate it.
 fn write_random(path: &Path, megabytes: usize) -> Result<()> {
     let (mut file, mut megabyte) = (fs::File::create(path)?, vec![0; 1_000_000]);
     rand::rng().fill_bytes(&mut megabyte[16..]);

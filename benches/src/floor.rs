@@ -83,17 +83,17 @@ pub(crate) async fn serve(listen: SocketAddr) -> Result<()> {
 
 async fn serve_client(mut stream: TcpStream, rooms: &Rooms) -> Result<()> {
     stream.set_nodelay(true)?;
-    let mut early = handshake::answer(&mut stream, None).await?;
+    let mut early = handshake::accept(&mut stream, None).await?;
     let member = Rc::new(Member::new(stream));
     let mut inbox = Inbox::default();
     let mut heard = inbox.drain(&mut early, |opcode, payload| {
-        obey(opcode, payload, &member, rooms);
+        handle_request(opcode, payload, &member, rooms);
     });
     drop(early);
     while heard.is_ok() && !member.is_gone() {
         member.stream().readable().await?;
         heard = match scratch::read(member.stream(), |fresh| {
-            inbox.drain(fresh, |opcode, payload| obey(opcode, payload, &member, rooms))
+            inbox.drain(fresh, |opcode, payload| handle_request(opcode, payload, &member, rooms))
         }) {
             Ok(Some(outcome)) => outcome,
             Ok(None) => Ok(()),
@@ -105,7 +105,7 @@ async fn serve_client(mut stream: TcpStream, rooms: &Rooms) -> Result<()> {
     Ok(())
 }
 
-fn obey(opcode: u8, payload: &[u8], member: &Rc<Member>, rooms: &Rooms) {
+fn handle_request(opcode: u8, payload: &[u8], member: &Rc<Member>, rooms: &Rooms) {
     match (opcode, wire::request(payload)) {
         (ws::TEXT, Some(Request::Join { room })) => rooms.join(room, member),
         (ws::TEXT, Some(Request::Send { room, key, text })) => rooms.send(room, key, text),
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_text_reaches_every_member_of_its_room_and_nobody_else() {
+    async fn message_reaches_only_members_of_its_room() {
         LocalSet::new()
             .run_until(async {
                 let probe = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
@@ -148,7 +148,7 @@ mod tests {
                             Err(_) => task::yield_now().await,
                         }
                     };
-                    handshake::ask(&mut stream, address, "/", None).await.expect("upgraded");
+                    handshake::connect(&mut stream, address, "/", None).await.expect("upgraded");
                     let mut inbox = Inbox::default();
                     let join = client_frame(ws::TEXT, wire::join(room).as_bytes(), [7; 4]);
                     stream.write_all(&join).await.expect("written");

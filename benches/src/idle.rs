@@ -1,7 +1,7 @@
-//! What connections cost that say nothing: joining, and then being there.
+//! Measures the cost of opening connections and of keeping them idle.
 //!
-//! Memory is reckoned from the moment the server was up with nobody registered, so what preparing leaves behind
-//! (accounts, rooms, pages the password hashes used) counts against the connections and never hides them.
+//! The memory baseline is the empty server. Memory left over from the set-up (accounts, rooms, password hashing)
+//! therefore counts towards the connections, and cannot hide their cost.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -33,9 +33,9 @@ pub(crate) struct GatherReport {
     pub(crate) run: u32,
     pub(crate) connections: usize,
     pub(crate) per_room: usize,
-    /// Whose connections they are; each its own's where clients have no accounts.
+    /// Distinct users; one per connection on servers without accounts.
     pub(crate) users: usize,
-    /// From the first connection asked for to the last one joined.
+    /// From the first connection attempt to the last join.
     pub(crate) joined_s: f64,
     pub(crate) joins_per_s: f64,
     pub(crate) join: Latency,
@@ -53,7 +53,7 @@ pub(crate) struct GatherReport {
     pub(crate) closed: u64,
 }
 
-/// Gathers all connections on a fresh `peer`, holds them, and lets them go.
+/// Opens all connections to a fresh `peer`, holds them, and closes them.
 pub(crate) async fn gather(
     peer: &Arc<dyn Peer>,
     idle_connections: IdleConnections,
@@ -136,7 +136,7 @@ pub(crate) fn summarise(reports: &[GatherReport]) -> Vec<GatherSummary> {
     peers.into_iter().map(summary).collect()
 }
 
-/// A schedule of no messages.
+/// An empty schedule.
 fn silence(rooms: usize, members_per_room: usize) -> Schedule {
     let case = Case { name: "silence", rooms, members_per_room, senders: 1, messages_per_s: 1 };
     let timing =

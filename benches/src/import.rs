@@ -1,7 +1,7 @@
 //! Times a bulk import into a stopped node and watches its memory.
 //!
-//! The import is the product's own command on an empty data directory. Memory is sampled from outside all the while;
-//! it is flat when the samples at a quarter, half and three quarters of the run are no lower than those at its end.
+//! Runs `hubbub import` on an empty data directory. Memory is reported at each quarter of the run, to show whether it
+//! grows.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use crate::archives;
 use crate::load::per;
 use crate::procfs;
 
-const SAMPLE_EVERY: Duration = Duration::from_millis(50);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct ImportReport {
@@ -35,7 +35,7 @@ pub(crate) struct ImportReport {
     pub(crate) stored_bytes: u64,
 }
 
-/// What was seen of a child from its start to its end.
+/// Resource use of a child process over its lifetime.
 #[derive(Debug, Default)]
 struct ProcessUsage {
     wall: Duration,
@@ -43,7 +43,7 @@ struct ProcessUsage {
     rss: Vec<(Duration, u64)>,
 }
 
-/// Imports `file` by `binary` into a fresh data directory.
+/// Imports `file` into a fresh data directory.
 pub(crate) fn import(binary: &Path, file: &Path) -> Result<ImportReport> {
     let rows = count_rows(file)?;
     let data = TempDir::with_prefix("hubbub-bench-")?;
@@ -75,7 +75,7 @@ pub(crate) fn import(binary: &Path, file: &Path) -> Result<ImportReport> {
     })
 }
 
-/// Rows of a JSON-lines file, plain or gzip by its name.
+/// Counts the non-empty lines of an archive.
 fn count_rows(file: &Path) -> Result<u64> {
     let mut rows = 0;
     for line in BufReader::new(archives::open(file)?).split(b'\n') {
@@ -87,7 +87,7 @@ fn count_rows(file: &Path) -> Result<u64> {
 /// Runs `command` to its end, sampling its memory.
 ///
 /// # Errors
-/// Its exit status when that is no success, with what it said on standard error.
+/// If the command fails, with its exit status and standard error.
 fn watch(command: &mut Command) -> Result<ProcessUsage> {
     let log = tempfile::NamedTempFile::new()?;
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log.reopen()?);
@@ -110,14 +110,14 @@ fn sample_until_end(child: &Child, begun: Instant) -> Result<ProcessUsage> {
         let stat = procfs::stat(child.id())?;
         watched.wall = begun.elapsed();
         watched.cpu = stat.cpu;
-        // An ended child keeps its CPU time until it is waited for, but has no memory any more.
+        // A zombie still reports its CPU time, but no memory.
         if stat.state == 'Z' {
             return Ok(watched);
         }
         if let Some(kib) = procfs::status_kib(child.id(), "VmRSS")? {
             watched.rss.push((begun.elapsed(), kib));
         }
-        thread::sleep(SAMPLE_EVERY);
+        thread::sleep(SAMPLE_INTERVAL);
     }
 }
 
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_are_counted_in_plain_and_packed_files() {
+    fn rows_are_counted_in_plain_and_gzipped_files() {
         let folder = TempDir::new().expect("a folder");
         let (plain, packed) = (folder.path().join("a.jsonl"), folder.path().join("a.jsonl.gz"));
         std::fs::write(&plain, "{}\n{}\n\n{}").expect("written");
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_is_looked_up_by_the_time_of_the_run() {
+    fn rss_lookup_returns_latest_earlier_sample() {
         let ms = Duration::from_millis;
         let samples = [(ms(1), 10), (ms(50), 20), (ms(100), 30)];
         assert_eq!(rss_at(&samples, ms(0)), 10);
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_watched_to_its_end_and_its_failure_quoted() {
+    fn watch_reports_usage_and_failure_output() {
         let mut busy = Command::new("sh");
         busy.args(["-c", "i=0; while [ $i -lt 300000 ]; do i=$((i+1)); done"]);
         let watched = watch(&mut busy).expect("it succeeds");

@@ -1,23 +1,23 @@
-//! What one client was shown, and the verdict over all clients: did the server keep its promises while it was fast?
+//! Records what each client received, and checks the server's delivery guarantees over all clients.
 //!
 //! # Invariants
 //! - A message counts as received once; each further copy is `doubled`.
 //! - It is `out_of_order` when its seq is not above the client's last one, or when the same sender's later message
 //!   came first.
-//! - Where a server gives no seq, the first half of that and holes cannot be told; the rest holds all the same.
-//! - `lost` is judged per client against every message sent to its room and not refused, answered or not.
-//! - Two members agree on a room's order when their order hashes are equal; only members that lost nothing are asked,
-//!   since a loss is counted already.
+//! - For a server without seqs, only the order per sender is checked, and holes cannot be detected.
+//! - `lost` is counted per client, against every message that was sent to its room and not refused.
+//! - Two members agree on a room's order if their order hashes are equal. Members that lost a message are not
+//!   compared, since the loss is already counted.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::AddAssign;
 
 use serde::Serialize;
 
-use crate::scan::Heard;
+use crate::scan::Incoming;
 use crate::schedule::Schedule;
 
-/// The book of one client.
+/// What one client has received.
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
     last_seq: Option<u64>,
@@ -34,7 +34,7 @@ pub(crate) struct Ledger {
 pub(crate) struct Faults {
     pub(crate) doubled: u64,
     pub(crate) out_of_order: u64,
-    /// Seqs that were skipped: an event that is no message was not shown, or a message will be late.
+    /// Skipped seqs: a missing event, or a message that will arrive late.
     pub(crate) holes: u64,
     /// Messages of rooms the client is not in.
     pub(crate) strays: u64,
@@ -42,7 +42,7 @@ pub(crate) struct Faults {
     pub(crate) gaps: u64,
 }
 
-/// What a frame meant for the figures of the run.
+/// How a frame counts in the run's figures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Entry {
     /// A message of the client's room, for the first time.
@@ -57,25 +57,25 @@ pub(crate) enum Entry {
 }
 
 impl Ledger {
-    pub(crate) fn enter(&mut self, heard: Heard, schedule: &Schedule) -> Entry {
+    pub(crate) fn enter(&mut self, heard: Incoming, schedule: &Schedule) -> Entry {
         match heard {
-            Heard::Message { own_room: false, .. } => self.faults.strays += 1,
-            Heard::Message { seq, number, .. } => {
+            Incoming::Message { own_room: false, .. } => self.faults.strays += 1,
+            Incoming::Message { seq, number, .. } => {
                 if number < schedule.total() {
                     return self.enter_message(seq, number, schedule.sender(number));
                 }
                 self.faults.strays += 1;
             }
-            Heard::Event { seq } => self.advance(seq),
-            Heard::Reply { id, ok: true } if id < schedule.total() => {
+            Incoming::Event { seq } => self.advance(seq),
+            Incoming::Reply { id, ok: true } if id < schedule.total() => {
                 self.answered += 1;
                 return Entry::Answer { number: id };
             }
-            Heard::Reply { id, ok: false } if id < schedule.total() => {
+            Incoming::Reply { id, ok: false } if id < schedule.total() => {
                 self.refused.insert(id);
             }
-            Heard::Gap => self.faults.gaps += 1,
-            Heard::Reply { .. } | Heard::Other => {}
+            Incoming::Gap => self.faults.gaps += 1,
+            Incoming::Reply { .. } | Incoming::Other => {}
         }
         Entry::Nothing
     }
@@ -85,7 +85,7 @@ impl Ledger {
         self.closed = true;
     }
 
-    /// The highest seq that was shown.
+    /// The highest seq received.
     pub(crate) fn last_seq(&self) -> Option<u64> {
         self.last_seq
     }
@@ -155,14 +155,14 @@ pub(crate) struct Verdict {
     pub(crate) diverged_rooms: u64,
     /// Sends the server answered with an error.
     pub(crate) refused: u64,
-    /// Sends answered neither way.
+    /// Sends without any response.
     pub(crate) unanswered: u64,
     /// Connections the server ended.
     pub(crate) closed: u64,
 }
 
 impl Verdict {
-    /// Whether each client was shown every message of its room once and in the one order.
+    /// Whether each client received every message of its room once, and all in the same order.
     pub(crate) fn is_clean(&self) -> bool {
         let Faults { doubled, out_of_order, holes, strays, gaps } = self.faults;
         self.lost + doubled + out_of_order + holes + strays + gaps == 0
@@ -170,8 +170,8 @@ impl Verdict {
     }
 }
 
-/// Judges a finished run. `ledgers` are in client order; `room_of` tells a client's room; `sent` are the numbers that
-/// left the generator; `answers` says whether the server answers sends.
+/// Checks a finished run. `ledgers` are in client order, `room_of` maps a client to its room, `sent` has the numbers
+/// of the messages written, and `answers` is whether the server responds to sends.
 pub(crate) fn judge(
     ledgers: &[Ledger],
     room_of: impl Fn(usize) -> usize,

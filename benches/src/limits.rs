@@ -3,25 +3,25 @@
 use anyhow::{Result, ensure};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// Files that are no clients' connections: standard streams, REST, pipes of servers.
+/// Descriptors besides client connections: standard streams, REST, pipes to servers.
 const OTHER_FILES: u64 = 256;
 
-/// Lets this process and those it starts open a file for each of `connections`, as far as it may.
+/// Raises the open file limit of this process and its children, to fit `connections`.
 ///
 /// # Errors
-/// When it may not, with what to do.
+/// If the hard limit is too low and cannot be raised.
 pub(crate) fn raise(connections: usize) -> Result<()> {
-    let wanted = connections as u64 + OTHER_FILES;
+    let needed = connections as u64 + OTHER_FILES;
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    if current.is_none_or(|current| current >= wanted) {
+    if current.is_none_or(|current| current >= needed) {
         return Ok(());
     }
     // Only a privileged process may raise the maximum.
-    let more = maximum.map(|maximum| maximum.max(wanted));
-    let raised = setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum: more }).is_ok();
+    let more = maximum.map(|maximum| maximum.max(needed));
+    let raised = setrlimit(Resource::Nofile, Rlimit { current: Some(needed), maximum: more }).is_ok();
     ensure!(
         raised,
-        "{connections} connections take {wanted} open files, and this process may open {}: raise `ulimit -Hn`",
+        "{connections} connections take {needed} open files, and this process may open {}: raise `ulimit -Hn`",
         maximum.unwrap_or_default()
     );
     Ok(())
@@ -32,11 +32,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_allowed_already_is_left_alone_and_what_cannot_be_is_told() {
+    fn raise_keeps_sufficient_limit_and_explains_failure() {
         let before = getrlimit(Resource::Nofile);
         raise(1).expect("a few files are always allowed");
         assert_eq!(getrlimit(Resource::Nofile).current, before.current);
-        // More than the kernel gives anybody.
+        // Above the kernel's maximum, even for root.
         let refused = raise(1 << 40).expect_err("nobody may open that many").to_string();
         assert!(refused.contains("raise `ulimit -Hn`"), "{refused}");
     }

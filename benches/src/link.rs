@@ -1,8 +1,8 @@
-//! One client's connection: joined by a conversation, then read by a task and written by whoever has something.
+//! One client's WebSocket. After joining, one task reads it and any task may write to it.
 //!
 //! # Invariants
 //! - Frames never interleave: every write holds the link's lock until the frame is out.
-//! - What arrived during the conversation and is not an answer stays in `inbox` for the reader.
+//! - Frames that follow the last response of the join stay in `inbox` for the reader.
 
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -22,19 +22,19 @@ use crate::scratch;
 use crate::wire::{self, Wire};
 use crate::ws::{self, Inbox, client_frame, handshake};
 
-/// Longest wait for one answer while joining; a connect storm queues behind itself.
-const ANSWER_MAX: Duration = Duration::from_secs(30);
+/// Timeout for each response while joining; long, because joins queue up in a connect storm.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The mask of every client frame. A mask protects proxies from chosen bytes; here it only has to cost what it costs.
+/// A constant mask costs the server as much as a random one, and there is no proxy to protect.
 const MASK: [u8; 4] = [0x3C, 0x5A, 0x96, 0xE1];
 
-/// The close code 4007 of a Hubbub node, as a close frame begins.
+/// Hubbub's close code 4007, as the first bytes of a close frame's payload.
 const SESSION_UNKNOWN: [u8; 2] = 4_007_u16.to_be_bytes();
 
-/// Loopback addresses that connections come from, each with some 28,000 ports of its own.
+/// Source addresses on loopback; each provides about 28,000 ports.
 const SOURCES_MAX: u8 = 100;
 
-/// How many of them are used up.
+/// Source addresses whose ports are exhausted.
 static SOURCES_USED_UP: AtomicU8 = AtomicU8::new(0);
 
 /// The server does not know the session that was to be resumed.
@@ -42,7 +42,7 @@ static SOURCES_USED_UP: AtomicU8 = AtomicU8::new(0);
 #[error("the server does not know the session any more")]
 pub(crate) struct SessionUnknown;
 
-/// Connects; on loopback from the next address where the last one has no port left.
+/// On loopback, moves to the next source address when the current one has no free port.
 async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
     loop {
         let used_up = SOURCES_USED_UP.load(Ordering::Relaxed);
@@ -55,7 +55,7 @@ async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
         if !no_port || !address.ip().is_loopback() || used_up >= SOURCES_MAX {
             return connected;
         }
-        // Whoever comes second finds it raised already.
+        // Another task may have advanced it already.
         let _ = SOURCES_USED_UP.compare_exchange(used_up, used_up + 1, Ordering::Relaxed, Ordering::Relaxed);
     }
 }
@@ -73,13 +73,13 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    /// Connects and upgrades. The inbox holds what the server said at once.
+    /// Connects and upgrades. The inbox holds any frames that arrived with the handshake.
     pub(crate) async fn open(address: SocketAddr, path: &str, subprotocol: Option<&str>) -> Result<(Self, Inbox)> {
-        Self::open_under(None, address, path, subprotocol).await
+        Self::open_with_tls(None, address, path, subprotocol).await
     }
 
-    /// The same, under TLS where there is a configuration for it.
-    pub(crate) async fn open_under(
+    /// Like [`Link::open`], over TLS if `tls` is given.
+    pub(crate) async fn open_with_tls(
         tls: Option<&Arc<ClientConfig>>,
         address: SocketAddr,
         path: &str,
@@ -87,13 +87,13 @@ impl Link {
     ) -> Result<(Self, Inbox)> {
         let mut tcp = connect(address).await.with_context(|| format!("connecting to {address}"))?;
         tcp.set_nodelay(true)?;
-        let upgraded = timeout(ANSWER_MAX, async {
+        let upgraded = timeout(RESPONSE_TIMEOUT, async {
             let Some(config) = tls else {
-                let rest = handshake::ask(&mut tcp, address, path, subprotocol).await?;
+                let rest = handshake::connect(&mut tcp, address, path, subprotocol).await?;
                 return Ok::<_, anyhow::Error>((rest, Wire::from(tcp)));
             };
             let mut secured = wire::secure(tcp, address, Arc::clone(config)).await?;
-            let rest = handshake::ask(&mut secured, address, path, subprotocol).await?;
+            let rest = handshake::connect(&mut secured, address, path, subprotocol).await?;
             Ok((rest, Wire::from(secured)))
         });
         let (rest, stream) = upgraded.await.context("the upgrade was not answered in time")??;
@@ -116,18 +116,18 @@ impl Link {
     /// Sends `request` and waits for the reply to `id`; frames before it are dropped.
     pub(crate) async fn request(&self, inbox: &mut Inbox, id: u32, request: &str) -> Result<Value> {
         self.send(ws::TEXT, request.as_bytes()).await?;
-        self.heard(inbox, |frame| frame["re"] == id).await
+        self.wait_for(inbox, |frame| frame["re"] == id).await
     }
 
-    /// Waits for the first frame that `is_it`; those before it are dropped.
-    pub(crate) async fn heard(&self, inbox: &mut Inbox, is_it: impl Fn(&Value) -> bool) -> Result<Value> {
-        timeout(ANSWER_MAX, async {
+    /// Waits for the first matching JSON frame, and drops those before it.
+    pub(crate) async fn wait_for(&self, inbox: &mut Inbox, is_match: impl Fn(&Value) -> bool) -> Result<Value> {
+        timeout(RESPONSE_TIMEOUT, async {
             loop {
                 let frame: Value = serde_json::from_slice(&self.next_text(inbox).await?)?;
                 if let Some(error) = frame.get("error") {
                     bail!("the server refused: {error}");
                 }
-                if is_it(&frame) {
+                if is_match(&frame) {
                     return Ok(frame);
                 }
             }
@@ -140,16 +140,20 @@ impl Link {
         self.send(ws::TEXT, text.as_bytes()).await
     }
 
-    /// Waits for the first text frame that `is_it`, of a server that speaks no JSON; those before it are dropped.
+    /// Waits for the first matching text frame, and drops those before it.
     ///
     /// # Errors
-    /// With the last of what was dropped, since that may be the server's reason.
-    pub(crate) async fn heard_text(&self, inbox: &mut Inbox, is_it: impl Fn(&[u8]) -> bool) -> Result<BytesMut> {
+    /// On a timeout or disconnect. The error quotes the last dropped frame, which may give the reason.
+    pub(crate) async fn wait_for_text(
+        &self,
+        inbox: &mut Inbox,
+        is_match: impl Fn(&[u8]) -> bool,
+    ) -> Result<BytesMut> {
         let mut last = BytesMut::new();
-        let heard = timeout(ANSWER_MAX, async {
+        let heard = timeout(RESPONSE_TIMEOUT, async {
             loop {
                 let text = self.next_text(inbox).await?;
-                if is_it(&text) {
+                if is_match(&text) {
                     return Ok(text);
                 }
                 last = text;
@@ -194,7 +198,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_connection_can_come_from_any_loopback_address() {
+    async fn connection_binds_given_loopback_address() {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound");
         let stream = connect_from(Ipv4Addr::new(127, 0, 0, 9), address).await.expect("it listens");
@@ -206,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_close_frame_tells_its_code() {
+    fn close_reason_includes_code() {
         assert_eq!(close_reason(&[0x0F, 0xA8, b'x']), "4008 x");
         assert_eq!(close_reason(&[]), "without a code");
     }

@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_price_of_nothing_is_nothing() {
+    fn time_per_item_is_zero_without_items() {
         assert!(per(Duration::from_secs(1), 0).abs() < f64::EPSILON);
         assert!((per(Duration::from_millis(60), 5_000) - 12.0).abs() < 1e-9);
     }

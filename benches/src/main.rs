@@ -114,12 +114,12 @@ fn run(case: impl Future<Output = Result<()>>) -> Result<()> {
 /// Runs a case until it finishes or this program is stopped. Servers stop with the future that started them.
 fn run_on(runtime: &Runtime, case: impl Future<Output = Result<()>>) -> Result<()> {
     runtime.block_on(async {
-        let mut told = signal(SignalKind::terminate())?;
+        let mut terminate = signal(SignalKind::terminate())?;
         let case = pin!(case);
         tokio::select! {
             done = case => done,
-            _ = told.recv() => bail!("it was told to end"),
-            _ = tokio::signal::ctrl_c() => bail!("it was interrupted"),
+            _ = terminate.recv() => bail!("terminated"),
+            _ = tokio::signal::ctrl_c() => bail!("interrupted"),
         }
     })
 }

@@ -1,7 +1,7 @@
 //! Sends every message of a schedule when it is due.
 //!
-//! A thread of its own keeps the time, since an async timer is only good to a millisecond; it hands each number to the
-//! sending client's task, which makes the frame and writes it. A client whose socket is full makes nobody else wait.
+//! A dedicated thread keeps time, because async timers have only millisecond resolution. It passes each message
+//! number to the sender's task, which writes the frame, so a full socket delays no other client.
 
 use std::sync::Arc;
 use std::thread;
@@ -18,8 +18,7 @@ use crate::scan::text_of;
 use crate::schedule::{BODY_BYTES, Schedule};
 use crate::ws;
 
-/// Messages one sender may be behind. The fastest sender is due 10 times a second, so this is a stall of over a
-/// minute; messages beyond are not sent, and the run says how many.
+/// Messages queued per sender: over a minute for the fastest, at 10 a second. Further ones are reported as unsent.
 const QUEUE_MESSAGES_MAX: usize = 1_024;
 
 /// Sends all of `schedule` through the first links and returns the numbers that were written, in order.

@@ -39,7 +39,7 @@ use crate::{
 const PAGES_MAX: usize = 100;
 /// Target pages per second, and the read rate while messages are being sent.
 const PAGES_PER_S: u32 = 2_000;
-const ANSWER_MAX: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Args)]
 pub(crate) struct PagesArgs {
@@ -90,7 +90,7 @@ impl Drop for StopOnDrop {
 
 /// Runs the benchmark and prints the results.
 pub(crate) async fn measure(args: PagesArgs) -> Result<()> {
-    ensure!(args.connections > 0 && args.seconds > 0, "nothing is nothing to measure");
+    ensure!(args.connections > 0 && args.seconds > 0, "counts and durations must be above 0");
     let texts = Arc::new(Texts::read(args.archives.as_deref())?);
     let peer = Arc::new(HubbubPeer::start(&Spec::plain(Kind::Hubbub), &args.node.binary()?).await?);
     let first = peer.publish_room(&texts).await?;
@@ -157,15 +157,15 @@ async fn beside(args: &PagesArgs, peer: &Arc<HubbubPeer>, pages: &Arc<[String]>)
 }
 
 fn client() -> Result<Client> {
-    Ok(Client::builder().no_proxy().timeout(ANSWER_MAX).build()?)
+    Ok(Client::builder().no_proxy().timeout(RESPONSE_TIMEOUT).build()?)
 }
 
 /// The first page and the pages it links to, and the first page's size as sent to browsers.
 async fn pages_from(first: &str) -> Result<(Arc<[String]>, usize)> {
     let client = client()?;
-    let answer = client.get(first).send().await?.error_for_status()?;
-    let address = answer.url().clone();
-    let html = answer.text().await?;
+    let response = client.get(first).send().await?.error_for_status()?;
+    let address = response.url().clone();
+    let html = response.text().await?;
     let links = html.split("href='").skip(1).filter_map(|rest| rest.split(['\'', '#']).next());
     let below: BTreeSet<&str> = links.filter(|link| link.starts_with(address.path())).collect();
     let others = below.into_iter().filter(|link| *link != address.path()).take(PAGES_MAX - 1);
@@ -185,8 +185,8 @@ async fn pages_from(first: &str) -> Result<(Arc<[String]>, usize)> {
 }
 
 async fn get(client: &Client, page: &str) -> Result<()> {
-    let answer = client.get(page).header(ACCEPT_ENCODING, "gzip").send().await?;
-    answer.error_for_status()?.bytes().await.with_context(|| page.to_owned())?;
+    let response = client.get(page).header(ACCEPT_ENCODING, "gzip").send().await?;
+    response.error_for_status()?.bytes().await.with_context(|| page.to_owned())?;
     Ok(())
 }
 

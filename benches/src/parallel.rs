@@ -1,4 +1,4 @@
-//! A number of like tasks, some at a time.
+//! Runs tasks with bounded concurrency.
 
 use std::future::Future;
 
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn results_keep_their_order_and_the_bound_holds() {
+    async fn results_are_ordered_and_concurrency_is_bounded() {
         let running = Arc::new(AtomicUsize::new(0));
         let results = in_parallel(50, 4, |index| {
             let running = Arc::clone(&running);
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn one_failure_fails_all() {
+    async fn first_failure_is_returned() {
         let result = in_parallel(9, 3, |index| async move {
             ensure!(index != 5, "task {index} fails");
             Ok(())

@@ -47,7 +47,7 @@ pub(crate) struct Participants {
     clock: thread::JoinHandle<()>,
 }
 
-/// What the ledgers say when a run is over.
+/// The result of a finished run.
 #[derive(Debug)]
 pub(crate) struct Outcome {
     pub(crate) verdict: Verdict,
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn clients_of_a_room_go_around_the_nodes_and_rooms_begin_at_different_ones() {
+    fn clients_are_placed_round_robin_per_room() {
         assert_eq!(places(&[0, 1, 0, 1, 0, 2]), [0, 1, 1, 2, 2, 2]);
         assert_eq!(places(&[]), Vec::<usize>::new());
     }

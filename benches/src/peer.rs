@@ -23,7 +23,7 @@ use uuid::Uuid;
 use crate::{
     link::Link,
     processes::Part,
-    scan::{self, Heard},
+    scan::{self, Incoming},
     ws::Inbox,
 };
 
@@ -69,7 +69,7 @@ pub(crate) trait Peer: Send + Sync + Debug + 'static {
     fn say(&self, id: u32, room: &str, key: Uuid, text: &str) -> String;
 
     /// Interprets a text frame for a client in `room`. Called for every frame, so it must be cheap.
-    fn hear(&self, frame: &[u8], room: &str) -> Heard {
+    fn hear(&self, frame: &[u8], room: &str) -> Incoming {
         scan::hear(frame, room)
     }
 

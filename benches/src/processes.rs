@@ -1,12 +1,12 @@
-//! What a server uses that is made of several processes: nodes, the database with its backends, the cache.
+//! CPU time and memory of a server with several processes: nodes, the database and its backends, the cache.
 //!
-//! A [`Part`] is a process and whatever it started. CPU time of a child that has ended is with its parent, who waited
-//! for it, so a database that starts and ends backends loses none of it.
+//! A [`Part`] is a process tree. A reaped child's CPU time is added to its parent's, so short-lived database backends
+//! are counted.
 //!
 //! # Invariants
 //! - CPU time of a part only grows while its first process lives.
-//! - Memory that the processes of one part share is counted once: program text and shared memory by the largest share
-//!   that one of them has resident. A part of one process has its `VmRSS`.
+//! - Memory shared within a part is counted once: for mapped files and for shared memory, the largest resident size
+//!   of any of its processes. For a single process this equals `VmRSS`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -17,7 +17,6 @@ use serde::Serialize;
 
 use crate::procfs::{self, Stat};
 
-/// What a part is to the server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Role {
@@ -27,7 +26,7 @@ pub(crate) enum Role {
     Cache,
 }
 
-/// A process of a server's, with all that descend from it.
+/// A server process and its descendants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Part {
     pub(crate) role: Role,
@@ -40,24 +39,24 @@ impl Part {
     }
 }
 
-/// What the parts of one role have used up to now.
+/// Resource use of one role so far.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Used {
     pub(crate) cpu: Duration,
     pub(crate) rss_kib: u64,
 }
 
-/// What a server has used up to now, by role.
+/// Resource use of a server so far, by role.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(crate) struct Usage(BTreeMap<Role, Used>);
 
 impl Usage {
-    /// Reads it for all of `parts`.
+    /// Samples all of `parts`.
     ///
     /// # Errors
     /// When the first process of a part has ended.
     pub(crate) fn of(parts: &[Part]) -> Result<Self> {
-        let all = Everything::read()?;
+        let all = ProcessTree::read()?;
         let mut usage = Self::default();
         for part in parts {
             let used = all.used(part.pid).with_context(|| format!("the {:?} has ended", part.role))?;
@@ -85,18 +84,18 @@ impl Usage {
     }
 }
 
-/// All processes of the machine at one moment, with who started whom.
-struct Everything {
+/// A snapshot of the machine's process tree.
+struct ProcessTree {
     stats: BTreeMap<u32, Stat>,
     children: BTreeMap<u32, Vec<u32>>,
 }
 
-impl Everything {
+impl ProcessTree {
     fn read() -> Result<Self> {
         let (mut stats, mut children) = (BTreeMap::new(), BTreeMap::<u32, Vec<u32>>::new());
         for entry in fs::read_dir("/proc").context("reading /proc")? {
             let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse().ok()) else { continue };
-            // One that has ended since the listing is with its parent by now.
+            // If the process was reaped since the listing, its parent has its CPU time.
             let Ok(stat) = procfs::stat(pid) else { continue };
             children.entry(stat.parent).or_default().push(pid);
             stats.insert(pid, stat);
@@ -123,7 +122,7 @@ impl Everything {
     }
 }
 
-/// The largest share of files and of shared memory that one process has resident, in KiB.
+/// The largest resident size of mapped files and of shared memory in any one process, in KiB.
 #[derive(Debug, Default)]
 struct Shared {
     file: u64,
@@ -144,11 +143,11 @@ mod tests {
 
     use super::*;
 
-    /// Uses some CPU time in `sh` below `sh`, then says so and stays.
+    /// Burns CPU time in a child shell, prints a line, and waits.
     const BURNS: &str = "sh -c 'i=0; while [ $i -lt 200000 ]; do i=$((i+1)); done'; echo done; read line";
 
     #[test]
-    fn what_a_child_used_before_it_ended_is_its_parents() {
+    fn usage_includes_cpu_of_exited_children() {
         let mut parent = Command::new("sh")
             .args(["-c", BURNS])
             .stdin(Stdio::piped())
@@ -157,40 +156,40 @@ mod tests {
             .expect("a shell");
         let mut said = std::io::BufReader::new(parent.stdout.take().expect("piped"));
         std::io::BufRead::read_line(&mut said, &mut String::new()).expect("it says that the child has ended");
-        let own = procfs::stat(parent.id()).expect("it waits").cpu;
-        let usage = Usage::of(&[Part::node(parent.id())]).expect("it waits");
-        assert!(usage.cpu() >= own + Duration::from_millis(10), "{usage:?} has nothing of the child's");
+        let own = procfs::stat(parent.id()).expect("the parent is running").cpu;
+        let usage = Usage::of(&[Part::node(parent.id())]).expect("the parent is running");
+        assert!(usage.cpu() >= own + Duration::from_millis(10), "{usage:?} lacks the child's CPU time");
         parent.kill().expect("it waited");
-        parent.wait().expect("it is ours");
+        parent.wait().expect("our child process");
         assert!(Usage::of(&[Part::node(parent.id())]).is_err(), "it has ended");
     }
 
     #[test]
-    fn children_that_live_are_summed_and_share_what_they_share() {
+    fn usage_includes_memory_of_live_children() {
         let mut parent = Command::new("sh").args(["-c", "sleep 60 & sleep 60 & wait"]).spawn().expect("a shell");
         let pid = parent.id();
         let begun = Instant::now();
         let children = loop {
-            let all = Everything::read().expect("readable");
+            let all = ProcessTree::read().expect("readable");
             let children = all.children.get(&pid).cloned().unwrap_or_default();
             let are_sleepers = children.iter().all(|pid| all.stats[pid].state == 'S');
             if children.len() == 2 && are_sleepers || begun.elapsed() > Duration::from_secs(10) {
                 break children;
             }
         };
-        let alone = Usage::of(&[Part { role: Role::Cache, pid: children[0] }]).expect("it sleeps");
-        let rss = procfs::status_kib(children[0], "VmRSS").expect("it sleeps").expect("it has memory");
-        let all = Usage::of(&[Part::node(pid)]).expect("it waits");
+        let alone = Usage::of(&[Part { role: Role::Cache, pid: children[0] }]).expect("the child is running");
+        let rss = procfs::status_kib(children[0], "VmRSS").expect("the child is running").expect("it has memory");
+        let all = Usage::of(&[Part::node(pid)]).expect("the parent is running");
         for child in children {
             Command::new("kill").arg(child.to_string()).status().expect("kill is a program");
         }
-        parent.wait().expect("it is ours");
+        parent.wait().expect("our child process");
         assert_eq!(alone.rss_kib(), rss);
         assert!(all.rss_kib() > alone.rss_kib(), "{all:?} is more than {alone:?}");
     }
 
     #[test]
-    fn cpu_time_is_told_apart_by_role() {
+    fn cpu_time_is_split_by_role() {
         let at = |node, database| {
             let used = |ms| Used { cpu: Duration::from_millis(ms), rss_kib: 1 };
             Usage(BTreeMap::from([(Role::Node, used(node)), (Role::Database, used(database))]))

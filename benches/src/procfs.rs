@@ -10,20 +10,19 @@ const TICKS_PER_S: u64 = 100;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Stat {
-    /// `Z` once the process has ended and nobody has asked for its status.
+    /// `Z` for a zombie.
     pub(crate) state: char,
-    /// The process that started it, or that took it over.
     pub(crate) parent: u32,
     /// User and system time of all threads, also of those that have ended. Grows in steps of 10 ms.
     pub(crate) cpu: Duration,
-    /// The same of its children that have ended and were waited for, and of theirs.
+    /// CPU time of its reaped descendants.
     pub(crate) cpu_of_ended_children: Duration,
 }
 
 pub(crate) fn stat(pid: u32) -> Result<Stat> {
     let path = format!("/proc/{pid}/stat");
     let text = fs::read_to_string(&path).with_context(|| format!("reading {path}"))?;
-    parse_stat(&text).with_context(|| format!("{path} is not of the known form"))
+    parse_stat(&text).with_context(|| format!("{path} has an unknown format"))
 }
 
 /// CPU time of this process.
@@ -39,7 +38,7 @@ pub(crate) fn status_kib(pid: u32, field: &str) -> Result<Option<u64>> {
 }
 
 fn parse_stat(text: &str) -> Option<Stat> {
-    // The name in parentheses may hold blanks and parentheses itself.
+    // The name in parentheses may itself contain spaces and parentheses.
     let (_, fields) = text.rsplit_once(')')?;
     let mut fields = fields.split_ascii_whitespace();
     let state = fields.next()?.chars().next()?;
@@ -63,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_process_cannot_confuse_its_times() {
+    fn stat_parses_names_with_parentheses() {
         let text = "42 (a) S (b)) R 1 42 42 0 -1 4194304 100 0 0 0 150 25 9 9 20 0 1 0 100 1 1";
         let stat = parse_stat(text).expect("the known form");
         let (cpu, cpu_of_ended_children) = (Duration::from_millis(1_750), Duration::from_millis(180));
@@ -72,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_is_read_by_its_name() {
+    fn status_field_is_matched_by_full_name() {
         let text = "Name:\tx\nVmHWM:\t  2000 kB\nVmRSS:\t  1234 kB\n";
         assert_eq!(parse_kib(text, "VmRSS"), Some(1_234));
         assert_eq!(parse_kib(text, "VmHWM"), Some(2_000));
@@ -80,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn this_process_has_memory_and_its_work_takes_time() {
+    fn own_memory_and_cpu_time_are_reported() {
         let kib = status_kib(std::process::id(), "VmRSS").expect("readable");
         assert!(kib.expect("it lives") > 100);
         let before = own_cpu().expect("readable");

@@ -24,13 +24,13 @@ use crate::{
 };
 
 /// A session counts only if it resumes within this time.
-const BACK_WITHIN: Duration = Duration::from_secs(10);
+const RESUME_DEADLINE: Duration = Duration::from_secs(10);
 /// How long clients keep running after that.
 const AFTERWARDS: Duration = Duration::from_secs(2);
 /// From the last join to the first message.
 const LEAD: Duration = Duration::from_millis(500);
 /// Longest wait for in-flight messages.
-const DRAIN_MAX: Duration = Duration::from_secs(30);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(30);
 /// Clients that send.
 const SENDERS: usize = 20;
 
@@ -52,7 +52,7 @@ pub(crate) struct StormReport {
     pub(crate) cut_off: usize,
     pub(crate) back_in_10_s: usize,
     pub(crate) back_in_10_s_percent: f64,
-    /// From the death of the node to the answer to `resume`.
+    /// From the death of the node to the response to `resume`.
     pub(crate) back: Latency,
     /// Failed attempts.
     pub(crate) failures: u64,
@@ -81,7 +81,7 @@ impl Storm {
 
 /// Runs one storm on a peer that counts its database's statements. A node of a cluster stays dead.
 pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Result<StormReport> {
-    ensure!(storm.messages_per_s > 0 && storm.sessions > 0 && storm.per_room > 0, "nobody is nothing to measure");
+    ensure!(storm.messages_per_s > 0 && storm.sessions > 0 && storm.per_room > 0, "counts must be above 0");
     let case = storm.case();
     let names = peer.prepare(case.rooms, storm.sessions).await?;
     let assignments: Vec<usize> = (0..storm.sessions).map(|client| case.room_of_client(client)).collect();
@@ -89,8 +89,8 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
     let timing = Timing {
         arrivals: Arrivals::Even,
         warm_up: storm.before,
-        window: BACK_WITHIN + AFTERWARDS,
-        drain: DRAIN_MAX,
+        window: RESUME_DEADLINE + AFTERWARDS,
+        drain: DRAIN_TIMEOUT,
     };
     let schedule = Schedule::new(case, timing, Instant::now() + LEAD);
     let participants = joined.begin(schedule.clone())?;
@@ -105,10 +105,10 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
     if peer.nodes() == 1 {
         peer.start_again(victim).await?;
     }
-    sleep((died + BACK_WITHIN).saturating_duration_since(Instant::now())).await;
+    sleep((died + RESUME_DEADLINE).saturating_duration_since(Instant::now())).await;
     let after = peer.statements().await?;
     sleep_until(schedule.window_end().into()).await;
-    participants.drain(DRAIN_MAX).await;
+    participants.drain(DRAIN_TIMEOUT).await;
     let away = participants.away();
     let outcome = participants.finish().await?;
 
@@ -116,13 +116,13 @@ pub(crate) async fn storm(peer: &Arc<HubbubPeer>, storm: Storm, run: u32) -> Res
     let delivery = lock(&shared.recorder).delivery_latency();
     let returns = shared.returns.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
     let times: Vec<Duration> = returns.iter().map(|back| back.back.saturating_duration_since(died)).collect();
-    let in_time = times.iter().filter(|time| **time <= BACK_WITHIN).count();
+    let in_time = times.iter().filter(|time| **time <= RESUME_DEADLINE).count();
     let cut_off = returns.len() + away;
     let rate = |from: Option<u64>, to: Option<u64>, within: Duration| {
         Some(to?.saturating_sub(from?) as f64 / within.as_secs_f64())
     };
     let calm_rate = rate(calm, before, storm.before);
-    let storm_rate = rate(before, after, BACK_WITHIN);
+    let storm_rate = rate(before, after, RESUME_DEADLINE);
     let failures = |back: &Resumption| u64::from(back.failures);
     Ok(StormReport {
         peer: peer.name().to_owned(),

@@ -13,8 +13,7 @@ use serde::Serialize;
 
 use crate::schedule::Schedule;
 
-/// Longest latency told apart; later ones are entered as this. A run drains for 10 s, so none can be longer than its
-/// window and that.
+/// Longer latencies are clamped to this. None exceeds a run's window plus 10 s of draining.
 const LATENCY_US_MAX: u64 = 600_000_000;
 
 #[derive(Debug)]
@@ -57,7 +56,7 @@ impl Recorder {
         self.delivered
     }
 
-    /// Enters that a client has read so many bytes.
+    /// Counts bytes that a client has read.
     pub(crate) fn bytes(&mut self, read: usize) {
         self.received_bytes += read as u64;
     }
@@ -96,7 +95,7 @@ pub(crate) fn latency(histogram: &Histogram<u64>) -> Latency {
     }
 }
 
-/// A histogram of durations that nobody schedules, such as joins.
+/// Percentiles of durations that have no schedule, such as joins.
 pub(crate) fn summary(times: &[Duration]) -> Result<Latency> {
     let mut histogram = Histogram::new_with_bounds(1, LATENCY_US_MAX, 3)?;
     for time in times {
@@ -127,7 +126,7 @@ mod tests {
     use crate::schedule::{Arrivals, Case, Timing};
 
     #[test]
-    fn only_messages_due_in_the_window_are_timed_and_all_are_counted() {
+    fn warm_up_deliveries_are_counted_but_not_timed() {
         let timing = Timing {
             arrivals: Arrivals::Even,
             warm_up: Duration::from_secs(1),
@@ -150,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stall_is_charged_to_every_message_it_made_wait() {
+    fn stall_adds_latency_to_every_delayed_message() {
         let timing = Timing {
             arrivals: Arrivals::Even,
             warm_up: Duration::ZERO,

@@ -154,7 +154,7 @@ mod tests {
     use crate::compare::{self, tests::report};
 
     #[test]
-    fn every_row_has_the_columns_of_its_head() {
+    fn run_row_matches_header_columns() {
         let head = head(&RUN_HEAD);
         let bars = |line: &str| line.matches('|').count();
         let row = row(&run_cells(&report("floor", 12.34, 0)));
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_summary_without_a_floor_shows_no_ratio() {
+    fn summary_without_floor_shows_no_ratio() {
         let summaries = compare::summarise(&[report("hubbub", 14.0, 0)]);
         let cells = summary_cells(&summaries[0]);
         assert_eq!(cells[2], "14.0 / 14.0 / 14.0");

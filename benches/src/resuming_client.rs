@@ -26,7 +26,7 @@ use crate::{
     link::Link,
     participants::shared::{Resumption, Shared, lock},
     peer::{Peer, hubbub::Session},
-    scan::{Heard, text_of},
+    scan::{Incoming, text_of},
     schedule::BODY_BYTES,
     scratch,
     ws::{self, Inbox},
@@ -35,7 +35,7 @@ use crate::{
 /// Heartbeat interval: shorter than the 30 s that a node announces.
 const HEARTBEAT: Duration = Duration::from_secs(20);
 /// Delay after a retryable refusal.
-const AGAIN_AFTER: Duration = Duration::from_millis(250);
+const RETRY_DELAY: Duration = Duration::from_millis(250);
 
 #[derive(Debug)]
 pub(crate) struct ResumingClient {
@@ -58,7 +58,7 @@ pub(crate) struct ResumingClient {
 #[derive(Debug)]
 struct Unanswered {
     key: Uuid,
-    again_at: Option<Instant>,
+    retry_at: Option<Instant>,
 }
 
 /// What a client starts with.
@@ -111,13 +111,13 @@ impl ResumingClient {
             return;
         }
         loop {
-            let again_at = self.unanswered.values().filter_map(|waiting| waiting.again_at).min();
-            let again = sleep_until(again_at.unwrap_or_else(Instant::now).into());
+            let retry_at = self.unanswered.values().filter_map(|waiting| waiting.retry_at).min();
+            let again = sleep_until(retry_at.unwrap_or_else(Instant::now).into());
             let is_open = tokio::select! {
                 ready = self.link.stream().readable() => ready.is_ok() && self.read(),
                 Some(number) = self.pending_sends.recv() => self.send(number).await,
                 _ = self.heartbeat.tick() => self.say(&format!(r#"{{"id":{},"op":"heartbeat"}}"#, u32::MAX)).await,
-                () = again, if again_at.is_some() => self.send_again(Some(Instant::now())).await,
+                () = again, if retry_at.is_some() => self.send_again(Some(Instant::now())).await,
             };
             if !is_open {
                 return;
@@ -179,7 +179,7 @@ impl ResumingClient {
 
     fn enter(&mut self, payload: &[u8]) {
         let mut heard = self.shared.peer.hear(payload, &self.room);
-        if let Heard::Reply { id, ok } = heard {
+        if let Incoming::Reply { id, ok } = heard {
             heard = self.answered(id, ok, payload);
         }
         let entry = lock(&self.ledger).enter(heard, &self.shared.schedule);
@@ -192,21 +192,21 @@ impl ResumingClient {
     }
 
     /// Decides how a reply is recorded.
-    fn answered(&mut self, id: u32, ok: bool, payload: &[u8]) -> Heard {
+    fn answered(&mut self, id: u32, ok: bool, payload: &[u8]) -> Incoming {
         let Some(waiting) = self.unanswered.get_mut(&id) else {
-            return Heard::Other;
+            return Incoming::Other;
         };
         if !ok && is_retryable(payload) {
-            waiting.again_at = Some(Instant::now() + AGAIN_AFTER);
-            return Heard::Other;
+            waiting.retry_at = Some(Instant::now() + RETRY_DELAY);
+            return Incoming::Other;
         }
         self.unanswered.remove(&id);
-        Heard::Reply { id, ok }
+        Incoming::Reply { id, ok }
     }
 
     async fn send(&mut self, number: u32) -> bool {
         let key = Uuid::now_v7();
-        self.unanswered.insert(number, Unanswered { key, again_at: None });
+        self.unanswered.insert(number, Unanswered { key, retry_at: None });
         let request = self.shared.peer.say(number, &self.room, key, &text_of(number, BODY_BYTES));
         self.say(&request).await
     }
@@ -215,8 +215,8 @@ impl ResumingClient {
     async fn send_again(&mut self, due: Option<Instant>) -> bool {
         let mut requests = Vec::new();
         for (number, waiting) in &mut self.unanswered {
-            if due.is_none_or(|now| waiting.again_at.is_some_and(|at| at <= now)) {
-                waiting.again_at = None;
+            if due.is_none_or(|now| waiting.retry_at.is_some_and(|at| at <= now)) {
+                waiting.retry_at = None;
                 let text = text_of(*number, BODY_BYTES);
                 let first = self.shared.peer.say(*number, &self.room, waiting.key, &text);
                 requests.push(format!(r#"{},"retry":true}}"#, first.trim_end_matches('}')));

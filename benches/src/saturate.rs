@@ -1,8 +1,8 @@
-//! The highest rate that a server keeps: an open loop whose rate rises until a promise is broken or the tail is late.
+//! Finds the highest rate that a server sustains, by raising the load until a guarantee or the p99 limit fails.
 //!
 //! # Invariants
 //! - A rate is kept when nothing was lost, doubled, out of order, refused or left unsent, no more than
-//!   [`SHORT_MAX`] of it was missing within the window, and the 99th percentile of latency is below the limit.
+//!   [`SHORTFALL_MAX`] of it was missing within the window, and the 99th percentile of latency is below the limit.
 //! - A climb ends with the first rate that is not kept; the rates below it have all been kept in the same climb.
 
 use std::sync::Arc;
@@ -15,13 +15,13 @@ use crate::load::{self, RunReport};
 use crate::peer::Peer;
 use crate::schedule::{Case, Timing};
 
-/// Rooms and members: those of the fan-out cases, so that only the rate differs.
+/// The same as in the fan-out cases, so that only the rate differs.
 const ROOMS: usize = 10;
 const MEMBERS: usize = 100;
 const SENDERS: usize = 20;
 
-/// Share of the rate that may be missing within the window, by what is under way at its two ends.
-const SHORT_MAX: f64 = 0.02;
+/// Tolerated shortfall of the rate, for deliveries in flight at the ends of the window.
+const SHORTFALL_MAX: f64 = 0.02;
 
 /// Rates to be tried, in deliveries a second.
 #[derive(Debug, Clone, Copy)]
@@ -29,7 +29,7 @@ pub(crate) struct Climb {
     pub(crate) from: u32,
     pub(crate) to: u32,
     pub(crate) step: u32,
-    /// What the 99th percentile of latency must be below.
+    /// The limit for p99 latency.
     pub(crate) p99: Duration,
 }
 
@@ -42,14 +42,14 @@ pub(crate) struct StepReport {
     pub(crate) run: RunReport,
 }
 
-/// One climb.
+/// The result of one ramp through the rates.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct ClimbReport {
     pub(crate) peer: String,
     pub(crate) run: u32,
     /// The highest rate kept, 0 when the first was not.
     pub(crate) kept_per_s: u32,
-    /// Whether it is the highest that was to be tried, so that the limit lies beyond.
+    /// Whether every rate was sustained, so that the limit was not found.
     pub(crate) to_the_top: bool,
     pub(crate) cpu_us_per_delivery: f64,
     pub(crate) delivery_p99_ms: f64,
@@ -57,7 +57,7 @@ pub(crate) struct ClimbReport {
 
 impl Climb {
     /// # Errors
-    /// When nothing is left to try.
+    /// If the range is empty, or the step or first rate is less than one message a second.
     pub(crate) fn check(&self) -> Result<()> {
         ensure!(self.step >= MEMBERS as u32, "a step is at least {MEMBERS} deliveries a second, one message");
         ensure!(
@@ -73,7 +73,7 @@ impl Climb {
 
     fn is_kept(&self, offered: u32, run: &RunReport) -> bool {
         run.is_clean()
-            && run.deliveries_per_s >= f64::from(offered) * (1.0 - SHORT_MAX)
+            && run.deliveries_per_s >= f64::from(offered) * (1.0 - SHORTFALL_MAX)
             && run.delivery.p99_ms < self.p99.as_secs_f64() * 1e3
     }
 }
@@ -88,7 +88,7 @@ fn case_of(rate: u32) -> Case {
     }
 }
 
-/// Climbs once on `peer` and tells `show` of each rate as it was tried.
+/// Ramps up the load on `peer` once, and calls `show` after each rate.
 pub(crate) async fn climb(
     peer: &Arc<dyn Peer>,
     climb: Climb,
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rate_is_kept_only_by_a_clean_run_that_is_in_time() {
+    fn rate_is_sustained_only_if_clean_and_timely() {
         let clean = report("floor", 10.0, 0);
         assert!(CLIMB.is_kept(5_000, &clean));
         assert!(!CLIMB.is_kept(5_000, &report("floor", 10.0, 1)), "something was lost");

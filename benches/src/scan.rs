@@ -1,11 +1,11 @@
-//! Reads out of a push or reply only what a ledger needs, without parsing JSON.
+//! Extracts what a ledger needs from a push or reply, without parsing JSON.
 //!
-//! The load generator shares the machine with the server it measures; a full parse of every delivery would cost more
-//! than the delivery. Field order is not relied on; that the benchmark's own texts contain no quotes is.
+//! The load generator shares the machine with the server, and a full parse would cost more than the delivery. Fields
+//! may come in any order, but message texts must contain no quotes.
 
-/// What a text frame of the server said.
+/// The meaning of a text frame from the server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Heard {
+pub(crate) enum Incoming {
     /// A message of this benchmark. `own_room` is false when it came from a room the client is not in; `seq` is `None`
     /// from servers that do not number a room's events without holes.
     Message {
@@ -21,12 +21,12 @@ pub(crate) enum Heard {
         id: u32,
         ok: bool,
     },
-    /// The server gave up on events and said so.
+    /// A `gap` push: the server dropped events.
     Gap,
     Other,
 }
 
-/// Marks the number of a benchmark's message at the beginning of its text.
+/// Precedes the message number at the start of a text.
 const MARK: &str = "bench-";
 
 const FILLER: &str = "the quick brown fox jumps over the lazy dog and comes back for more of the same ";
@@ -39,41 +39,41 @@ pub(crate) fn text_of(number: u32, bytes: usize) -> String {
     text
 }
 
-/// Understands a text frame heard by a client in `room`.
-pub(crate) fn hear(text: &[u8], room: &str) -> Heard {
+/// Classifies a text frame received by a client in `room`.
+pub(crate) fn hear(text: &[u8], room: &str) -> Incoming {
     if let Some(id) = number_after(text, b"\"re\":") {
         let ok = find(text, b"\"error\":").is_none();
-        return Heard::Reply { id: saturated(id), ok };
+        return Incoming::Reply { id: saturated(id), ok };
     }
     match string_after(text, b"\"ev\":\"") {
         Some(b"room") => durable(text, room),
-        Some(b"gap") => Heard::Gap,
-        _ => Heard::Other,
+        Some(b"gap") => Incoming::Gap,
+        _ => Incoming::Other,
     }
 }
 
-fn durable(text: &[u8], room: &str) -> Heard {
+fn durable(text: &[u8], room: &str) -> Incoming {
     let seq = number_after(text, b"\"seq\":").unwrap_or_default();
     let number = number_of_text_after(text, b"\"text\":\"");
     let created = string_after(text, b"\"type\":\"") == Some(b"message.created");
     match number {
-        Some(number) if created => Heard::Message {
+        Some(number) if created => Incoming::Message {
             seq: Some(seq),
             number,
             own_room: string_after(text, b"\"room\":\"") == Some(room.as_bytes()),
         },
-        _ => Heard::Event { seq },
+        _ => Incoming::Event { seq },
     }
 }
 
-/// The number of the benchmark's message whose text begins behind `name`.
+/// The number of the benchmark message whose text follows `name`.
 pub(crate) fn number_of_text_after(frame: &[u8], name: &[u8]) -> Option<u32> {
     let text = &frame[find(frame, name)? + name.len()..];
     text.strip_prefix(MARK.as_bytes()).and_then(leading_number).map(saturated)
 }
 
-/// Whether what stands between the first `before` and the next `end` is `word`.
-pub(crate) fn stands_between(frame: &[u8], before: &[u8], end: u8, word: &str) -> bool {
+/// Whether the text between the first `before` and the next `end` is `word`.
+pub(crate) fn is_between(frame: &[u8], before: &[u8], end: u8, word: &str) -> bool {
     let rest = find(frame, before).map(|at| &frame[at + before.len()..]);
     let behind = rest.and_then(|rest| rest.strip_prefix(word.as_bytes()));
     behind.is_some_and(|behind| behind.first() == Some(&end))
@@ -96,19 +96,17 @@ pub(crate) fn find(text: &[u8], part: &[u8]) -> Option<usize> {
     }
 }
 
-/// The string behind `name`, which ends with the opening quote.
+/// The string after `name`, which must include the opening quote.
 pub(crate) fn string_after<'a>(text: &'a [u8], name: &[u8]) -> Option<&'a [u8]> {
     let rest = &text[find(text, name)? + name.len()..];
     let end = rest.iter().position(|byte| *byte == b'"')?;
     Some(&rest[..end])
 }
 
-/// The number behind `name`.
 pub(crate) fn number_after(text: &[u8], name: &[u8]) -> Option<u64> {
     leading_number(&text[find(text, name)? + name.len()..])
 }
 
-/// The number with which `text` begins.
 pub(crate) fn leading_number(text: &[u8]) -> Option<u64> {
     let digits = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     std::str::from_utf8(&text[..digits]).ok()?.parse().ok()
@@ -125,42 +123,42 @@ mod tests {
     }
 
     #[test]
-    fn a_message_tells_its_number_seq_and_room() {
+    fn message_yields_number_seq_and_room() {
         let text = text_of(41, 120);
         assert_eq!(text.len(), 120);
         let frame = push("R1", 17, "message.created", &text);
         let heard = |room| hear(frame.as_bytes(), room);
-        assert_eq!(heard("R1"), Heard::Message { seq: Some(17), number: 41, own_room: true });
-        assert_eq!(heard("R2"), Heard::Message { seq: Some(17), number: 41, own_room: false });
+        assert_eq!(heard("R1"), Incoming::Message { seq: Some(17), number: 41, own_room: true });
+        assert_eq!(heard("R2"), Incoming::Message { seq: Some(17), number: 41, own_room: false });
     }
 
     #[test]
-    fn the_order_of_fields_does_not_matter() {
+    fn field_order_does_not_matter() {
         let frame = format!(
             r#"{{"data":{{"text":"{}"}},"type":"message.created","seq":9,"room":"R","ev":"room"}}"#,
             text_of(5, 0)
         );
-        let expected = Heard::Message { seq: Some(9), number: 5, own_room: true };
+        let expected = Incoming::Message { seq: Some(9), number: 5, own_room: true };
         assert_eq!(hear(frame.as_bytes(), "R"), expected);
     }
 
     #[test]
-    fn events_that_are_no_message_of_ours_still_tell_their_seq() {
+    fn other_events_yield_their_seq() {
         let edited = push("R", 3, "message.edited", &text_of(1, 20));
-        assert_eq!(hear(edited.as_bytes(), "R"), Heard::Event { seq: 3 });
+        assert_eq!(hear(edited.as_bytes(), "R"), Incoming::Event { seq: 3 });
         let strange = push("R", 4, "message.created", "hello");
-        assert_eq!(hear(strange.as_bytes(), "R"), Heard::Event { seq: 4 });
+        assert_eq!(hear(strange.as_bytes(), "R"), Incoming::Event { seq: 4 });
     }
 
     #[test]
-    fn replies_gaps_and_the_rest_are_told_apart() {
+    fn replies_and_gaps_are_classified() {
         let cases = [
-            (r#"{"re":12,"ok":{"seq":3}}"#, Heard::Reply { id: 12, ok: true }),
-            (r#"{"re":13,"error":{"code":"busy"}}"#, Heard::Reply { id: 13, ok: false }),
-            (r#"{"ev":"gap","room":"R","from":1,"to":2}"#, Heard::Gap),
-            (r#"{"ev":"typing","room":"R"}"#, Heard::Other),
-            ("", Heard::Other),
-            ("\"re\":", Heard::Other),
+            (r#"{"re":12,"ok":{"seq":3}}"#, Incoming::Reply { id: 12, ok: true }),
+            (r#"{"re":13,"error":{"code":"busy"}}"#, Incoming::Reply { id: 13, ok: false }),
+            (r#"{"ev":"gap","room":"R","from":1,"to":2}"#, Incoming::Gap),
+            (r#"{"ev":"typing","room":"R"}"#, Incoming::Other),
+            ("", Incoming::Other),
+            ("\"re\":", Incoming::Other),
         ];
         for (text, heard) in cases {
             assert_eq!(hear(text.as_bytes(), "R"), heard, "{text}");

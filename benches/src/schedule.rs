@@ -3,13 +3,14 @@
 //! The load is an open loop: message `n` is due at `start + n × interval`, and its latency counts from then, so a
 //! server that stalls is charged for every message it made wait (no coordinated omission).
 //!
-//! Even times flatter a server that answers at once. A client's TCP acknowledges immediately what comes after a pause
-//! longer than its retransmission timeout, a little over 200 ms, and the next 16 segments too; on loopback that is some
-//! 4 µs within the server's `send`. A room of `fan5k` has a message every 200 ms: the floor stays just below the timeout,
-//! and a server that waits for a disk crosses it now and then. At random times all of them pay.
+//! Even arrivals favour a server that responds immediately. After a pause longer than the retransmission timeout
+//! (just over 200 ms), a client's TCP acknowledges the next segment and 16 more without delay; on loopback that adds
+//! about 4 µs to the server's `send`. A room of `fan5k` gets a message every 200 ms, so the floor stays just below
+//! the timeout, while a server that waits for a disk sometimes exceeds it. Random arrivals affect all servers
+//! equally.
 //!
 //! # Invariants
-//! - The number of a message tells everything else: its sender, its room, its time, whether it is in the window.
+//! - A message's number determines its sender, room and time, and whether it is in the window.
 //! - Client `c` is in room `c % rooms`, and sender `s` is client `s`.
 
 use std::ops::Range;
@@ -39,11 +40,11 @@ pub(crate) const CASES: [Case; 9] = [
     case("small", [100, 10, 200], 500),
     case("hot", [1, 500, 20], 100),
     case("big", [1, 1_000, 20], 1),
-    // Rooms that forget keys within a minute, but for `busy125`; a window of minutes shows what that costs.
+    // Except in `busy125`, rooms evict message keys within a minute; a window of minutes shows the cost.
     case("busy125", [1, 20, 20], 125),
     case("busy180", [1, 20, 20], 180),
     case("event", [10, 20, 200], 2_000),
-    // Tries the rig, and says nothing of a server.
+    // Only for testing the load generator.
     case("tiny", [2, 5, 4], 20),
 ];
 
@@ -65,7 +66,7 @@ impl Case {
     }
 }
 
-/// How the messages of a rate lie in time.
+/// How messages are spaced in time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Arrivals {
     /// One every so many milliseconds, as by a clock
@@ -81,7 +82,7 @@ pub(crate) struct Timing {
     pub(crate) arrivals: Arrivals,
     pub(crate) warm_up: Duration,
     pub(crate) window: Duration,
-    /// Longest wait for what is still under way when the last message has been sent.
+    /// Longest wait for in-flight deliveries after the last send.
     pub(crate) drain: Duration,
 }
 
@@ -127,7 +128,7 @@ impl Schedule {
         self.due(self.window.start)
     }
 
-    /// First instant behind the window.
+    /// First instant after the window.
     pub(crate) fn window_end(&self) -> Instant {
         self.due(self.window.end)
     }
@@ -145,10 +146,10 @@ impl Schedule {
     }
 }
 
-/// So many independent moments of `time`, in order: a Poisson process of which the count is given.
+/// `count` sorted random offsets within `time`: a Poisson process with a fixed count.
 fn moments(count: u32, time: Duration) -> Arc<[Duration]> {
-    let mut dice = StdRng::seed_from_u64(count.into());
-    let mut moments: Vec<Duration> = (0..count).map(|_| time.mul_f64(dice.random())).collect();
+    let mut rng = StdRng::seed_from_u64(count.into());
+    let mut moments: Vec<Duration> = (0..count).map(|_| time.mul_f64(rng.random())).collect();
     moments.sort_unstable();
     moments.into()
 }
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn the_window_is_what_comes_after_the_warm_up() {
+    fn window_follows_warm_up() {
         let schedule = schedule("fan5k");
         assert_eq!(schedule.total(), 400);
         assert!(!schedule.is_measured(99));
@@ -180,14 +181,14 @@ mod tests {
     }
 
     #[test]
-    fn messages_are_due_at_a_fixed_rate() {
+    fn even_arrivals_have_fixed_interval() {
         let schedule = schedule("fan20k");
         let gap = schedule.due(1_001) - schedule.due(1_000);
         assert_eq!(gap, Duration::from_millis(5));
     }
 
     #[test]
-    fn random_arrivals_keep_the_rate_and_the_order_and_are_the_same_for_every_server() {
+    fn random_arrivals_are_sorted_reproducible_and_poisson() {
         let case = Case::named("fan5k").expect("a known case");
         let (warm_up, window) = (Duration::from_secs(2), Duration::from_secs(6));
         let timing = Timing { arrivals: Arrivals::Random, warm_up, window, drain: Duration::ZERO };
@@ -199,12 +200,12 @@ mod tests {
         assert!((0..400).all(|number| other.due(number) == dues[number as usize]));
         let gaps = dues.windows(2).map(|pair| pair[1] - pair[0]);
         let long = gaps.filter(|gap| *gap > Duration::from_millis(20)).count();
-        // Of a Poisson process a gap is longer than the mean one with a probability of 1/e: 147 of 399.
+        // In a Poisson process, a gap exceeds the mean with probability 1/e: 147 of 399.
         assert!((100..200).contains(&long), "{long}");
     }
 
     #[test]
-    fn every_case_sends_into_every_room_from_clients_that_exist() {
+    fn every_case_sends_to_every_room() {
         for case in CASES {
             let schedule = schedule(case.name);
             assert!(case.senders <= case.clients(), "{}", case.name);

@@ -1,4 +1,4 @@
-//! One read buffer for a whole thread: a connection that waits holds none.
+//! One read buffer per thread, so that idle connections need none.
 
 use std::cell::RefCell;
 use std::io::{self, ErrorKind};
@@ -7,14 +7,14 @@ use tokio::net::TcpStream;
 
 use crate::wire::Wire;
 
-/// Most bytes taken by one system call: about 40 pushes of a 120-byte message.
+/// The size of one read: about 40 pushes of a 120-byte message.
 const READ_BYTES: usize = 16 * 1024;
 
 thread_local! {
     static SCRATCH: RefCell<Box<[u8]>> = RefCell::new(vec![0; READ_BYTES].into_boxed_slice());
 }
 
-/// What is read without waiting.
+/// A stream with non-blocking reads.
 pub(crate) trait Readable {
     fn try_read(&self, bytes: &mut [u8]) -> io::Result<usize>;
 }
@@ -31,13 +31,13 @@ impl Readable for Wire {
     }
 }
 
-/// Reads what has arrived and shows it to `take`; `None` when nothing had.
+/// Passes the available bytes to `take`; `None` if there are none.
 ///
 /// # Errors
-/// What the socket says; the end of the stream is `UnexpectedEof`.
+/// Socket errors, and `UnexpectedEof` at the end of the stream.
 ///
 /// # Panics
-/// If `take` itself reads: the buffer is lent out.
+/// If `take` calls this function, because the buffer is borrowed.
 pub(crate) fn read<T>(stream: &impl Readable, take: impl FnOnce(&mut [u8]) -> T) -> io::Result<Option<T>> {
     SCRATCH.with_borrow_mut(|buffer| match stream.try_read(buffer) {
         Ok(0) => Err(ErrorKind::UnexpectedEof.into()),
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn reading_tells_nothing_yet_from_the_end() {
+    async fn read_distinguishes_no_data_from_eof() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let mut writer = TcpStream::connect(listener.local_addr().expect("bound")).await.expect("listening");
         let (reader, _) = listener.accept().await.expect("a client");

@@ -59,7 +59,7 @@ struct MemoryPeak {
 
 /// Runs the benchmark and prints the results.
 pub(crate) async fn measure(args: SearchArgs) -> Result<()> {
-    ensure!(args.queries_for > 0 && args.rate > 0 && args.messages > 0, "nothing is nothing to measure");
+    ensure!(args.queries_for > 0 && args.rate > 0 && args.messages > 0, "counts and durations must be above 0");
     let texts = Arc::new(Texts::read(args.archives.as_deref())?);
     let figures = Box::pin(index_and_search(&args, &texts)).await?;
     report::figures("search", &figures, args.json)
@@ -121,13 +121,13 @@ async fn answer_at_rate(
     store: &Arc<EndlessStore>,
 ) -> Result<Answers> {
     let scope: Scope = EndlessStore::rooms_of_reader().collect();
-    let (mut dice, mut searches) = (StdRng::seed_from_u64(7), JoinSet::new());
+    let (mut rng, mut searches) = (StdRng::seed_from_u64(7), JoinSet::new());
     let warm = WARM_UP_S * args.rate;
     let begun = Instant::now();
     let talking = tokio::spawn(talk(store.clone(), args.incoming));
     for number in 0..warm + args.queries_for * args.rate {
         let (due, request) =
-            (begun + Duration::from_secs(1) * number / args.rate, request(texts, &scope, &mut dice)?);
+            (begun + Duration::from_secs(1) * number / args.rate, request(texts, &scope, &mut rng)?);
         sleep_until(due).await;
         let searcher = searcher.clone();
         searches.spawn(async move {
@@ -157,8 +157,8 @@ async fn answer_at_rate(
 }
 
 /// The next search request, over all rooms of `scope`.
-fn request(texts: &Texts, scope: &Scope, dice: &mut StdRng) -> Result<Request> {
-    request_for(&texts.query(dice), scope)
+fn request(texts: &Texts, scope: &Scope, rng: &mut StdRng) -> Result<Request> {
+    request_for(&texts.query(rng), scope)
 }
 
 /// Adds `per_s` messages a second, forever.

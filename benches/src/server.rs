@@ -1,8 +1,8 @@
-//! A server process under test: started, waited for until it listens, asked to end, and checked.
+//! Starts and stops a server process, and checks its exit status.
 //!
 //! # Failure
-//! A server that ends early, or is not listening after [`START_MAX`], fails the run with the tail of what it said.
-//! Whatever happens, the process does not outlive this one's [`Server`].
+//! If a server exits early, or is not listening after [`START_TIMEOUT`], the run fails with the tail of its log.
+//! Dropping a [`Server`] kills the process.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -18,10 +18,10 @@ use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 
 /// Time for a server to start on an empty data directory, in a debug build on a busy machine.
-const START_MAX: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Time for a server to drain after SIGTERM.
-const STOP_MAX: Duration = Duration::from_secs(30);
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Lines of a server's log kept for the failure message.
 const TAIL_LINES_MAX: usize = 20;
@@ -68,11 +68,11 @@ impl Server {
                 () = until_connected(address) => Ok(()),
             }
         };
-        timeout(START_MAX, listening)
+        timeout(START_TIMEOUT, listening)
             .await
-            .map_err(|_| anyhow::anyhow!("not listening after {START_MAX:?}"))
+            .map_err(|_| anyhow::anyhow!("not listening after {START_TIMEOUT:?}"))
             .flatten()
-            .with_context(|| format!("{name} did not start; it said:\n{}", said(&tail)))?;
+            .with_context(|| format!("{name} did not start; its log:\n{}", said(&tail)))?;
         tokio::spawn(keep_reading(lines, Arc::clone(&tail)));
         Ok(Self { name: name.to_owned(), pid, child: Mutex::new(Some(child)), tail })
     }
@@ -81,7 +81,7 @@ impl Server {
         self.pid
     }
 
-    /// Ends the process at once, as a loss of power would.
+    /// Sends SIGKILL.
     pub(crate) async fn kill(&self) -> Result<()> {
         if let Some(mut child) = self.child.lock().await.take() {
             child.kill().await.with_context(|| format!("killing {}", self.name))?;
@@ -89,21 +89,21 @@ impl Server {
         Ok(())
     }
 
-    /// Asks the process to end by SIGTERM and waits for it.
+    /// Sends SIGTERM and waits for the exit.
     pub(crate) async fn stop(&self) -> Result<()> {
         let Some(mut child) = self.child.lock().await.take() else {
             return Ok(());
         };
         let signal = format!("kill -TERM {}", self.pid);
         Command::new("sh").args(["-c", &signal]).status().await?;
-        let Ok(status) = timeout(STOP_MAX, child.wait()).await else {
-            bail!("{} was still there {STOP_MAX:?} after SIGTERM", self.name);
+        let Ok(status) = timeout(STOP_TIMEOUT, child.wait()).await else {
+            bail!("{} was still there {STOP_TIMEOUT:?} after SIGTERM", self.name);
         };
         let status = status?;
         // The floor does not catch the signal; a Hubbub node drains and exits with 0.
         ensure!(
             status.success() || status.code().is_none(),
-            "{} ended with {status}; it said:\n{}",
+            "{} ended with {status}; its log:\n{}",
             self.name,
             said(&self.tail)
         );
@@ -119,10 +119,10 @@ async fn until_listening(lines: &mut Lines<BufReader<ChildStderr>>, tail: &Tail)
             return Ok(());
         }
     }
-    bail!("it ended before it listened");
+    bail!("the server exited before listening");
 }
 
-/// Waits until a connection to `address` is taken; for ever when there is none.
+/// Waits until `address` accepts a connection; never returns for `None`.
 async fn until_connected(address: Option<SocketAddr>) {
     let Some(address) = address else { return std::future::pending().await };
     while TcpStream::connect(address).await.is_err() {
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_server_is_up_once_it_says_so_and_gone_once_stopped() {
+    async fn start_waits_for_announcement_and_stop_reaps() {
         let script = "echo starting >&2; echo 'INFO listening on http://127.0.0.1:1' >&2; exec sleep 60";
         let server = Server::start("test", shell(script)).await.expect("it listens");
         assert_ne!(crate::procfs::stat(server.pid()).expect("alive").state, 'Z');
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_server_that_announces_nothing_is_up_once_it_takes_connections() {
+    async fn silent_server_is_ready_once_port_accepts() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("bound");
         let quiet = || shell("exec sleep 60");
@@ -184,14 +184,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_server_that_ends_early_is_quoted() {
+    async fn early_exit_error_includes_log() {
         let failure =
             Server::start("test", shell("echo 'the disk is full' >&2; exit 3")).await.expect_err("it ended");
         assert!(format!("{failure:#}").contains("the disk is full"), "{failure:#}");
     }
 
     #[tokio::test]
-    async fn a_server_that_fails_while_draining_fails_the_run() {
+    async fn failure_during_shutdown_is_reported() {
         let script = "trap 'exit 4' TERM; echo 'listening on http://x' >&2; while :; do sleep 0.05; done";
         let server = Server::start("test", shell(script)).await.expect("it listens");
         let failure = server.stop().await.expect_err("it exits with 4");

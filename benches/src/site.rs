@@ -62,20 +62,20 @@ pub(crate) fn command(binary: &Path, folder: &Path) -> Command {
     command
 }
 
-const SEND_EVERY: Duration = Duration::from_millis(20);
+const SEND_INTERVAL: Duration = Duration::from_millis(20);
 
-/// Sends messages while `goes_on` says so, and returns the 99th percentile of their times.
+/// Sends messages while `should_continue` returns true, and returns their p99 latency.
 pub(crate) async fn p99_ms(
     site: &Site,
     room: RoomId,
-    mut goes_on: impl FnMut(usize) -> Result<bool>,
+    mut should_continue: impl FnMut(usize) -> Result<bool>,
 ) -> Result<f64> {
     let mut times = Vec::new();
-    while times.is_empty() || goes_on(times.len())? {
+    while times.is_empty() || should_continue(times.len())? {
         let began = Instant::now();
         site.owner.send_message(room, MessageKey(Uuid::now_v7()), "Still here").await?;
         times.push(began.elapsed());
-        tokio::time::sleep(SEND_EVERY.saturating_sub(began.elapsed())).await;
+        tokio::time::sleep(SEND_INTERVAL.saturating_sub(began.elapsed())).await;
     }
     times.sort_unstable();
     Ok(times[times.len() * 99 / 100].as_secs_f64() * 1e3)

@@ -1,4 +1,4 @@
-//! What strangers cost: the check of one token, and the delay that a flood causes to a member.
+//! Measures unauthenticated load: the cost of verifying a token, and how much a flood delays a member.
 //!
 //! A token with a wrong signature is never cached and takes as long to check as a right one. So the cost of a check is
 //! the node's CPU time for a request with such a token, less that for one without any.
@@ -35,16 +35,16 @@ const POINT: [&str; 2] =
     ["axfR8uEsQkf4vOblY6RA8ncDfYEt6zOg9KE5RdiYwpY", "T-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU"];
 
 /// A connection that makes the same request again and again.
-struct Asker(BufReader<TcpStream>);
+struct Requester(BufReader<TcpStream>);
 
-impl Asker {
+impl Requester {
     async fn connect(port: u16) -> Result<Self> {
         let socket = TcpSocket::new_v4()?;
         socket.bind(([127, 0, 0, 2], 0).into())?;
         Ok(Self(BufReader::new(socket.connect(([127, 0, 0, 1], port).into()).await?)))
     }
 
-    async fn ask(&mut self, request: &str) -> Result<()> {
+    async fn request(&mut self, request: &str) -> Result<()> {
         self.0.write_all(request.as_bytes()).await?;
         let (mut line, mut length) = (String::new(), 0);
         while line != "\r\n" {
@@ -60,7 +60,7 @@ fn with_token(token: &str) -> String {
     format!("GET /v1/users/@me HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {token}\r\n\r\n")
 }
 
-/// A request with a token of this issuer whose signature has the right form, and is wrong.
+/// A request with a token of this issuer, whose signature is well-formed but invalid.
 fn forged(header: &Value, issuer: &str, signature: &[u8]) -> String {
     let claims = json!({"iss": issuer, "aud": "hubbub", "sub": "someone", "exp": 9_000_000_000_u64});
     let parts = [header.to_string().as_bytes(), claims.to_string().as_bytes(), signature]
@@ -68,7 +68,7 @@ fn forged(header: &Value, issuer: &str, signature: &[u8]) -> String {
     with_token(&parts.join("."))
 }
 
-/// One with the header and the signature of a token of the node's own.
+/// A forged request that reuses the header and signature of a token that the node issued.
 async fn forged_own(site: &Site) -> Result<String> {
     let token = String::from_utf8(site.run(&["token", "mover", "--ttl", "1 day"]).await?)?;
     let parts = token.trim().split('.').map(|part| URL_SAFE_NO_PAD.decode(part)).collect::<Result<Vec<_>, _>>()?;
@@ -77,9 +77,9 @@ async fn forged_own(site: &Site) -> Result<String> {
 }
 
 async fn cpu_us(site: &Site, request: &str, count: usize) -> Result<f64> {
-    let (mut asker, before) = (Asker::connect(site.port).await?, procfs::stat(site.server.pid())?.cpu);
+    let (mut requester, before) = (Requester::connect(site.port).await?, procfs::stat(site.server.pid())?.cpu);
     for _ in 0..count {
-        asker.ask(request).await?;
+        requester.request(request).await?;
     }
     Ok((procfs::stat(site.server.pid())?.cpu - before).as_secs_f64() * 1e6 / count as f64)
 }
@@ -139,8 +139,8 @@ async fn floods(binary: &Path, messages: usize) -> Result<()> {
         for _ in 0..FLOODING {
             let (port, request, answered) = (site.port, request.clone(), answered.clone());
             flood.spawn(async move {
-                while let Ok(mut asker) = Asker::connect(port).await {
-                    while asker.ask(&request).await.is_ok() {
+                while let Ok(mut requester) = Requester::connect(port).await {
+                    while requester.request(&request).await.is_ok() {
                         answered.fetch_add(1, Ordering::Relaxed);
                     }
                 }

@@ -74,38 +74,38 @@ impl Texts {
     }
 
     /// A random query: one to three words, or occasionally a two-word phrase.
-    pub(crate) fn query(&self, dice: &mut StdRng) -> String {
-        if dice.random_range(0..10) == 0
-            && let Some(phrase) = self.phrase(dice)
+    pub(crate) fn query(&self, rng: &mut StdRng) -> String {
+        if rng.random_range(0..10) == 0
+            && let Some(phrase) = self.phrase(rng)
         {
             return phrase;
         }
-        let mut words = vec![self.word(COMMON_WORDS, dice)];
-        for _ in 0..dice.random_range(0..3) {
-            words.push(self.word(0, dice));
+        let mut words = vec![self.word(COMMON_WORDS, rng)];
+        for _ in 0..rng.random_range(0..3) {
+            words.push(self.word(0, rng));
         }
         words.join(" ")
     }
 
     /// A random word, excluding the `skipped` most frequent. Each order of magnitude of frequency rank is equally
     /// likely.
-    fn word(&self, skipped: usize, dice: &mut StdRng) -> &str {
-        let place = spread(skipped + 1, self.words.len(), dice);
+    fn word(&self, skipped: usize, rng: &mut StdRng) -> &str {
+        let place = spread(skipped + 1, self.words.len(), rng);
         &self.words[place - 1]
     }
 
-    fn phrase(&self, dice: &mut StdRng) -> Option<String> {
-        let line = &self.lines[dice.random_range(0..self.lines.len())];
+    fn phrase(&self, rng: &mut StdRng) -> Option<String> {
+        let line = &self.lines[rng.random_range(0..self.lines.len())];
         let words: Vec<&str> = line.split_whitespace().collect();
-        let at = dice.random_range(0..words.len().max(2) - 1);
+        let at = rng.random_range(0..words.len().max(2) - 1);
         Some(format!("\"{} {}\"", plain(words.get(at)?)?, plain(words.get(at + 1)?)?))
     }
 }
 
 /// A log-uniform random number from `from` to `to`.
-fn spread(from: usize, to: usize, dice: &mut StdRng) -> usize {
+fn spread(from: usize, to: usize, rng: &mut StdRng) -> usize {
     let (from, most) = (from as f64, to as f64);
-    let place = from * (most / from).powf(dice.random::<f64>());
+    let place = from * (most / from).powf(rng.random::<f64>());
     (place as usize).clamp(1, to)
 }
 
@@ -141,10 +141,10 @@ fn lines_of(file: &Path) -> Result<Vec<Box<str>>> {
 
 /// Generates lines with natural word frequencies: the second word is half as common as the first, and so on.
 fn made_up(count: usize) -> Vec<Box<str>> {
-    let mut dice = StdRng::seed_from_u64(1);
+    let mut rng = StdRng::seed_from_u64(1);
     let line = |_| -> Box<str> {
-        let length = dice.random_range(3..20);
-        let words: Vec<String> = (0..length).map(|_| made_up_word(spread(1, MADE_UP.1, &mut dice))).collect();
+        let length = rng.random_range(3..20);
+        let words: Vec<String> = (0..length).map(|_| made_up_word(spread(1, MADE_UP.1, &mut rng))).collect();
         words.join(" ").into()
     };
     (0..count).map(line).collect()
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_come_again_with_their_words_shuffled_and_the_same_each_time() {
+    fn repeated_lines_are_shuffled_reproducibly() {
         let lines = ["one two three four five six seven eight", "High tides, at noon!"].map(Box::from);
         let texts = Texts::of(lines.to_vec()).expect("words");
         assert_eq!(texts.text(1), "High tides, at noon!");
@@ -183,10 +183,10 @@ mod tests {
     }
 
     #[test]
-    fn queries_are_words_that_were_said() {
+    fn queries_mix_short_word_lists_and_phrases() {
         let texts = Texts::of(made_up(5_000)).expect("words");
-        let mut dice = StdRng::seed_from_u64(3);
-        let queries: Vec<String> = (0..1_000).map(|_| texts.query(&mut dice)).collect();
+        let mut rng = StdRng::seed_from_u64(3);
+        let queries: Vec<String> = (0..1_000).map(|_| texts.query(&mut rng)).collect();
         let phrases = queries.iter().filter(|query| query.starts_with('"')).count();
         assert!((50..150).contains(&phrases), "{phrases}");
         assert!(queries.iter().all(|query| (1..=3).contains(&query.split(' ').count())));

@@ -84,7 +84,7 @@ pub(crate) async fn saturate(args: SaturateArgs) -> Result<()> {
 
 /// Opens idle connections to each server, using a fresh server for each run.
 pub(crate) async fn gather(connections: usize, hold: Duration, args: GatherArgs) -> Result<()> {
-    ensure!(connections > 0 && args.per_room > 0 && args.users != Some(0), "nobody is nothing to measure");
+    ensure!(connections > 0 && args.per_room > 0 && args.users != Some(0), "counts must be above 0");
     limits::raise(connections)?;
     let idle_connections = IdleConnections { connections, per_room: args.per_room, at_once: args.at_once, hold };
     if !args.json {

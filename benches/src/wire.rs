@@ -1,8 +1,8 @@
-//! The bytes of one client's connection: a socket, or TLS over one.
+//! A client's byte stream: TCP, with or without TLS.
 //!
 //! # Invariants
-//! - What was decrypted and not yet shown makes [`Wire::readable`] return at once, since the socket may stay silent.
-//! - Only what the socket would not take waits here, and nothing more is encrypted until it is out.
+//! - [`Wire::readable`] returns immediately while decrypted bytes are unread, since no more may arrive on the socket.
+//! - Nothing more is encrypted until the pending ciphertext has been written.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::SocketAddr;
@@ -20,11 +20,11 @@ use tokio_rustls::client::TlsStream;
 pub(crate) struct Wire {
     tcp: TcpStream,
     tls: Option<Box<Mutex<ClientConnection>>>,
-    /// Whether decrypted bytes may wait to be read.
+    /// Whether there may be unread plaintext.
     unread: AtomicBool,
 }
 
-/// The socket as rustls reads and writes it.
+/// Adapts the socket to the `Read` and `Write` that rustls needs.
 struct Bare<'a>(&'a TcpStream);
 
 impl Read for Bare<'_> {
@@ -42,7 +42,7 @@ impl Write for Bare<'_> {
     }
 }
 
-/// Shakes hands as a client that trusts what `config` does.
+/// Performs the client's TLS handshake.
 pub(crate) async fn secure(
     tcp: TcpStream,
     address: SocketAddr,
@@ -77,10 +77,10 @@ impl Wire {
         self.tcp.readable().await
     }
 
-    /// Reads what is there; 0 at the stream's end.
+    /// Reads without blocking; returns 0 at the end of the stream.
     ///
     /// # Errors
-    /// `WouldBlock` when nothing is; the socket's; `InvalidData` for what is no TLS.
+    /// `WouldBlock` if there is no data, `InvalidData` for a TLS error, or the socket's error.
     pub(crate) fn try_read(&self, bytes: &mut [u8]) -> io::Result<usize> {
         let Some(tls) = &self.tls else { return self.tcp.try_read(bytes) };
         let mut tls = lock(tls);
@@ -100,7 +100,7 @@ impl Wire {
         }
     }
 
-    /// Writes all of `bytes`. Two that write at the same time need a lock of their own.
+    /// Concurrent writers must hold a lock.
     pub(crate) async fn write_all(&self, mut bytes: &[u8]) -> io::Result<()> {
         loop {
             let written = match &self.tls {
@@ -134,11 +134,11 @@ mod tests {
 
     use super::*;
 
-    /// More than a socket takes at once, and than rustls keeps.
+    /// Larger than the buffers of the socket and of rustls.
     const BYTES: usize = 4 * 1024 * 1024;
 
     #[tokio::test]
-    async fn what_goes_through_tls_comes_back_whole_and_its_end_is_seen() {
+    async fn tls_round_trip_ends_with_eof() {
         let authority = Authority::new();
         authority.sign(1);
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_server_of_another_authority_is_not_spoken_to() {
+    async fn untrusted_certificate_is_rejected() {
         let (ours, others) = (Authority::new(), Authority::new());
         others.sign(1);
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
@@ -181,7 +181,7 @@ mod tests {
             acceptor.accept(stream).await.map(drop)
         });
         let tcp = TcpStream::connect(address).await.expect("it listens");
-        let refused = secure(tcp, address, ours.client()).await.expect_err("nobody we know");
+        let refused = secure(tcp, address, ours.client()).await.expect_err("an untrusted certificate");
         assert!(format!("{refused:#}").contains("invalid peer certificate"), "{refused:#}");
     }
 }

@@ -1,10 +1,10 @@
-//! WebSocket frames, as little of RFC 6455 as a load generator and a floor need.
+//! WebSocket framing: the subset of RFC 6455 that the load generator and the floor need.
 //!
-//! A frame is encoded once and shared as [`Bytes`]; what arrives is parsed where it was read, and only the rest of a
-//! cut frame is kept, so a quiet connection holds no buffer.
+//! A frame is encoded once and shared as [`Bytes`]. Input is parsed in place and only a partial frame is copied, so
+//! an idle connection holds no buffer.
 //!
 //! # Invariants
-//! - A message is one frame: both ends of these benchmarks send none in parts, and [`parse`] refuses a part.
+//! - A message is one frame: neither end fragments messages, and [`parse`] rejects fragments.
 //! - No frame is longer than [`FRAME_BYTES_MAX`], so a connection never holds more than one such frame.
 //!
 //! The handshake is in `ws/handshake.rs`.
@@ -20,11 +20,10 @@ pub(crate) const CLOSE: u8 = 0x8;
 pub(crate) const PING: u8 = 0x9;
 pub(crate) const PONG: u8 = 0xA;
 
-/// Longest payload taken from the other end: the answer to `identify` names every room, 200 bytes each, and a
-/// benchmark makes at most some thousands of them.
+/// The largest payload accepted. The response to `identify` lists up to a few thousand rooms, at 200 bytes each.
 pub(crate) const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// Where a frame's parts lie in the buffer it was found in.
+/// A parsed frame header, with the payload's position in the buffer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Frame {
     pub(crate) opcode: u8,
@@ -32,16 +31,16 @@ pub(crate) struct Frame {
     pub(crate) payload: Range<usize>,
 }
 
-/// Why the other end cannot be understood any more; the connection is of no further use.
+/// A framing error, after which the connection is unusable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum FrameError {
     #[error("a frame of {0} bytes is longer than {FRAME_BYTES_MAX}")]
     TooLong(u64),
-    #[error("a message came in parts, or with reserved bits set")]
+    #[error("a frame is fragmented or has reserved bits set")]
     Parts,
 }
 
-/// Finds the first frame of `buffer`, `None` while it is not whole.
+/// Parses the first frame of `buffer`; `None` if it is incomplete.
 pub(crate) fn parse(buffer: &[u8]) -> Result<Option<Frame>, FrameError> {
     let [first, second, ..] = *buffer else {
         return Ok(None);
@@ -77,7 +76,7 @@ pub(crate) fn parse(buffer: &[u8]) -> Result<Option<Frame>, FrameError> {
     Ok((buffer.len() >= payload.end).then_some(Frame { opcode, mask, payload }))
 }
 
-/// Takes the mask off (or puts it on) in place.
+/// Masks or unmasks in place.
 pub(crate) fn unmask(payload: &mut [u8], mask: [u8; 4]) {
     for (byte, key) in payload.iter_mut().zip(mask.iter().cycle()) {
         *byte ^= key;
@@ -92,7 +91,7 @@ pub(crate) fn server_text(text: &[u8]) -> Bytes {
     frame.freeze()
 }
 
-/// A frame as a client sends it, under `mask`.
+/// A masked frame, as a client sends it.
 pub(crate) fn client_frame(opcode: u8, payload: &[u8], mask: [u8; 4]) -> Bytes {
     let mut frame = BytesMut::with_capacity(payload.len() + 14);
     put_head(&mut frame, opcode, payload.len(), 0x80);
@@ -118,14 +117,14 @@ fn put_head(frame: &mut BytesMut, opcode: u8, length: usize, masked: u8) {
     }
 }
 
-/// What a connection has received and not used: at most the beginning of one frame between two reads.
+/// Received bytes that have not been consumed yet.
 #[derive(Debug, Default)]
 pub(crate) struct Inbox {
     pending: BytesMut,
 }
 
 impl Inbox {
-    /// Gives every whole frame of `fresh` (behind what was pending) to `take`, unmasked.
+    /// Appends `fresh` to the pending bytes, and passes each complete frame to `take`, unmasked.
     pub(crate) fn drain(&mut self, fresh: &mut [u8], mut take: impl FnMut(u8, &[u8])) -> Result<(), FrameError> {
         if !self.pending.is_empty() {
             self.pending.extend_from_slice(fresh);
@@ -146,7 +145,7 @@ impl Inbox {
         self.pending.extend_from_slice(fresh);
     }
 
-    /// Takes one whole frame out of what was absorbed.
+    /// Removes the first complete frame from the buffer.
     pub(crate) fn next(&mut self) -> Result<Option<(u8, BytesMut)>, FrameError> {
         let Some(frame) = parse(&self.pending)? else {
             return Ok(None);
@@ -178,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_frame_of_any_length_is_read_as_it_was_written() {
+    fn frames_of_all_lengths_round_trip() {
         for length in [0, 1, 125, 126, 65_535, 65_536, 70_000] {
             let text = vec![b'a'; length];
             for mut frame in [server_text(&text).to_vec(), client_frame(TEXT, &text, [1, 2, 3, 4]).to_vec()] {
@@ -194,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_cut_anywhere_arrive_whole_and_in_order() {
+    fn split_frames_are_reassembled_in_order() {
         let stream = [&server_text(b"one")[..], &server_text(&[b'x'; 300]), &server_text(b"")].concat();
         for step in 1..stream.len() {
             let mut inbox = Inbox::default();
@@ -202,14 +201,14 @@ mod tests {
             for part in stream.chunks(step) {
                 inbox
                     .drain(&mut part.to_vec(), |_, payload| lengths.push(payload.len()))
-                    .expect("a cut is no error");
+                    .expect("a partial frame is not an error");
             }
             assert_eq!(lengths, [3, 300, 0], "cut every {step} bytes");
         }
     }
 
     #[test]
-    fn absorbed_frames_are_taken_one_by_one() {
+    fn buffered_frames_are_returned_one_by_one() {
         let mut inbox = Inbox::default();
         inbox.absorb(&client_frame(TEXT, b"first", [9, 8, 7, 6]));
         inbox.absorb(&server_text(b"second")[..4]);
@@ -219,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_in_parts_and_a_giant_frame_are_refused() {
+    fn fragmented_and_oversized_frames_are_rejected() {
         assert_eq!(parse(&[0x01, 0x00]), Err(FrameError::Parts));
         let giant = [0x81, 127, 0, 0, 0, 1, 0, 0, 0, 0];
         assert_eq!(parse(&giant), Err(FrameError::TooLong(1 << 32)));

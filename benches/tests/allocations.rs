@@ -52,7 +52,7 @@ const BEHIND: usize = 48;
 const ROUNDS: usize = 3;
 /// Bytes that block each connection: more than both ends' buffers plus the window that the client has already
 /// advertised.
-const IN_THE_WAY: usize = 512 * 1024;
+const BLOCKER_BYTES: usize = 512 * 1024;
 /// Socket buffer size while clients are behind; the kernel doubles it.
 const BUFFER: usize = 16 * 1024;
 
@@ -202,11 +202,11 @@ impl Audience {
 
     /// Sends messages while nobody reads, so that all are queued, then lets everyone catch up; returns the blocks
     /// allocated per message.
-    async fn allocated_behind(&self, world: &World, by: Caller, in_the_way: &Frame) -> f64 {
+    async fn allocated_behind(&self, world: &World, by: Caller, blocker: &Frame) -> f64 {
         let mut blocks = 0;
         for _ in 0..ROUNDS {
             self.readers.pause.store(true, Ordering::Relaxed);
-            self.sockets.iter().for_each(|socket| socket.send(in_the_way));
+            self.sockets.iter().for_each(|socket| socket.send(blocker));
             let before = dhat::HeapStats::get().total_blocks;
             self.send(world, by, BEHIND, TOGETHER).await;
             assert!(self.sockets.iter().all(|socket| socket.backlog().has_more), "somebody is not behind");
@@ -249,7 +249,7 @@ async fn judge(what: &str, mut measure: impl AsyncFnMut() -> (f64, f64)) {
 }
 
 #[tokio::test]
-async fn delivering_a_message_allocates_nothing_for_a_recipient() {
+async fn delivery_allocates_nothing_per_recipient() {
     let _profiler = dhat::Profiler::builder().testing().build();
     let world = World::new().await;
     let owner = world.user("owner").await;
@@ -277,15 +277,15 @@ async fn delivering_a_message_allocates_nothing_for_a_recipient() {
         })
         .await;
     }
-    let in_the_way = Frame::new(format!("\"{}\"", "x".repeat(IN_THE_WAY)).as_bytes());
+    let blocker = Frame::new(format!("\"{}\"", "x".repeat(BLOCKER_BYTES)).as_bytes());
     for audience in [&few, &many] {
         audience.narrow();
         // This first pass allocates the queues.
-        audience.allocated_behind(&world, owner, &in_the_way).await;
+        audience.allocated_behind(&world, owner, &blocker).await;
     }
     judge("to people who are behind", async || {
-        let of_few = few.allocated_behind(&world, owner, &in_the_way).await;
-        (of_few, many.allocated_behind(&world, owner, &in_the_way).await)
+        let of_few = few.allocated_behind(&world, owner, &blocker).await;
+        (of_few, many.allocated_behind(&world, owner, &blocker).await)
     })
     .await;
     for audience in [few, many] {

@@ -18,13 +18,13 @@ fn measured_alone(kind: &str, arguments: &[&str]) -> Vec<Value> {
     let mut bench = Command::new(env!("CARGO_BIN_EXE_hubbub-benches"));
     bench.args(arguments).arg("--json");
     let done = bench.output().expect("it was built with this test");
-    let (said, complained) = (String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
-    assert!(done.status.success(), "{arguments:?}: {complained}{said}");
-    let lines = said.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON lines"));
+    let (stdout, stderr) = (String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
+    assert!(done.status.success(), "{arguments:?}: {stderr}{stdout}");
+    let lines = stdout.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON lines"));
     lines.filter(|line| line["kind"] == kind).collect()
 }
 
-/// Asserts that nobody was shown anything wrong, and that something was shown.
+/// Asserts that messages were delivered, and without faults.
 fn assert_clean(line: &Value) {
     let verdict = &line["verdict"];
     assert!(verdict["received"].as_u64() > Some(0), "{line}");
@@ -41,7 +41,7 @@ fn number(line: &Value, field: &str) -> f64 {
 }
 
 #[test]
-fn a_fan_out_is_measured_on_a_floor_and_on_nodes_with_other_settings() {
+fn compare_runs_on_floor_and_configured_nodes() {
     let peers = "floor,hubbub,hubbub@edge.heartbeat=30s,hubbub-tls";
     let arguments =
         ["compare", "--cases", "tiny", "--peers", peers, "--runs", "1", "--window", "1", "--warm-up", "1"];
@@ -57,7 +57,7 @@ fn a_fan_out_is_measured_on_a_floor_and_on_nodes_with_other_settings() {
 }
 
 #[test]
-fn the_processes_of_a_node_over_postgres_and_redis_are_told_apart() {
+fn compare_splits_cpu_by_node_database_and_cache() {
     let arguments = ["--peers", "hubbub-pg-redis", "--runs", "1", "--window", "2", "--warm-up", "1"];
     let runs = measured("run", &[&["compare", "--cases", "tiny"], &arguments[..]].concat());
     let [run] = &runs[..] else { panic!("one run: {runs:?}") };
@@ -69,8 +69,8 @@ fn the_processes_of_a_node_over_postgres_and_redis_are_told_apart() {
 }
 
 #[test]
-fn a_climb_ends_with_the_last_rate_of_all_that_are_kept() {
-    // Which rates an unoptimised floor keeps beside other tests is for the machine to say.
+fn saturate_reports_last_sustained_rate() {
+    // The rate that an unoptimised floor sustains depends on the machine's load.
     let arguments = ["saturate", "--peers", "floor", "--from", "500", "--to", "1000", "--step", "500"];
     let times = ["--runs", "1", "--window", "1", "--warm-up", "1", "--p99-ms", "5000"];
     let steps = measured("step", &[&arguments[..], &times].concat());
@@ -82,7 +82,7 @@ fn a_climb_ends_with_the_last_rate_of_all_that_are_kept() {
 }
 
 #[test]
-fn silent_connections_and_those_that_come_at_once_are_counted() {
+fn idle_and_connect_storm_count_connections() {
     let idle =
         ["idle", "--connections", "20", "--per-room", "10", "--hold", "1", "--peers", "floor,hubbub,hubbub-tls"];
     let storm =
@@ -98,7 +98,7 @@ fn silent_connections_and_those_that_come_at_once_are_counted() {
 }
 
 #[test]
-fn each_connection_can_be_a_user_of_its_own_without_a_password_each() {
+fn idle_honours_user_limit() {
     let arguments = ["idle", "--connections", "30", "--per-room", "10", "--hold", "1", "--peers", "hubbub"];
     for (users, seen) in [("20", 20), ("40", 30)] {
         let gathers = measured("gather", &[&arguments[..], &["--users", users]].concat());
@@ -108,7 +108,7 @@ fn each_connection_can_be_a_user_of_its_own_without_a_password_each() {
 }
 
 #[test]
-fn sessions_of_a_node_that_died_come_back_and_miss_nothing() {
+fn reconnect_storm_resumes_all_sessions_without_loss() {
     let arguments = ["--sessions", "20", "--per-room", "10", "--messages", "20", "--before", "2", "--runs", "1"];
     let storms = measured("storm", &[&["storm", "reconnect", "--peers", "hubbub"], &arguments[..]].concat());
     let [storm] = &storms[..] else { panic!("one storm: {storms:?}") };
@@ -119,13 +119,13 @@ fn sessions_of_a_node_that_died_come_back_and_miss_nothing() {
 }
 
 #[test]
-fn two_communities_are_compared() {
+fn community_reports_figures() {
     let arguments = ["community", "--members", "3000", "--viewers", "20", "--online", "200", "--messages", "10"];
     assert!(!measured_alone("community", &arguments).is_empty());
 }
 
 #[test]
-fn an_evening_is_valid_with_either_client_and_only_the_old_one_reads_lists_again() {
+fn evening_is_valid_with_old_and_new_client() {
     let builds = format!("old={0}:unread,new={0}", program().display());
     let size = ["--members", "30", "--rooms", "10", "--threads", "5"];
     let pace = ["--talk", "3", "--rate", "5", "--idle", "0", "--room-for", "2", "--online-for", "30"];
@@ -143,7 +143,7 @@ fn an_evening_is_valid_with_either_client_and_only_the_old_one_reads_lists_again
 }
 
 #[test]
-fn closed_rooms_a_ban_and_the_size_of_the_store_are_measured() {
+fn closed_rooms_ban_and_store_size_report_figures() {
     for (arguments, count) in [
         (&["closed-rooms", "--messages", "1", "--apart", "1"][..], 2),
         (&["ban", "--threads", "20", "--bans", "1"], 1),
@@ -155,45 +155,48 @@ fn closed_rooms_a_ban_and_the_size_of_the_store_are_measured() {
 }
 
 #[test]
-fn a_crowd_in_memory_is_told_of_a_mention_of_everyone() {
+fn crowd_times_mention_of_everyone() {
     let figures = measured_alone("@everyone", &["crowd", "--members", "100", "--rooms", "10", "--talk", "1"]);
-    assert!(figures.iter().any(|figure| figure["what"] == "time until all are told"), "{figures:?}");
+    assert!(figures.iter().any(|figure| figure["what"] == "time until all are notified"), "{figures:?}");
 }
 
 #[test]
-fn files_are_moved_beside_nginx() {
+fn files_compares_transfers_with_nginx() {
     let figures = measured("files", &["files", "--size", "1", "--largest", "9", "--messages", "5"]);
     assert!(figures.len() == 9 && figures.iter().all(|figure| number(figure, "measured") > 0.0), "{figures:?}");
 }
 
 #[test]
-fn an_export_of_every_format_is_imported_beside_a_writer() {
+fn import_formats_covers_every_format() {
     let figures = measured("import-format", &["import-formats", "--messages", "200"]);
     assert_eq!(figures.len(), 8, "{figures:?}");
     assert!(figures.iter().all(|figure| number(figure, "messages_per_s") > 0.0), "{figures:?}");
 }
 
 #[test]
-fn the_drill_of_a_move_loses_nothing() {
+fn moving_day_loses_nothing() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let log = folder.path().join("tides.log");
     let lines = "2024-03-01 09:00 <ada> the water is rising\n2024-03-01 09:01 <bob> ada: which harbour is it\n";
     std::fs::write(&log, lines).expect("written");
     let mut drill = Command::new(env!("CARGO_BIN_EXE_hubbub-benches"));
     let done = drill.args(["moving-day", "--file"]).arg(log).arg("--hubbub").arg(program()).output().expect("run");
-    let said = String::from_utf8_lossy(&done.stdout);
-    assert!(done.status.success(), "{said}{}", String::from_utf8_lossy(&done.stderr));
+    let stdout = String::from_utf8_lossy(&done.stdout);
+    assert!(done.status.success(), "{stdout}{}", String::from_utf8_lossy(&done.stderr));
     for line in ["claims     2; 2 of these", "published  tides", "lost       nothing"] {
-        assert!(said.contains(line), "{said}");
+        assert!(stdout.contains(line), "{stdout}");
     }
 }
 
 #[test]
-fn tokens_are_timed_and_strangers_flood_beside_a_member() {
+fn strangers_reports_token_and_flood_costs() {
     let mut bench = Command::new(env!("CARGO_BIN_EXE_hubbub-benches"));
     let done = bench.args(["strangers", "--messages", "2", "--hubbub"]).arg(program()).output().expect("run");
-    let said = String::from_utf8_lossy(&done.stdout);
-    assert!(done.status.success() && said.contains("| ES256") && said.contains("| public requests"), "{done:?}");
+    let stdout = String::from_utf8_lossy(&done.stdout);
+    assert!(
+        done.status.success() && stdout.contains("| ES256") && stdout.contains("| public requests"),
+        "{done:?}"
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-/** Lighthouse's opinion of the sign-in page and of a room, as on a phone with a slow connection. */
+/** Lighthouse scores of the sign-in page and of a room, on an emulated phone with a slow connection. */
 
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { freePort, PASSWORD } from "../../web/e2e/node.mjs";
 
-/** One run differs from the next; the median counts. */
+/** Runs vary, so the median is reported. */
 const RUNS = 3;
 
 const { chromium } = createRequire(new URL("../../web/package.json", import.meta.url))("playwright-core");
@@ -49,7 +49,7 @@ export default async function lighthouse({ node, target, community: { rooms } })
     return figures;
 }
 
-/** Below the target directory, as other programs that are there for benchmarks only. */
+/** Installs Lighthouse in the target directory, like the other tools that only benchmarks need. */
 function install(target) {
     const folder = `${target}/peers/lighthouse`;
     if (existsSync(`${folder}/node_modules/.package-lock.json`)) return folder;

@@ -1,6 +1,6 @@
 /**
- * From an address to messages that can be read, with their authors: in a browser that was never here, and in one that
- * was. Then from room to room.
+ * Times a page load until messages and their authors are readable, on a first and on a repeat visit, and then
+ * switching between rooms.
  */
 
 import { createServer, get } from "node:http";
@@ -8,10 +8,10 @@ import { freePort } from "../../web/e2e/node.mjs";
 import { composer } from "../../web/e2e/room.mjs";
 
 const RUNS = 7;
-const SLOWED = 4;
+const CPU_THROTTLING = 4;
 const SWITCHES = 6;
-/** Somebody looks at a room before they go on to the next. What the page does meanwhile is no part of that. */
-const LOOK_MS = 500;
+/** The pause between two room switches, which is not measured. */
+const PAUSE_MS = 500;
 
 export default async function loading({ node, open, community: { rooms } }) {
     const [general, shed] = [rooms.general, rooms["boat-shed"]];
@@ -23,9 +23,9 @@ export default async function loading({ node, open, community: { rooms } }) {
         const slowDown = (rate) => line.send("Emulation.setCPUThrottlingRate", { rate });
         await page.addInitScript(noteWhenReadable);
         const visit = async (address) => {
-            await slowDown(SLOWED);
+            await slowDown(CPU_THROTTLING);
             await page.goto(address, { waitUntil: "commit" });
-            // Not by Playwright's own means, which first load a large script into the page that is measured.
+            // Bypasses Playwright's helpers, which would inject a large script into the measured page.
             const readable = { expression: "readable", awaitPromise: true, returnByValue: true };
             return (await line.send("Runtime.evaluate", readable)).result.value;
         };
@@ -39,24 +39,24 @@ export default async function loading({ node, open, community: { rooms } }) {
 
         await slowDown(1);
         await page.waitForFunction(async () => navigator.serviceWorker.controller && (await caches.keys()).length);
-        // What is kept for the next visit is written a second after it changed.
+        // The cache for the next visit is written a second after it changes.
         await page.waitForTimeout(1_500);
         found.warm.push(await visit(address));
 
         await slowDown(1);
         await composer(page).waitFor();
         const change = async (room) => {
-            await page.waitForTimeout(LOOK_MS);
+            await page.waitForTimeout(PAUSE_MS);
             return page.evaluate(timeOfSwitch, room);
         };
         await change(shed);
         for (let at = 0; at < SWITCHES; at++) found.switched.push(await change(at % 2 ? shed : general));
-        await slowDown(SLOWED);
+        await slowDown(CPU_THROTTLING);
         for (let at = 0; at < 2; at++) found.slowly.push(await change(at % 2 ? shed : general));
         await page.context().close();
     }
     small.close();
-    const slowed = `on a processor slowed ${SLOWED} times`;
+    const slowed = `on a processor slowed ${CPU_THROTTLING} times`;
     return [
         {
             what: "scripts loaded until a room can be read, gzipped",
@@ -87,7 +87,7 @@ export default async function loading({ node, open, community: { rooms } }) {
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-/** What this computer and its browser need for any page at all. */
+/** Serves a minimal page, as a baseline. */
 async function serveSmallPage() {
     const draw = `document.body.innerHTML = "<div role=log><article aria-label=Ana>Good morning!</article></div>";`;
     const files = {
@@ -112,13 +112,13 @@ function noteWhenReadable() {
     globalThis.readable = new Promise((resolve) => {
         const look = () => {
             const row = document.querySelector("[role=log] article");
-            // So somebody is called whose name is not known yet.
+            // "Someone" is the placeholder for a name that has not loaded.
             const isNamed = row && !row.ariaLabel.startsWith("Someone");
             if (!isNamed || !row.checkVisibility({ visibilityProperty: true })) return wait();
             globalThis.readableAt = performance.now();
             resolve(globalThis.readableAt);
         };
-        // What a frame shows is known right after it, before anything else has changed the page again.
+        // Inspect the page right after the frame, before anything else changes it.
         const { port1, port2 } = new MessageChannel();
         port1.onmessage = look;
         const wait = () => requestAnimationFrame(() => port2.postMessage(null));
@@ -141,7 +141,7 @@ function timeOfSwitch(room) {
     });
 }
 
-/** In the page: what was loaded when the messages could be read; other parts follow them. */
+/** In the page: the resources that were loaded before the messages became readable. */
 function loadedUntilReadable() {
     const entries = [...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")];
     const loaded = entries.filter(({ responseEnd }) => responseEnd > 0 && responseEnd <= globalThis.readableAt);
@@ -151,7 +151,7 @@ function loadedUntilReadable() {
     };
 }
 
-/** As a browser gets it that takes gzip and nothing better. */
+/** The transfer size for a browser that accepts only gzip. */
 function gzippedBytes(url) {
     return new Promise((resolve, reject) => {
         const asked = get(url, { headers: { "accept-encoding": "gzip" } }, async (answer) => {

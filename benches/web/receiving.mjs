@@ -1,11 +1,11 @@
-/** A page that is left open in a busy room: whether it needs more and more memory. */
+/** Checks whether memory keeps growing in a page that stays open in a busy room. */
 
 const MESSAGES = 50_000;
-/** Messages between two looks at the memory. */
+/** Messages between two memory measurements. */
 const PART = 10_000;
-/** What a list holds that follows the room grows and is cut by turns: a look is the mean over such a turn. */
-const LOOKS = 4;
-const BETWEEN_LOOKS = 150;
+/** The message list grows and is trimmed in cycles, so a measurement averages samples over one cycle. */
+const SAMPLES = 4;
+const MESSAGES_PER_SAMPLE = 150;
 
 export default async function receiving({ open, writer, community: { rooms } }) {
     const page = await open("ana", { path: `/rooms/${rooms.tides}` });
@@ -20,17 +20,17 @@ export default async function receiving({ open, writer, community: { rooms } }) 
     };
     const megabytes = async () => {
         let sum = 0;
-        for (let look = 0; look < LOOKS; look++) {
-            await receive(BETWEEN_LOOKS);
+        for (let look = 0; look < SAMPLES; look++) {
+            await receive(MESSAGES_PER_SAMPLE);
             await line.send("HeapProfiler.collectGarbage");
             sum += (await line.send("Runtime.getHeapUsage")).usedSize / 1e6;
         }
-        return sum / LOOKS;
+        return sum / SAMPLES;
     };
 
     const used = [];
     for (let received = 0; received < MESSAGES; received += PART) {
-        await receive(PART - LOOKS * BETWEEN_LOOKS);
+        await receive(PART - SAMPLES * MESSAGES_PER_SAMPLE);
         used.push(await megabytes());
     }
     const [first] = used;

@@ -1,6 +1,5 @@
 /**
- * `node benches/web/run.mjs [NAME...]`: what the web client costs who uses it, beside its aims. Ends with 1 when one is
- * missed.
+ * `node benches/web/run.mjs [NAME...]`: measures the web client's performance, and exits with 1 if an aim is missed.
  *
  * Needs Chromium, the packages of `web/` (`node web/tools/install.mjs`), and a release build, which carries the client;
  * HUBBUB_BIN names another program, HUBBUB_WEB_DIST the built client that a debug build serves. Messages are made up, or
@@ -14,9 +13,9 @@ import { makeCommunity } from "../../web/e2e/community.mjs";
 import { startNode } from "../../web/e2e/node.mjs";
 import { writerOf } from "./writer.mjs";
 
-/** In their order: the later ones fill the node. */
+/** The order matters: the later ones fill the node with messages. */
 const ALL = ["loading", "lighthouse", "writing", "receiving", "scrolling"];
-/** A measurement that takes longer hangs. */
+/** The timeout for one measurement. */
 const MINUTES_MAX = 8;
 
 const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../../target", import.meta.url));

@@ -30,7 +30,7 @@ async function scrollUp({ pxPerS, ms }) {
     const list = document.querySelector("main [role=log]");
     const { top, height } = list.getBoundingClientRect();
     const middle = top + height / 2;
-    // The list follows the room until somebody scrolls.
+    // The list sticks to the bottom until the user scrolls.
     list.dispatchEvent(new WheelEvent("wheel", { deltaY: -1 }));
     const frames = [];
     let blank = 0;
@@ -41,7 +41,7 @@ async function scrollUp({ pxPerS, ms }) {
         frames.push(now - before);
         before = now;
         const rows = [...list.querySelectorAll("article")].map((row) => row.getBoundingClientRect());
-        // Days and the line above new messages stand between rows.
+        // Allow for date separators and the unread line between rows.
         if (!rows.some((row) => row.top - 60 < middle && row.bottom + 60 > middle)) blank++;
     }
     return { frames, blank };

@@ -1,4 +1,4 @@
-/** Messages that others write while somebody's page is measured. */
+/** Sends messages from other users while a page is measured. */
 
 import { createReadStream } from "node:fs";
 import { readdir } from "node:fs/promises";
@@ -8,11 +8,11 @@ import { createGunzip } from "node:zlib";
 import { call } from "../../web/e2e/node.mjs";
 
 const PEOPLE = ["yuki", "maren", "sol", "priya", "dmitri", "tomas"];
-/** Written at the same time. The node stores many together in the time of one. */
+/** Concurrent sends, which the node commits in batches. */
 const LANES = 100;
 const CHARACTERS_MAX = 8_000;
-/** Taken of each archive, so that all sorts of conversation come by. */
-const OF_ARCHIVE_MAX = 6_000;
+/** Lines per archive, so that the texts come from many archives. */
+const LINES_PER_ARCHIVE_MAX = 6_000;
 const WORDS =
     "the river carries boats past a quiet harbour where **ropes** and `paint` wait for somebody who has time on Saturday".split(
         " ",
@@ -30,7 +30,7 @@ export function writerOf(url, { people }) {
         return call(url, token, "POST", `/v1/rooms/${room}/messages`, { text: texts[at % texts.length] });
     }
 
-    /** Writes `count` messages, as fast as they are taken or at a rate. */
+    /** Sends `count` messages, at a fixed rate or as fast as the node accepts them. */
     async function fill(room, count, perSecond = Number.POSITIVE_INFINITY) {
         const begun = performance.now();
         let next = 0;
@@ -59,7 +59,7 @@ async function readTexts() {
             const { text } = JSON.parse(line);
             if (!text?.trim() || text.length > CHARACTERS_MAX) continue;
             texts.push(text);
-            if (++taken === OF_ARCHIVE_MAX) break;
+            if (++taken === LINES_PER_ARCHIVE_MAX) break;
         }
     }
     if (!texts.length) throw new Error(`there are no messages in ${folder}`);

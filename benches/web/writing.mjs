@@ -1,11 +1,11 @@
-/** Somebody writes: how soon the message is there, and whether a busy room gets in the way. */
+/** Measures how soon a sent message appears, and whether a busy room slows typing. */
 
 import { composer } from "../../web/e2e/room.mjs";
 
 const SENT = 10;
 const ARRIVING_PER_S = 100;
 const ARRIVING_S = 8;
-const KEY_EVERY_MS = 60;
+const KEY_INTERVAL_MS = 60;
 
 export default async function writing({ open, writer, community: { rooms } }) {
     const room = rooms.tides;
@@ -32,7 +32,7 @@ export default async function writing({ open, writer, community: { rooms } }) {
     const ends = performance.now() + ARRIVING_S * 1_000;
     for (let at = 0; performance.now() < ends; at++) {
         await page.keyboard.type(keys[at % keys.length]);
-        await page.waitForTimeout(KEY_EVERY_MS);
+        await page.waitForTimeout(KEY_INTERVAL_MS);
     }
     const rate = await arriving;
     const { tasks, keysMs } = await page.evaluate(() => globalThis.seen);
@@ -58,7 +58,7 @@ function countFrames(words) {
                 frames++;
                 requestAnimationFrame(afterFrame);
             };
-            // A row is measured and shown while its frame is made: only after that is it known what is in it.
+            // Rows are laid out during the frame, so inspect them after it.
             const afterFrame = () => setTimeout(look);
             requestAnimationFrame(afterFrame);
         };

@@ -1,4 +1,4 @@
-// The Socket.IO server that spends the evening beside Hubbub: one process over PostgreSQL.
+// The Socket.IO peer for the `evening` benchmark: one process over PostgreSQL.
 //
 //   NODE_PATH=.../node_modules node evening.cjs PORT POSTGRES_URL
 //
@@ -61,8 +61,8 @@ const sign = (user) => `${user}.${createHmac('sha256', SECRET).update(user).dige
 
 function verify(token = '') {
   const user = token.split('.')[0];
-  const [given, wanted] = [Buffer.from(token), Buffer.from(sign(user))];
-  if (given.length !== wanted.length || !timingSafeEqual(given, wanted)) throw new Error('unauthorized');
+  const [given, expected] = [Buffer.from(token), Buffer.from(sign(user))];
+  if (given.length !== expected.length || !timingSafeEqual(given, expected)) throw new Error('unauthorized');
   return user;
 }
 
@@ -72,7 +72,7 @@ const rooms = new Map();
 const users = new Map();
 /** Read markers that are not stored yet. */
 const unwritten = new Map();
-/** Hidden sockets with badges that wait. */
+/** Hidden sockets with pending badges. */
 const waiting = new Set();
 let [accounts, version] = [0, 0];
 
@@ -264,9 +264,9 @@ io.on('connection', (socket) => {
 });
 
 /** Makes the rooms with a page of history each, and the threads with a reply each. */
-async function createCommunity(wanted) {
+async function createCommunity(request) {
   const created_at = new Date();
-  for (const [position, { name, forRole }] of wanted.rooms.entries()) {
+  for (const [position, { name, forRole }] of request.rooms.entries()) {
     const id = idOf('R', position);
     const category = `Area ${Math.floor(position / 10)}`;
     const listed = { id, kind: 'text', name, topic: 'What this room is for', category, position, created_at };
@@ -276,7 +276,7 @@ async function createCommunity(wanted) {
   await pool.query(
     `INSERT INTO room SELECT 'T' || n, 'Thread ' || n, false, 'R' || lpad((n % $2)::text, 12, '0')
       FROM generate_series(1, $1::integer) n`,
-    [wanted.threads, rooms.size],
+    [request.threads, rooms.size],
   );
   await pool.query(
     `INSERT INTO message (room, seq, author, body) SELECT id, n, $1, repeat('x', 120)

@@ -40,7 +40,7 @@ impl Clock for SystemClock {
     }
 }
 
-/// A connection that counts what it is given.
+/// A stub connection that counts frames.
 #[derive(Debug, Default)]
 pub(super) struct Counts {
     pub(super) events: AtomicU64,
@@ -74,8 +74,8 @@ pub(super) struct Person {
 }
 
 impl Person {
-    /// Makes a request and waits for its answer.
-    pub(super) async fn ask(&self, op: Op) {
+    /// Makes a request and waits for its response.
+    pub(super) async fn request(&self, op: Op) {
         self.session.request(2, op);
         self.counts.answered.notified().await;
     }
@@ -83,24 +83,23 @@ impl Person {
 
 /// A name of three syllables and a number, unrelated to the order of accounts.
 pub(super) fn name_of(member: usize) -> String {
-    let mut dice = (member as u64).wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 20;
+    let mut rng = (member as u64).wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 20;
     let mut pick = |letters: &[u8]| {
-        let letter = letters[(dice % letters.len() as u64) as usize];
-        dice /= letters.len() as u64;
+        let letter = letters[(rng % letters.len() as u64) as usize];
+        rng /= letters.len() as u64;
         char::from(letter)
     };
     let syllables: String = (0..3).flat_map(|_| [pick(b"bcdfghjklmnprstvwz"), pick(b"aeiou")]).collect();
     format!("{syllables}{member}")
 }
 
-/// See the module.
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) hub: Hub,
     pub(crate) owner: Caller,
     pub(crate) community: CommunityId,
     pub(crate) room: RoomId,
-    /// Besides the owner.
+    /// Excluding the owner.
     pub(super) members: usize,
     _folder: TempDir,
 }
@@ -118,8 +117,8 @@ impl World {
             Hub::start(store, ports, HubConfig { actors_max: usize::MAX / 100, ..HubConfig::default() }).await?;
         let (owner, now) = (Caller::without_device(Self::user(members)), hub.now());
         hub.store().apply(&[Effect::PutUser(Box::new(User::new(owner.user, "owner", now)))]).await?;
-        let wanted = CreateCommunity { name: "Sea".to_owned(), description: String::new(), public: true };
-        let community = hub.communities().create(owner, wanted).await?.id;
+        let request = CreateCommunity { name: "Sea".to_owned(), description: String::new(), public: true };
+        let community = hub.communities().create(owner, request).await?.id;
         for first in (0..members).step_by(BATCH) {
             let of = |member| {
                 [

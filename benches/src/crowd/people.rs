@@ -1,4 +1,4 @@
-//! Brings members online at the actors, for as long as the machine's memory lasts.
+//! Connects members to the actors until memory runs low.
 
 use std::{sync::Arc, time::Instant};
 
@@ -11,15 +11,15 @@ use hubbub_protocol::{
 };
 
 use super::probe::{Probe, Totals};
-use crate::{community::world::World, evening::plan::Dice, output, parallel::in_parallel};
+use crate::{community::world::World, evening::plan::SplitMix, output, parallel::in_parallel};
 
 /// Members who open the page at the same time.
 const AT_ONCE: usize = 256;
-/// Members between two looks at the free memory.
+/// Members connected between two checks of free memory.
 const BATCH: usize = 10_000;
-/// No more members come when less memory than this is available; the talk needs some too.
+/// Connecting stops below this much available memory, which is left for the talk phase.
 const RESERVE_KIB: u64 = 2 * 1024 * 1024;
-/// About this many members time what they get.
+/// About this many members record latencies.
 const SAMPLE: usize = 2_000;
 
 #[derive(Debug)]
@@ -44,10 +44,10 @@ pub(super) async fn open(
     members: usize,
     totals: &Arc<Totals>,
 ) -> Result<Vec<Person>> {
-    // It shares no factor with 10, so the sample has its share of viewers.
+    // The step is coprime with 10, so viewers are sampled in proportion.
     let step = members / SAMPLE / 10 * 10 + 1;
     let open = |member: usize| {
-        let room = member.is_multiple_of(10).then(|| rooms[Dice(member as u64).room(rooms.len(), true)]);
+        let room = member.is_multiple_of(10).then(|| rooms[SplitMix(member as u64).room(rooms.len(), true)]);
         let badges = if room.is_some() { "badge of a viewer" } else { "badge in the background" };
         let probe = Arc::new(Probe::new(Arc::clone(totals), member.is_multiple_of(step).then_some(badges)));
         let (sessions, totals) = (world.hub.sessions(), Arc::clone(totals));

@@ -1,4 +1,4 @@
-//! A connection in memory, which counts what it is given and keeps none of it.
+//! A stub connection that counts frames and discards them.
 //!
 //! Every probe checks the order of its events. Only a sample times them, so that a lock stays off the common path.
 
@@ -20,16 +20,16 @@ use hubbub_protocol::{
 use tokio::sync::Notify;
 
 use crate::{
-    evening::frames::{self, Heard},
+    evening::frames::{self, Incoming},
     recorder::Delays,
 };
 
-/// Something that every member must be told once.
+/// A change that must be pushed to every member once.
 #[derive(Debug, Default)]
 pub(super) struct News {
-    /// Probes look for it only from then on.
+    /// When the change was made; probes ignore it until this is set.
     pub(super) since: OnceLock<Instant>,
-    pub(super) told: AtomicU64,
+    pub(super) notified: AtomicU64,
 }
 
 #[derive(Debug, Default)]
@@ -41,10 +41,10 @@ pub(super) struct Times {
     pub(super) first_due: HashMap<Vec<u8>, Instant>,
 }
 
-/// What all probes have in common.
+/// State shared by all probes.
 #[derive(Debug, Default)]
 pub(super) struct Totals {
-    /// Refusals, closed connections, and events that were not the next one.
+    /// Refusals, closed connections, and events out of sequence.
     pub(super) faults: AtomicU64,
     pub(super) rename: News,
     pub(super) everyone: News,
@@ -78,7 +78,7 @@ impl Probe {
 
     fn push(&self, frame: &Frame) {
         self.frames.fetch_add(1, Relaxed);
-        let Heard::Sync(json) = frames::hear(frame.payload()) else { return };
+        let Incoming::Sync(json) = frames::hear(frame.payload()) else { return };
         self.learn(&self.totals.rename, &self.knows_rename, || frames::has_lists(json));
         let mentions = || frames::badges(json).any(|(_, [_, _, mentions])| mentions > 0);
         self.learn(&self.totals.everyone, &self.knows_everyone, mentions);
@@ -94,7 +94,7 @@ impl Probe {
 
     fn learn(&self, news: &News, knows: &AtomicBool, is_in_push: impl FnOnce() -> bool) {
         if news.since.get().is_some() && !knows.load(Relaxed) && is_in_push() && !knows.swap(true, Relaxed) {
-            news.told.fetch_add(1, Relaxed);
+            news.notified.fetch_add(1, Relaxed);
         }
     }
 }
@@ -119,7 +119,7 @@ impl Connection for Probe {
             self.totals.faults.fetch_add(1, Relaxed);
         }
         if self.sample.is_some()
-            && let Heard::Event { number: Some(number), .. } = frames::hear(frame.payload())
+            && let Incoming::Event { number: Some(number), .. } = frames::hear(frame.payload())
         {
             let times = &mut *self.totals.times();
             if let Some(due) = times.due.get(number as usize) {

@@ -1,4 +1,4 @@
-//! What a member does of their own accord: joins, opens the page, changes rooms, writes, leaves and resumes.
+//! A member's actions: joining, opening the page, changing rooms, writing, leaving and resuming.
 
 use std::{
     rc::Rc,
@@ -26,8 +26,8 @@ use crate::scan::text_of;
 
 /// The SDK sends a heartbeat after nine tenths of the default interval.
 const HEARTBEAT: Duration = Duration::from_secs(27);
-/// The SDK sends at most one notice of typing in this time.
-const TYPING_EVERY: Duration = Duration::from_secs(3);
+/// The SDK's minimum interval between typing notifications.
+const TYPING_INTERVAL: Duration = Duration::from_secs(3);
 /// How long a member is away from the tab, or from the page.
 const AWAY: Duration = Duration::from_secs(2);
 
@@ -62,7 +62,7 @@ impl Member {
         self.connect("resume", script).await
     }
 
-    /// Connects and runs a script. Like the SDK it tries again, since a server may turn clients away in a storm.
+    /// Connects and runs a script. Retries like the SDK, since an overloaded server may refuse connections.
     async fn connect(self: &Rc<Self>, kind: &'static str, script: impl Fn() -> Script) -> Result<()> {
         self.renew_token().await?;
         let (began, mut tried) = (Instant::now(), 0);
@@ -116,16 +116,16 @@ impl Member {
             sleep(std::mem::replace(&mut wait, HEARTBEAT)).await;
             let member = Rc::clone(&self);
             self.shared.spawn(async move {
-                member.ask("heartbeat", json!({})).await?;
+                member.request_op("heartbeat", json!({})).await?;
                 if member.renew_token().await? {
-                    member.ask("reauth", json!({"token": member.token()})).await?;
+                    member.request_op("reauth", json!({"token": member.token()})).await?;
                 }
                 Ok(())
             });
         }
     }
 
-    /// Drops the connection without a word, as a failing network does.
+    /// Drops the connection without a close frame, like a network failure.
     pub(crate) fn disconnect(&self) {
         let mut state = self.state.borrow_mut();
         (state.online, state.is_ready) = (None, false);
@@ -139,12 +139,12 @@ impl Member {
     pub(crate) async fn go_and_come(self: &Rc<Self>) -> Result<()> {
         let (online, room) = {
             let mut state = self.state.borrow_mut();
-            // A new page learns its badges from answers, which are not checked.
+            // A new page learns its badges from responses, which are not checked.
             (state.is_ready, state.unread) = (false, Vec::new());
             (state.online.take(), state.view.take().map(|view| view.room))
         };
         if let Some(online) = online {
-            online.connection.say_goodbye().await;
+            online.connection.send_close().await;
         }
         sleep(AWAY).await;
         self.open(room).await
@@ -164,7 +164,7 @@ impl Member {
     }
 
     pub(crate) async fn look_away(self: &Rc<Self>) -> Result<()> {
-        // The old client does not notice.
+        // The client from before `sync` ignores tab visibility.
         if self.shared.client == Client::Unread {
             return Ok(());
         }
@@ -187,7 +187,7 @@ impl Member {
         let text = text_of(number, TEXT_BYTES) + &mentioned.map(|user| format!(" <@{user}>")).unwrap_or_default();
         let [typing, send] = script::write(&self.shared.community.rooms[room], &Uuid::now_v7().to_string(), &text);
         let typed = async {
-            let may_type = self.state.borrow().typed_at.is_none_or(|at| at.elapsed() >= TYPING_EVERY);
+            let may_type = self.state.borrow().typed_at.is_none_or(|at| at.elapsed() >= TYPING_INTERVAL);
             if may_type && due > Instant::now() {
                 self.state.borrow_mut().typed_at = Some(Instant::now());
                 self.request(typing).await?;

@@ -1,4 +1,4 @@
-//! Sets evenings beside their aims and beside each other: sizes, clusters and the Socket.IO peer.
+//! Compares evenings with their aims and with each other: sizes, clusters and the Socket.IO peer.
 
 use super::{meter::Phase, run::Evening};
 use crate::report::Figure;

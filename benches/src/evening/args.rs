@@ -1,4 +1,4 @@
-//! The command lines of the evening and of the small measurements around it.
+//! The options of `evening` and its smaller companion benchmarks.
 
 use std::{path::PathBuf, str::FromStr};
 
@@ -175,7 +175,7 @@ impl Targets {
         Ok(targets)
     }
 
-    /// The same for measurements that only Hubbub has.
+    /// The targets for benchmarks that only run on Hubbub.
     pub(crate) fn ours(&self) -> Result<Vec<Target>> {
         ensure!(self.peers.iter().all(|spec| spec.kind.is_ours()), "only Hubbub can be measured this way");
         self.list()

@@ -1,4 +1,4 @@
-//! All members of a run, with the servers that they use, and what they do all at once.
+//! The members and servers of a run, and the actions that all members perform together.
 
 use std::{
     cell::RefCell,
@@ -14,14 +14,14 @@ use super::{
     args::Target,
     http::{self, Http},
     member::{Member, Shared},
-    plan::{self, Dice, Size},
+    plan::{self, Size, SplitMix},
     servers::Servers,
     setup::Community,
     tally::{Tally, Written},
 };
 use crate::limits;
 
-const CHECK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Debug)]
 pub(crate) struct Audience {
@@ -50,16 +50,16 @@ impl Audience {
         Ok(())
     }
 
-    /// Lets every member act, `at_once` of them at a time.
+    /// Runs `act` for every member, `at_once` at a time.
     async fn each(&self, at_once: usize, act: impl AsyncFn(usize, &Rc<Member>) -> Result<()>) -> Result<()> {
         self.members.iter().for_each(|member| member.state.borrow_mut().requests = 0);
         let members = stream::iter(self.members.iter().enumerate()).map(Ok);
         let done = members.try_for_each_concurrent(at_once, |(number, member)| act(number, member)).await;
-        self.shared.nodes.iter().for_each(Http::hang_up);
+        self.shared.nodes.iter().for_each(Http::close_idle);
         done
     }
 
-    /// The most requests that one member has made since all last acted at once.
+    /// The most requests by any one member since the last joint action began.
     pub(crate) fn requests_max(&self) -> u64 {
         self.members.iter().map(|member| member.state.borrow().requests).max().unwrap_or_default()
     }
@@ -70,7 +70,7 @@ impl Audience {
 
     pub(crate) async fn give_role(&self, member: usize) -> Result<()> {
         let member = &self.members[member];
-        // Its pushes may come before the answer.
+        // Its pushes may come before the response.
         member.state.borrow_mut().has_role = true;
         let user = member.account.borrow().id.clone();
         self.shared.community.give_role(&self.shared.nodes[0], &user).await
@@ -78,11 +78,11 @@ impl Audience {
 
     /// The first `viewers` members look at a room; the others open the page in the background.
     pub(crate) async fn open(&self, at_once: usize, viewers: usize) -> Result<()> {
-        let room = |number: usize| Dice(number as u64).room(self.shared.size.rooms, plan::has_role(number));
+        let room = |number: usize| SplitMix(number as u64).room(self.shared.size.rooms, plan::has_role(number));
         self.each(at_once, async |number, member| member.open((number < viewers).then(|| room(number))).await).await
     }
 
-    /// Everybody loses the connection, and resumes at the node `further` places on.
+    /// Disconnects all members; each resumes on its node's number plus `further`.
     pub(crate) async fn resume(&self, at_once: usize, further: usize) -> Result<()> {
         for member in &self.members {
             member.disconnect();
@@ -100,7 +100,7 @@ impl Audience {
             if count == 0 || began.elapsed() > within {
                 return count;
             }
-            sleep(CHECK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 

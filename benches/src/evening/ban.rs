@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use super::{
     args::Target,
     audience::Audience,
-    http::{ANSWER_MAX, text},
+    http::{RESPONSE_TIMEOUT, text},
     member::Member,
     plan::Size,
     store,
@@ -21,7 +21,7 @@ use crate::{community::quantile, output, report::Figure};
 
 /// Messages of a banned member in each of two rooms and one thread.
 const MESSAGES: usize = 5;
-const CHECK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub(crate) async fn measure(target: &Target, threads: &[u32], bans: usize) -> Result<Vec<Figure>> {
     let (mut figures, mut first) = (Vec::new(), None);
@@ -60,7 +60,7 @@ async fn median_ms(target: &Target, threads: u32, bans: usize) -> Result<f64> {
 async fn add_threads(audience: &Audience, count: u32) -> Result<()> {
     let deployment = audience.servers.hubbub().context("only Hubbub bans")?;
     for (number, node) in audience.shared.nodes.iter().enumerate() {
-        node.hang_up();
+        node.close_idle();
         deployment.kill(number).await?;
     }
     store::copy_thread(&audience.servers, count).await?;
@@ -94,8 +94,8 @@ async fn ban(member: &Member, rooms: [&String; 3]) -> Result<Duration> {
     let mut done = began.elapsed();
     for message in last {
         while node.json(("GET", &message), &community.owner, Value::Null).await?["deleted"] != true {
-            ensure!(began.elapsed() < ANSWER_MAX, "{message} was not removed");
-            sleep(CHECK_EVERY).await;
+            ensure!(began.elapsed() < RESPONSE_TIMEOUT, "{message} was not removed");
+            sleep(POLL_INTERVAL).await;
             done = began.elapsed();
         }
     }

@@ -3,9 +3,9 @@
 use super::{args::Target, run::Evening, script::Client};
 use crate::report::Figure;
 
-/// What a build may cost beside an earlier one with the same client.
+/// The highest acceptable cost ratio to an earlier build with the same client.
 const RATIO_MAX: f64 = 1.05;
-/// What opening and talking may cost beside the client from before `sync`.
+/// The highest acceptable cost ratio of opening and talking to the client from before `sync`.
 const RATIO_TO_UNREAD_MAX: f64 = 0.2;
 
 type Cost = fn(&Evening) -> f64;
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn twice_and_half_the_cost_cancel_out_and_one_round_has_no_error() {
+    fn mean_ratio_is_geometric_and_error_needs_two_rounds() {
         let of = |ratios: &[f64]| format!("{:.3?}", mean_ratio(ratios.iter().copied()));
         assert_eq!(of(&[2.0, 0.5]), "Some((1.000, Some(0.693)))");
         assert_eq!(of(&[1.5, 0.0, f64::INFINITY]), "Some((1.500, None))");

@@ -1,4 +1,4 @@
-//! Counts the pushes to members who look at none of the rooms in which somebody writes.
+//! Counts the pushes that members get for messages in rooms that are not on screen.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +14,7 @@ use crate::report::Figure;
 
 /// The first room, which is on screen and stays silent, 40 closed ones, and 4 for the role.
 const ROOMS: usize = 45;
-/// Longer than a server collects badges.
+/// Longer than a server batches badges.
 const LAST_PUSH_WITHIN: Duration = Duration::from_secs(6);
 
 pub(crate) async fn measure(target: &Target, messages: u32, apart: Duration) -> Result<Vec<Figure>> {
@@ -38,8 +38,8 @@ pub(crate) async fn measure(target: &Target, messages: u32, apart: Duration) -> 
     }
     sleep(LAST_PUSH_WITHIN).await;
     let knows_all = |unread: &[bool]| closed.iter().all(|room| unread[*room]);
-    let are_told = [viewer, background].iter().all(|member| knows_all(&member.state.borrow().unread));
-    ensure!(are_told, "a member was not told of an unread room");
+    let are_notified = [viewer, background].iter().all(|member| knows_all(&member.state.borrow().unread));
+    ensure!(are_notified, "a member was not notified of an unread room");
     let figures =
         [("looks at another room", viewer), ("has the tab in the background", background)].map(|(who, member)| {
             let what = format!("{}: to a member who {who}", target.name());

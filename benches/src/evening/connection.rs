@@ -1,4 +1,4 @@
-//! A member's WebSocket, to Hubbub or to the Socket.IO peer: requests wait for their answers while one task reads.
+//! A member's WebSocket, to Hubbub or to the Socket.IO peer: requests wait for their responses while one task reads.
 //!
 //! When it ends, every waiting request fails with [`Disconnected`].
 
@@ -12,8 +12,8 @@ use serde_json::Value;
 use tokio::{sync::oneshot, time::timeout};
 
 use super::{
-    frames::{self, CONNECT_ID, Heard},
-    http::{ANSWER_MAX, TRIES_MAX, back_off, is_retryable},
+    frames::{self, CONNECT_ID, Incoming},
+    http::{RESPONSE_TIMEOUT, TRIES_MAX, back_off, is_retryable},
     tally::Tally,
 };
 use crate::{
@@ -51,15 +51,15 @@ impl Connection {
             true => Link::open(address, "/socket.io/?EIO=4&transport=websocket", None).await?,
             false => Link::open(address, "/v1/ws", Some("hubbub.v1.json")).await?,
         };
-        let greeting = link.heard_text(&mut inbox, |_| true).await?;
+        let greeting = link.wait_for_text(&mut inbox, |_| true).await?;
         let traffic = &mut tally.borrow_mut().traffic;
         traffic.bytes += greeting.len() as u64;
-        *traffic.frames.entry(Heard::Other.kind()).or_default() += 1;
+        *traffic.frames.entry(Incoming::Other.kind()).or_default() += 1;
         Ok(Self { link, is_socketio, last_id: Cell::new(CONNECT_ID), waiting: RefCell::new(Some(Vec::new())) })
     }
 
-    /// Hands answers to their requests and pushes to `hear`; returns why the connection has ended.
-    pub(crate) async fn read(&self, tally: &RefCell<Tally>, mut hear: impl FnMut(Heard<'_>)) -> Error {
+    /// Routes responses to their requests and pushes to `hear`; returns why the connection ended.
+    pub(crate) async fn read(&self, tally: &RefCell<Tally>, mut hear: impl FnMut(Incoming<'_>)) -> Error {
         let mut inbox = Inbox::default();
         loop {
             if let Err(error) = self.read_once(&mut inbox, tally, &mut hear).await {
@@ -73,7 +73,7 @@ impl Connection {
         &self,
         inbox: &mut Inbox,
         tally: &RefCell<Tally>,
-        hear: &mut impl FnMut(Heard<'_>),
+        hear: &mut impl FnMut(Incoming<'_>),
     ) -> Result<()> {
         self.link.stream().readable().await?;
         let (mut closed, mut is_pinged) = (None, false);
@@ -84,8 +84,8 @@ impl Connection {
                     let heard = frames::hear(payload);
                     *tally.borrow_mut().traffic.frames.entry(heard.kind()).or_default() += 1;
                     match heard {
-                        Heard::Reply { id, json } => self.answer(id, json),
-                        Heard::Ping => is_pinged = true,
+                        Incoming::Reply { id, json } => self.answer(id, json),
+                        Incoming::Ping => is_pinged = true,
                         push => hear(push),
                     }
                 }
@@ -105,13 +105,18 @@ impl Connection {
         if let Some(waiting) = self.waiting.borrow_mut().as_mut()
             && let Some(at) = waiting.iter().position(|request| request.id == id)
         {
-            // The request may have been given up.
+            // The request may have been cancelled.
             let _ = waiting.swap_remove(at).answer.send(json.to_vec());
         }
     }
 
-    /// Makes a request, again while it is refused as retryable, and returns the answer.
-    pub(crate) async fn ask(&self, op: &'static str, mut fields: Value, tally: &RefCell<Tally>) -> Result<Vec<u8>> {
+    /// Makes a request, retries it on retryable errors, and returns the response.
+    pub(crate) async fn request(
+        &self,
+        op: &'static str,
+        mut fields: Value,
+        tally: &RefCell<Tally>,
+    ) -> Result<Vec<u8>> {
         tally.borrow_mut().traffic.request(op);
         let mut tried = 0;
         loop {
@@ -119,7 +124,8 @@ impl Connection {
             let (answer, answered) = oneshot::channel();
             self.waiting.borrow_mut().as_mut().ok_or(Disconnected)?.push(Waiting { id, answer });
             self.link.send_text(&frame).await.map_err(|_| Disconnected)?;
-            let answer = timeout(ANSWER_MAX, answered).await.with_context(|| format!("no answer to `{op}`"))?;
+            let answer =
+                timeout(RESPONSE_TIMEOUT, answered).await.with_context(|| format!("no answer to `{op}`"))?;
             let answer = answer.map_err(|_| Disconnected)?;
             if !frames::is_refusal(&answer) {
                 return Ok(answer);
@@ -148,8 +154,8 @@ impl Connection {
         (id, format!(r#"{{"id":{id},"op":"{op}"{comma}{}"#, &fields[1..]))
     }
 
-    /// Says what a browser says when its page is closed.
-    pub(crate) async fn say_goodbye(&self) {
+    /// Sends the close frame that a browser sends when its page is closed.
+    pub(crate) async fn send_close(&self) {
         // The connection is dropped next, whether or not this arrives.
         let _ = self.link.send(ws::CLOSE, &GOING_AWAY.to_be_bytes()).await;
     }

@@ -1,4 +1,4 @@
-//! Reads from a server's frame only what a member acts on.
+//! Extracts from a server's frame only the fields that a member needs.
 //!
 //! The generator shares the machine with the server, so frequent frames are scanned and not parsed. This relies on
 //! `re` or `ev` being the first field. The Socket.IO peer wraps the same objects in its own packets.
@@ -8,13 +8,13 @@ use serde::Deserialize;
 
 use crate::scan::{find, leading_number, number_after, number_of_text_after, string_after};
 
-/// The id under which Socket.IO's answer to `connect` is reported; requests have higher ones.
+/// The id under which Socket.IO's response to `connect` is reported; requests have higher ones.
 pub(crate) const CONNECT_ID: u32 = 0;
 /// Long enough for `{"re":4294967295,"error"` and `{"ev":"sync","lists"`.
 const HEAD_BYTES: usize = 26;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Heard<'a> {
+pub(crate) enum Incoming<'a> {
     Reply {
         id: u32,
         json: &'a [u8],
@@ -41,7 +41,7 @@ pub(crate) enum Heard<'a> {
     Other,
 }
 
-impl Heard<'_> {
+impl Incoming<'_> {
     /// The name under which it is counted.
     pub(crate) fn kind(&self) -> &'static str {
         match self {
@@ -57,16 +57,16 @@ impl Heard<'_> {
     }
 }
 
-pub(crate) fn hear(frame: &[u8]) -> Heard<'_> {
+pub(crate) fn hear(frame: &[u8]) -> Incoming<'_> {
     let id = |digits| leading_number(digits).and_then(|id| u32::try_from(id).ok()).unwrap_or(u32::MAX);
     match frame {
-        [b'2'] => Heard::Ping,
-        [b'4', b'0', json @ ..] => Heard::Reply { id: CONNECT_ID, json },
-        [b'4', b'4', ..] => Heard::Reply { id: CONNECT_ID, json: br#"{"error":"not connected"}"# },
-        [b'4', b'3', rest @ .., b']'] => Heard::Reply { id: id(rest), json: object_in(rest) },
+        [b'2'] => Incoming::Ping,
+        [b'4', b'0', json @ ..] => Incoming::Reply { id: CONNECT_ID, json },
+        [b'4', b'4', ..] => Incoming::Reply { id: CONNECT_ID, json: br#"{"error":"not connected"}"# },
+        [b'4', b'3', rest @ .., b']'] => Incoming::Reply { id: id(rest), json: object_in(rest) },
         [b'4', b'2', rest @ .., b']'] => push(object_in(rest)),
         _ => match frame.strip_prefix(br#"{"re":"#) {
-            Some(rest) => Heard::Reply { id: id(rest), json: frame },
+            Some(rest) => Incoming::Reply { id: id(rest), json: frame },
             None => push(frame),
         },
     }
@@ -76,19 +76,19 @@ fn object_in(packet: &[u8]) -> &[u8] {
     &packet[find(packet, b"{").unwrap_or_default()..]
 }
 
-fn push(json: &[u8]) -> Heard<'_> {
+fn push(json: &[u8]) -> Incoming<'_> {
     let room = || string_after(json, br#""room":""#).unwrap_or_default();
     match string_after(json, br#""ev":""#).unwrap_or_default() {
         b"room" => {
             let seq = number_after(json, br#""seq":"#).unwrap_or_default();
-            Heard::Event { room: room(), seq, number: number_of_text_after(json, br#""text":""#), json }
+            Incoming::Event { room: room(), seq, number: number_of_text_after(json, br#""text":""#), json }
         }
-        b"unread" => Heard::Unread { room: room() },
-        b"sync" => Heard::Sync(json),
-        b"community" => Heard::Community { permissions: find(json, b"permissions_changed").is_some() },
-        b"typing" => Heard::Typing,
-        b"presence" => Heard::Presence,
-        _ => Heard::Other,
+        b"unread" => Incoming::Unread { room: room() },
+        b"sync" => Incoming::Sync(json),
+        b"community" => Incoming::Community { permissions: find(json, b"permissions_changed").is_some() },
+        b"typing" => Incoming::Typing,
+        b"presence" => Incoming::Presence,
+        _ => Incoming::Other,
     }
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn badges(push: &[u8]) -> impl Iterator<Item = (&[u8], [u64; 3])> {
 /// The key under which a member keeps the cursor of its preferences, beside those of its lists.
 pub(crate) const PREFERENCES: &str = "preferences";
 
-/// The cursors in the answer to `sync` or in a push, by their key in the next request.
+/// The cursors in the response to `sync` or in a push, by their key in the next request.
 pub(crate) fn cursors(json: &[u8]) -> Result<Vec<(String, String)>> {
     #[derive(Deserialize)]
     struct Synced {
@@ -145,17 +145,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_servers_are_understood_alike() {
+    fn hubbub_and_socketio_frames_parse_alike() {
         let json = br#"{"ev":"room","room":"A","seq":7,"data":{"text":"bench-3 hi"}}"#;
-        let event = Heard::Event { room: b"A", seq: 7, number: Some(3), json };
+        let event = Incoming::Event { room: b"A", seq: 7, number: Some(3), json };
         assert_eq!(hear(json), event);
         assert_eq!(hear(&[br#"42["push","#, &json[..], b"]"].concat()), event);
-        assert_eq!(hear(br#"4312[{"ok":{}}]"#), Heard::Reply { id: 12, json: br#"{"ok":{}}"# });
+        assert_eq!(hear(br#"4312[{"ok":{}}]"#), Incoming::Reply { id: 12, json: br#"{"ok":{}}"# });
         assert!(is_refusal(br#"{"re":4294967295,"error":{}}"#) && !is_refusal(br#"{"re":1,"ok":{}}"#));
     }
 
     #[test]
-    fn a_sync_push_gives_its_cursors_and_badges() {
+    fn sync_push_yields_cursors_and_badges() {
         let push =
             br#"{"ev":"sync","lists":[{"community":null,"cursor":"c"}],"badges":{"A":[12,9,1],"B":[3,3,0]}}"#;
         assert!(has_lists(push));

@@ -1,4 +1,4 @@
-//! REST calls to one node, with as little of HTTP/1.1 as they need.
+//! A minimal HTTP/1.1 client for REST calls to one node.
 //!
 //! The evening counts every byte, which reqwest does not report. Members share a pool of connections,
 //! as they would behind a proxy: connections of their own would exceed the limit on open files.
@@ -18,9 +18,9 @@ use crate::scan::{find, leading_number, number_after};
 
 /// Connections to one node; further calls wait for one.
 pub(crate) const CONNECTIONS_MAX: usize = 256;
-/// Longest wait for an answer, on a socket too. An overloaded server is measured, not given up on.
-pub(crate) const ANSWER_MAX: Duration = Duration::from_secs(300);
-/// Tries of a request that the server calls retryable; after them it has failed.
+/// Timeout for REST and WebSocket responses; long, so that an overloaded server can still be measured.
+pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
+/// Attempts at a request that gets retryable errors.
 pub(crate) const TRIES_MAX: u32 = 12;
 
 /// The wait before try number `tried + 1`: random, below a bound that doubles from 0.2 s to 6.4 s.
@@ -57,11 +57,11 @@ impl Http {
     }
 
     /// Closes the idle connections, so that they do not count as the node's memory.
-    pub(crate) fn hang_up(&self) {
+    pub(crate) fn close_idle(&self) {
         self.idle.borrow_mut().clear();
     }
 
-    /// Like [`Http::call`], with the answer parsed. A body of `null` stands for none, in both directions.
+    /// Like [`Http::call`], with the response parsed. A body of `null` stands for none, in both directions.
     pub(crate) async fn json(&self, route: Route<'_>, token: &str, body: Value) -> Result<Value> {
         let answer = self.call(route, token, &body).await?;
         Ok(if answer.body.is_empty() { Value::Null } else { serde_json::from_slice(&answer.body)? })
@@ -101,7 +101,7 @@ impl Http {
             Some(stream) => stream,
             None => TcpStream::connect(self.address).await?,
         };
-        let answer = timeout(ANSWER_MAX, exchange(&mut stream, &request)).await.context("no answer in time");
+        let answer = timeout(RESPONSE_TIMEOUT, exchange(&mut stream, &request)).await.context("no answer in time");
         let answer = answer.flatten().with_context(|| format!("{method} {path}"))?;
         if answer.is_ok {
             self.idle.borrow_mut().push(stream);
@@ -130,7 +130,7 @@ async fn exchange(stream: &mut TcpStream, request: &str) -> Result<Answer> {
     Ok(Answer { is_ok: status < 300, body: read.split_off(head_bytes), bytes: bytes as u64, retries: 0 })
 }
 
-/// The string `field` of an answer.
+/// The string `field` of a response.
 pub(crate) fn text(answer: &Value, field: &str) -> Result<String> {
     answer[field].as_str().map(str::to_owned).with_context(|| format!("the answer has no `{field}`"))
 }

@@ -1,6 +1,6 @@
 //! One member's state, and how the requests of a script are carried out.
 //!
-//! All members live on one thread. Like the SDK's promises, their acts are tasks that share this state.
+//! All members live on one thread. Like the SDK's promises, their actions are tasks that share this state.
 
 use std::{
     cell::RefCell,
@@ -26,12 +26,12 @@ use super::{
 };
 use crate::scan::{number_after, string_after};
 
-/// Socket requests of a round that wait for their answers at the same time, as in the SDK.
+/// Concurrent WebSocket requests within a round, as in the SDK.
 const LANES: usize = 3;
 /// Age at which an access token is renewed; it lasts 15 minutes.
 const TOKEN_AGE_MAX: Duration = Duration::from_secs(14 * 60);
 
-/// What all members of a run have in common.
+/// State shared by all members of a run.
 #[derive(Debug)]
 pub(crate) struct Shared {
     pub(crate) client: Client,
@@ -44,7 +44,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Runs an act in the background. A failure makes the run invalid; an ended connection is judged by its reader.
+    /// Runs an action in the background. A failure invalidates the run; a disconnect is left to the reader.
     pub(crate) fn spawn(self: &Rc<Self>, act: impl Future<Output = Result<()>> + 'static) {
         self.tally.borrow_mut().running += 1;
         let shared = Rc::clone(self);
@@ -82,7 +82,7 @@ pub(crate) struct State {
     pub(crate) online: Option<Online>,
     /// Whether the page has finished opening or resuming.
     pub(crate) is_ready: bool,
-    /// Whether an act is changing the room or the connection.
+    /// Whether an action is changing the room or the connection.
     pub(crate) is_busy: bool,
     /// Messages that are being typed or sent.
     pub(crate) writing: usize,
@@ -94,7 +94,7 @@ pub(crate) struct State {
     pub(crate) read: u64,
     pub(crate) is_marking: bool,
     pub(crate) typed_at: Option<Instant>,
-    /// Which rooms a background tab was told to be unread; empty for members whose badges are not checked.
+    /// The rooms for which a background tab got an unread badge; empty if its badges are not checked.
     pub(crate) unread: Vec<bool>,
     pub(crate) known_authors: HashSet<String>,
     pub(crate) last_authors: VecDeque<String>,
@@ -173,7 +173,7 @@ impl Member {
     pub(crate) async fn request(&self, request: Request) -> Result<Cost> {
         let (path, is_list) = match request {
             Request::Ask(op, fields) => {
-                return Ok(Cost { requests: 1, bytes: self.ask(op, fields).await?.len() as u64 });
+                return Ok(Cost { requests: 1, bytes: self.request_op(op, fields).await?.len() as u64 });
             }
             Request::Get(path) => (path, false),
             Request::List(path) => (format!("{path}?limit=100"), true),
@@ -200,8 +200,8 @@ impl Member {
         Ok((answer.body, answer.bytes))
     }
 
-    /// Makes a request on the socket, and takes what its answer says into the state.
-    pub(crate) async fn ask(&self, op: &'static str, fields: Value) -> Result<Vec<u8>> {
+    /// Makes a WebSocket request, and updates the state from its response.
+    pub(crate) async fn request_op(&self, op: &'static str, fields: Value) -> Result<Vec<u8>> {
         let connection = self.state.borrow().online.as_ref().map(|online| Rc::clone(&online.connection));
         let connection = connection.ok_or(Disconnected)?;
         self.state.borrow_mut().requests += u64::from(op != "heartbeat");
@@ -214,7 +214,7 @@ impl Member {
         };
         let sent_to = fields["room"].as_str().filter(|_| op == "send");
         let sent_to = sent_to.and_then(|room| self.shared.community.room_number(room.as_bytes()));
-        let answer = connection.ask(op, fields, &self.shared.tally).await?;
+        let answer = connection.request(op, fields, &self.shared.tally).await?;
 
         let (mut state, mut tally) = (self.state.borrow_mut(), self.shared.tally.borrow_mut());
         let number = |name: &[u8]| number_after(&answer, name).with_context(|| format!("odd answer to `{op}`"));

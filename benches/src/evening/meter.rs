@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// Work that a server puts off, such as writing read markers, belongs to the phase that caused it.
-const AFTERMATH: Duration = Duration::from_secs(1);
+const SETTLE_TIME: Duration = Duration::from_secs(1);
 /// Every kind of statement since the reset, the costliest first, on a line each.
 const STATEMENTS: &str = r"SELECT calls, round(total_plan_time + total_exec_time), left(regexp_replace(query, '\s+', ' ', 'g'), 200)
     FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%' ORDER BY 2 DESC";
@@ -81,7 +81,7 @@ impl Meter<'_> {
         let (before, own_before, began) = (usage()?, own_cpu()?, Instant::now());
         work.await?;
         let wall_s = began.elapsed().as_secs_f64();
-        tokio::time::sleep(AFTERMATH).await;
+        tokio::time::sleep(SETTLE_TIME).await;
         let generator_cpu_s = (own_cpu()? - own_before).as_secs_f64();
         let (after, (traffic, delays)) = (usage()?, counts());
         let mut phase =

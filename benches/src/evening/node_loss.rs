@@ -9,17 +9,17 @@ use tokio::{task::spawn_local, time::sleep};
 use super::{
     args::Target,
     audience::Audience,
-    plan::{self, Dice, Pace, Size},
+    plan::{self, Pace, Size, SplitMix},
     talk::{check_badges, talk},
     tally::Faults,
 };
 use crate::{community::quantile, report::Figure};
 
-/// The SDK first reconnects after a random part of this.
+/// The SDK's maximum random delay before its first reconnect.
 const BACKOFF: Duration = Duration::from_millis(500);
 const AT_ONCE: usize = 200;
 /// Time for the sessions to be stored.
-const REST: Duration = Duration::from_secs(5);
+const SETTLE_TIME: Duration = Duration::from_secs(5);
 /// The evening's own pace, for long enough to show that everybody is served again.
 const PACE: Pace = Pace { seconds: 5, messages_per_s: 20, room_s: 60, visit_s: 1_800, renames: 0 };
 
@@ -38,7 +38,7 @@ pub(crate) async fn measure(target: &Target, members: usize) -> Result<Vec<Figur
     let killed = cluster.leader().await.context("there is no leader")?;
     audience.members.iter().for_each(|member| member.state.borrow_mut().node = killed);
     audience.open(AT_ONCE, size.viewers()).await?;
-    sleep(REST).await;
+    sleep(SETTLE_TIME).await;
 
     let (began, others) = (Instant::now(), Vec::from_iter((0..cluster.len()).filter(|node| *node != killed)));
     cluster.kill(killed);
@@ -53,7 +53,7 @@ pub(crate) async fn measure(target: &Target, members: usize) -> Result<Vec<Figur
     let seconds = join_all(returning).await.into_iter().map(|done| done?).collect::<Result<Vec<f64>>>()?;
 
     check_badges(&audience);
-    talk(&audience, PACE, &mut Dice(0)).await?;
+    talk(&audience, PACE, &mut SplitMix(0)).await?;
     let faults = audience.shared.tally.borrow().faults.clone();
     ensure!(faults == Faults::default(), "the members were not served afterwards: {faults:?}");
     ensure!(others.iter().all(|node| cluster.runs(*node)), "another node has ended");

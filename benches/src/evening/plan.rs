@@ -1,4 +1,4 @@
-//! Who is who in an evening, and what happens when.
+//! The members' roles in an evening, and the schedule of their actions.
 //!
 //! The plan depends on nothing but its arguments, so every server gets the same evening.
 
@@ -36,9 +36,9 @@ pub(crate) fn has_role(member: usize) -> bool {
 
 /// A reproducible source of random numbers (splitmix64).
 #[derive(Debug)]
-pub(crate) struct Dice(pub(crate) u64);
+pub(crate) struct SplitMix(pub(crate) u64);
 
-impl Dice {
+impl SplitMix {
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -92,25 +92,25 @@ pub(crate) struct Pace {
 }
 
 /// Everything that happens in a talk, in order of time.
-pub(crate) fn acts(size: Size, pace: Pace, dice: &mut Dice) -> Vec<(Duration, Act)> {
+pub(crate) fn acts(size: Size, pace: Pace, rng: &mut SplitMix) -> Vec<(Duration, Act)> {
     let length = Duration::from_secs(pace.seconds);
     let mut acts = Vec::new();
-    // Each act falls at a random moment of its own slot: the count is exact, and the times are uneven.
-    let mut spread = |count: u64, act: &dyn Fn(&mut Dice) -> Act| {
+    // Each action falls at a random moment of its own slot: the count is exact, and the times are uneven.
+    let mut spread = |count: u64, act: &dyn Fn(&mut SplitMix) -> Act| {
         for slot in 0..count {
-            let share = (slot as f64 + dice.below(1_000) as f64 / 1_000.0) / count as f64;
-            acts.push((length.mul_f64(share), act(dice)));
+            let share = (slot as f64 + rng.below(1_000) as f64 / 1_000.0) / count as f64;
+            acts.push((length.mul_f64(share), act(rng)));
         }
     };
     let turns = |people: usize, every_s: u64| (people as u64 * pace.seconds).div_ceil(every_s);
-    spread(pace.seconds * pace.messages_per_s, &|dice| Act::Write {
-        viewer: dice.below(size.viewers()),
-        mentions: (dice.below(10) == 0).then(|| dice.below(size.members)),
+    spread(pace.seconds * pace.messages_per_s, &|rng| Act::Write {
+        viewer: rng.below(size.viewers()),
+        mentions: (rng.below(10) == 0).then(|| rng.below(size.members)),
     });
-    spread(turns(size.viewers(), pace.room_s), &|dice| Act::ChangeRoom { viewer: dice.below(size.viewers()) });
-    spread(turns(size.viewers(), pace.room_s * 5), &|dice| Act::LookAway { viewer: dice.below(size.viewers()) });
+    spread(turns(size.viewers(), pace.room_s), &|rng| Act::ChangeRoom { viewer: rng.below(size.viewers()) });
+    spread(turns(size.viewers(), pace.room_s * 5), &|rng| Act::LookAway { viewer: rng.below(size.viewers()) });
     // Member 0 stays, so that somebody can always write.
-    spread(turns(size.members, pace.visit_s), &|dice| Act::GoAndCome { member: 1 + dice.below(size.members - 1) });
+    spread(turns(size.members, pace.visit_s), &|rng| Act::GoAndCome { member: 1 + rng.below(size.members - 1) });
     spread(pace.renames, &|_| Act::Rename);
     spread(1, &|_| Act::GiveRole);
     acts.sort_by_key(|(at, _)| *at);
@@ -122,19 +122,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_server_gets_the_same_evening_with_the_exact_number_of_messages() {
+    fn plan_is_reproducible_with_exact_message_count() {
         let size = Size { members: 5_000, rooms: 100, threads: 0 };
         let pace = Pace { seconds: 20, messages_per_s: 20, room_s: 60, visit_s: 1_800, renames: 1 };
-        let planned = acts(size, pace, &mut Dice(1));
-        assert_eq!(planned, acts(size, pace, &mut Dice(1)));
+        let planned = acts(size, pace, &mut SplitMix(1));
+        assert_eq!(planned, acts(size, pace, &mut SplitMix(1)));
         assert_eq!(planned.iter().filter(|(_, act)| matches!(act, Act::Write { .. })).count(), 400);
         assert!(planned.iter().all(|(at, _)| *at < Duration::from_secs(20)));
     }
 
     #[test]
-    fn most_look_at_a_few_rooms_and_nobody_at_one_that_is_closed_to_them() {
-        let mut dice = Dice(1);
-        let rooms: Vec<usize> = (0..1_000).map(|_| dice.room(100, false)).collect();
+    fn room_choice_is_skewed_and_respects_roles() {
+        let mut rng = SplitMix(1);
+        let rooms: Vec<usize> = (0..1_000).map(|_| rng.room(100, false)).collect();
         assert!((750..850).contains(&rooms.iter().filter(|room| **room < 4).count()));
         assert!(!rooms.into_iter().any(is_for_role));
     }

@@ -1,4 +1,4 @@
-//! What a member does with a push: checks it, times it, and makes the requests that the client would.
+//! Handles a member's pushes: checks them, times them, and makes the requests that the client would.
 
 use std::{rc::Rc, time::Duration};
 
@@ -6,7 +6,7 @@ use serde_json::json;
 use tokio::time::sleep;
 
 use super::{
-    frames::{self, Heard},
+    frames::{self, Incoming},
     member::Member,
     plan::is_for_role,
     script::{self, Request, Script},
@@ -15,23 +15,23 @@ use super::{
 use crate::scan::{find, string_after};
 
 /// The SDK sends a read marker at most once in this time.
-const MARK_EVERY: Duration = Duration::from_secs(1);
+const MARK_INTERVAL: Duration = Duration::from_secs(1);
 /// The web client watches this many of the last authors, and changes them at most once in this time.
 const WATCHED: usize = 20;
-const WATCH_EVERY: Duration = Duration::from_secs(5);
+const WATCH_INTERVAL: Duration = Duration::from_secs(5);
 
 impl Member {
-    pub(crate) fn hear(self: &Rc<Self>, push: Heard<'_>) {
+    pub(crate) fn hear(self: &Rc<Self>, push: Incoming<'_>) {
         self.state.borrow_mut().pushes += 1;
         match push {
-            Heard::Event { room, seq, number, json } => self.event(room, seq, number, json),
-            Heard::Unread { room } => self.badge(room, true),
-            Heard::Sync(json) => self.synced(json),
-            Heard::Community { permissions: false } => {
+            Incoming::Event { room, seq, number, json } => self.event(room, seq, number, json),
+            Incoming::Unread { room } => self.badge(room, true),
+            Incoming::Sync(json) => self.synced(json),
+            Incoming::Community { permissions: false } => {
                 self.shared.tally.borrow_mut().traffic.list_pushes += 1;
                 self.after_rename(self.page().room_renamed());
             }
-            Heard::Community { permissions: true } => {
+            Incoming::Community { permissions: true } => {
                 let rooms = self.shared.community.rooms.iter().enumerate();
                 let gained = rooms.filter(|(room, _)| is_for_role(*room) && self.sees(*room));
                 let script = self.page().permissions_changed(gained.map(|(_, id)| id.as_str()));
@@ -130,7 +130,7 @@ impl Member {
             while marked.is_ok()
                 && let Some(request) = member.next_marker()
             {
-                marked = tokio::join!(member.request(request), sleep(MARK_EVERY)).0.map(drop);
+                marked = tokio::join!(member.request(request), sleep(MARK_INTERVAL)).0.map(drop);
             }
             member.state.borrow_mut().is_marking = false;
             marked
@@ -159,7 +159,7 @@ impl Member {
             let member = Rc::clone(self);
             self.shared.spawn(async move {
                 let fields = json!({"users": member.state.borrow().last_authors});
-                let (watched, ()) = tokio::join!(member.ask("watch", fields), sleep(WATCH_EVERY));
+                let (watched, ()) = tokio::join!(member.request_op("watch", fields), sleep(WATCH_INTERVAL));
                 member.state.borrow_mut().is_watching_soon = false;
                 watched.map(drop)
             });

@@ -1,4 +1,4 @@
-//! One evening at one server, from its start to its end.
+//! Runs one evening against one server.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +12,7 @@ use super::{
     audience::Audience,
     http::text,
     meter::{Meter, Phase},
-    plan::{self, Dice, Size},
+    plan::{self, Size, SplitMix},
     talk::{check_badges, talk},
     tally::Faults,
 };
@@ -51,13 +51,13 @@ impl Evening {
         total / self.members as f64
     }
 
-    /// How much the nodes have grown for each member, from before anybody was online to the end of `phase`.
+    /// The nodes' memory growth per member, from before anybody was online to the end of `phase`.
     pub(crate) fn kib_per_member(&self, phase: &Phase) -> f64 {
         self.per_member(phase.node_rss_kib as f64 - self.join.node_rss_kib as f64)
     }
 }
 
-/// Lives through the phases. `done` is shown the result before the evening goes on for `--stay`.
+/// Runs all phases. `done` gets the result before the load continues for `--stay`.
 pub(crate) async fn evening(
     target: &Target,
     members: usize,
@@ -76,13 +76,13 @@ pub(crate) async fn evening(
 
     let meter = Meter { servers: &audience.servers, tally: &audience.shared.tally, costliest: args.statements };
     let with_requests = |phase| Phase { requests_max: audience.requests_max(), ..phase };
-    let (at_once, mut dice) = (args.at_once as usize, Dice(0));
+    let (at_once, mut rng) = (args.at_once as usize, SplitMix(0));
     let join = with_requests(meter.phase("join", audience.join(at_once)).await?);
     progress("all have joined");
     for member in (0..members).filter(|member| plan::has_role(*member)) {
         audience.give_role(member).await?;
     }
-    // The planner of an established community's database knows how large its tables are.
+    // Give the query planner statistics, as an established database would have.
     audience.servers.sql("ANALYZE").await?;
     sleep(AFTER_SETUP).await;
     let open = with_requests(meter.phase("open", audience.open(at_once, size.viewers())).await?);
@@ -93,7 +93,7 @@ pub(crate) async fn evening(
     };
     let idle = meter.phase("idle", resting).await?;
     check_badges(&audience);
-    let talked = meter.phase("talk", talk(&audience, args.pace(), &mut dice)).await?;
+    let talked = meter.phase("talk", talk(&audience, args.pace(), &mut rng)).await?;
     progress("the talk is over");
     let resuming = audience.resume(args.resume_at_once as usize, args.resume_elsewhere.into());
     let resume = with_requests(meter.phase("resume", resuming).await?);
@@ -116,8 +116,8 @@ pub(crate) async fn evening(
     done(&evening)?;
     if let Some(seconds) = args.stay.filter(|_| audience.servers.hubbub().is_some()) {
         invite_guest(&audience).await.context("making the guest")?;
-        let talking = async { while talk(&audience, args.pace(), &mut dice).await.is_ok() {} };
-        // It ends by running out of time.
+        let talking = async { while talk(&audience, args.pace(), &mut rng).await.is_ok() {} };
+        // The timeout is the normal way for this to end.
         let _ = timeout(Duration::from_secs(seconds), talking).await;
     }
     audience.stop().await?;

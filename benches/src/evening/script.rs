@@ -1,7 +1,7 @@
-//! The requests that each client makes for each thing that a member does.
+//! The requests that each kind of client makes for each action.
 //!
-//! A test holds those of [`Client::Sync`] to the list that the SDK's own tests check. Those of [`Client::Unread`] are
-//! what the SDK made before `sync` existed.
+//! A test compares those of [`Client::Sync`] with the list that the SDK's tests check. Those of [`Client::Unread`]
+//! are what the SDK made before `sync` existed.
 
 use std::collections::BTreeMap;
 
@@ -97,7 +97,7 @@ impl Page<'_> {
         vec![[vec![Ask("visibility", json!({"hidden": false}))], self.enter()].concat()]
     }
 
-    /// A push has told of a renamed room.
+    /// The requests after a push about a renamed room.
     pub(crate) fn room_renamed(&self) -> Script {
         if self.client == Client::Unread { vec![self.read_community()] } else { Vec::new() }
     }
@@ -107,7 +107,7 @@ impl Page<'_> {
         if self.client == Client::Unread { vec![self.enter()] } else { Vec::new() }
     }
 
-    /// A push has told of new permissions, which show the member the rooms `gained`.
+    /// The requests after a push about new permissions, which reveal the rooms `gained`.
     pub(crate) fn permissions_changed<'r>(&self, gained: impl Iterator<Item = &'r str>) -> Script {
         if self.client != Client::Unread {
             return Vec::new();
@@ -151,7 +151,7 @@ pub(crate) fn mark_read(room: &str, seq: u64) -> Request {
     Ask("read", json!({"room": room, "seq": seq}))
 }
 
-/// The notice of typing, and the message that follows it.
+/// The typing notification, and the message that follows it.
 pub(crate) fn write(room: &str, key: &str, text: &str) -> [Request; 2] {
     [Ask("typing", json!({"room": room})), Ask("send", json!({"room": room, "key": key, "text": text}))]
 }

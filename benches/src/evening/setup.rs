@@ -101,7 +101,7 @@ fn room_name(room: usize) -> String {
     if room == 0 { "general".to_owned() } else { format!("room-{room:03}") }
 }
 
-/// Returns what the Socket.IO peer answers to the same wish.
+/// Returns the community in the same shape as the Socket.IO peer does.
 async fn create_in_hubbub(deployment: &Deployment, node: &Http, size: Size) -> Result<Value> {
     deployment.make_owner().await?;
     let login = node.json(("POST", "/auth/login"), "", json!({"name": OWNER, "password": PASSWORD})).await?;
@@ -114,7 +114,9 @@ async fn create_in_hubbub(deployment: &Deployment, node: &Http, size: Size) -> R
 
     let file = tempfile::Builder::new().suffix(".jsonl").tempfile()?;
     std::fs::write(&file, archive(size))?;
-    deployment.tell(&["import", "jsonl", &file.path().to_string_lossy(), "--community", NAME, "--direct"]).await?;
+    deployment
+        .run_command(&["import", "jsonl", &file.path().to_string_lossy(), "--community", NAME, "--direct"])
+        .await?;
 
     let (mut by_name, mut cursor) = (HashMap::new(), String::new());
     loop {
@@ -132,7 +134,7 @@ async fn create_in_hubbub(deployment: &Deployment, node: &Http, size: Size) -> R
     let regulars = json!({"name": "Regulars", "permissions": "0"});
     let role = text(&node.json(("POST", &format!("/communities/{id}/roles")), &owner, regulars).await?, "id")?;
     for (_, room) in rooms.iter().enumerate().filter(|(number, _)| is_for_role(*number)) {
-        // Bit 0 is the right `view`, and the role of everyone has the community's id.
+        // Bit 0 is the `view` permission, and the `@everyone` role has the community's id.
         for (whom, allow, deny) in [(&id, "0", "1"), (&role, "1", "0")] {
             let path = format!("/rooms/{room}/overwrites/{whom}");
             node.json(("PUT", &path), &owner, json!({"allow": allow, "deny": deny})).await?;

@@ -1,4 +1,4 @@
-//! Reaches into the store of a deployment, for what no interface offers.
+//! Direct SQL access to a deployment's store, for what the API does not offer.
 
 use anyhow::{Context, Result};
 use sqlx::{AssertSqlSafe, Connection, SqliteConnection, sqlite::SqliteConnectOptions};

@@ -19,7 +19,7 @@ use crate::report::Figure;
 const BUSY_ROOMS: usize = 9;
 /// Fewer than the requests that one session may have in flight.
 const AT_ONCE: usize = 24;
-/// Longer than a node puts off its writes.
+/// Longer than a node defers its writes.
 const WRITTEN_WITHIN: Duration = Duration::from_secs(2);
 
 pub(crate) async fn measure(target: &Target, members: usize, rooms: usize, messages: usize) -> Result<Vec<Figure>> {

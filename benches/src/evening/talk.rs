@@ -1,4 +1,4 @@
-//! The talk: carries out the plan as an open loop, then checks that everybody got what they are owed.
+//! The talk phase: runs the plan as an open loop, then checks that all events and badges arrived.
 
 use std::{
     rc::Rc,
@@ -11,29 +11,29 @@ use tokio::time::sleep_until;
 
 use super::{
     audience::Audience,
-    http::ANSWER_MAX,
+    http::RESPONSE_TIMEOUT,
     member::Member,
-    plan::{self, Act, Dice, Pace, RENAMED_ROOM},
+    plan::{self, Act, Pace, RENAMED_ROOM, SplitMix},
     script::Client,
 };
 
 /// How long an author types before sending.
 const TYPING: Duration = Duration::from_secs(1);
 /// How long events may take once every request is answered; later ones are lost.
-const EVENTS_WITHIN: Duration = Duration::from_secs(30);
+const EVENTS_TIMEOUT: Duration = Duration::from_secs(30);
 /// The same for badges, which a server may collect for 5 s.
-const BADGES_WITHIN: Duration = Duration::from_secs(12);
+const BADGES_TIMEOUT: Duration = Duration::from_secs(12);
 
-pub(crate) async fn talk(audience: &Audience, pace: Pace, dice: &mut Dice) -> Result<()> {
+pub(crate) async fn talk(audience: &Audience, pace: Pace, rng: &mut SplitMix) -> Result<()> {
     let (shared, began) = (&audience.shared, Instant::now());
-    for (at, act) in plan::acts(shared.size, pace, dice) {
+    for (at, act) in plan::acts(shared.size, pace, rng) {
         sleep_until((began + at).into()).await;
-        begin(audience, act, began + at, dice);
+        begin(audience, act, began + at, rng);
     }
-    let unfinished = audience.until_none(ANSWER_MAX, |all| all.shared.tally.borrow().running as u64).await;
-    let lost = audience.until_none(EVENTS_WITHIN, events_missing).await;
-    let badges = audience.until_none(BADGES_WITHIN, badges_missing).await;
-    shared.nodes.iter().for_each(|node| node.hang_up());
+    let unfinished = audience.until_none(RESPONSE_TIMEOUT, |all| all.shared.tally.borrow().running as u64).await;
+    let lost = audience.until_none(EVENTS_TIMEOUT, events_missing).await;
+    let badges = audience.until_none(BADGES_TIMEOUT, badges_missing).await;
+    shared.nodes.iter().for_each(|node| node.close_idle());
     let faults = &mut shared.tally.borrow_mut().faults;
     faults.failed += unfinished;
     faults.lost += lost;
@@ -42,7 +42,7 @@ pub(crate) async fn talk(audience: &Audience, pace: Pace, dice: &mut Dice) -> Re
     Ok(())
 }
 
-/// Has the badges of all background tabs checked from now on. No room may be unread yet.
+/// Starts checking the badges of all background tabs. No room may be unread yet.
 pub(crate) fn check_badges(audience: &Audience) {
     let size = audience.shared.size;
     for member in &audience.members[size.viewers()..] {
@@ -50,7 +50,7 @@ pub(crate) fn check_badges(audience: &Audience) {
     }
 }
 
-fn begin(audience: &Audience, act: Act, at: Instant, dice: &mut Dice) {
+fn begin(audience: &Audience, act: Act, at: Instant, rng: &mut SplitMix) {
     let (shared, members) = (&audience.shared, &audience.members);
     let viewers = &members[..shared.size.viewers()];
     match act {
@@ -68,14 +68,14 @@ fn begin(audience: &Audience, act: Act, at: Instant, dice: &mut Dice) {
             });
         }
         Act::ChangeRoom { viewer } => {
-            let room = dice.room(shared.size.rooms, plan::has_role(viewer));
+            let room = rng.room(shared.size.rooms, plan::has_role(viewer));
             alone(&viewers[viewer], async move |member| member.change_room(room).await);
         }
         Act::LookAway { viewer } => alone(&viewers[viewer], async |member| member.look_away().await),
         Act::GoAndCome { member } if members[member].state.borrow().writing > 0 => {}
         Act::GoAndCome { member } => alone(&members[member], async |member| member.go_and_come().await),
         Act::Rename => {
-            let (all, name) = (Rc::clone(shared), format!("renamed-{}", dice.below(1_000_000)));
+            let (all, name) = (Rc::clone(shared), format!("renamed-{}", rng.below(1_000_000)));
             shared.spawn(async move {
                 let path = format!("/rooms/{}", all.community.rooms[RENAMED_ROOM]);
                 all.nodes[0].call(("PATCH", &path), &all.community.owner, &json!({"name": name})).await?;
@@ -94,7 +94,7 @@ fn begin(audience: &Audience, act: Act, at: Instant, dice: &mut Dice) {
     }
 }
 
-/// Begins an act that changes the member's room or connection, unless another such act is still going on.
+/// Begins an action that changes the member's room or connection, unless another such action is still going on.
 fn alone(member: &Rc<Member>, act: impl AsyncFnOnce(&Rc<Member>) -> Result<()> + 'static) {
     if std::mem::replace(&mut member.state.borrow_mut().is_busy, true) {
         return;

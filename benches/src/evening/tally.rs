@@ -1,4 +1,4 @@
-//! What all members together have asked, received and found wrong.
+//! Totals of all members' requests, received frames and faults.
 
 use std::{collections::BTreeMap, time::Instant};
 
@@ -17,7 +17,7 @@ pub(crate) struct Traffic {
     pub(crate) bytes: u64,
     /// Requests and connections that had to be repeated.
     pub(crate) retries: u64,
-    /// Pushes that told of a changed room list, and the requests and REST bytes that a rename caused.
+    /// Pushes about a changed room list, and the requests and REST bytes that a rename caused.
     pub(crate) list_pushes: u64,
     pub(crate) rename_requests: u64,
     pub(crate) rename_bytes: u64,
@@ -44,13 +44,13 @@ pub(crate) struct Faults {
     /// Events that a viewer never got, or got out of order.
     pub(crate) lost: u64,
     pub(crate) doubled: u64,
-    /// Rooms that a background tab was not told to be unread.
+    /// Unread badges that a background tab never got.
     pub(crate) badges_missing: u64,
     /// Pushes about a room that the member may not see.
     pub(crate) leaked: u64,
     /// Connections that the server ended.
     pub(crate) closed: u64,
-    /// Acts that were refused or never answered.
+    /// Actions that were refused or never answered.
     pub(crate) failed: u64,
     pub(crate) first_error: Option<String>,
 }
@@ -86,6 +86,6 @@ pub(crate) struct Tally {
     pub(crate) sent: Vec<Sent>,
     /// By room.
     pub(crate) written: Vec<Written>,
-    /// Acts that have begun and not ended.
+    /// Actions in progress.
     pub(crate) running: usize,
 }

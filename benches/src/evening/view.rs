@@ -1,6 +1,6 @@
 //! The ledger of the room that a member has on screen: every event must come once, and in order.
 //!
-//! Events may be handled before the answer to `subscribe`, because another task waits for that.
+//! Events may be handled before the response to `subscribe`, because another task waits for that.
 
 use std::time::Instant;
 
@@ -18,7 +18,7 @@ pub(crate) enum Seen {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct View {
     pub(crate) room: usize,
-    /// The last event handled; unknown until the first answer or event.
+    /// The last event handled; unknown until the first response or event.
     pub(crate) cursor: Option<u64>,
     /// When the subscription was confirmed. Older messages are history and have no delivery time.
     pub(crate) live_since: Option<Instant>,
@@ -41,7 +41,7 @@ impl View {
         }
     }
 
-    /// Takes the head from the answer to `subscribe`; returns how many events after it were left out.
+    /// Takes the head from the response to `subscribe`; returns how many events after it were left out.
     pub(crate) fn subscribed(&mut self, head: u64, now: Instant) -> u64 {
         let cursor = *self.cursor.get_or_insert(head);
         self.replay_to = self.replay_to.min(head.max(cursor));
@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lost_and_a_doubled_event_are_noticed() {
+    fn lost_and_duplicate_events_are_detected() {
         let mut view = View::new(0, None);
         view.subscribing();
         assert_eq!(view.subscribed(10, Instant::now()), 0);
@@ -78,14 +78,14 @@ mod tests {
     }
 
     #[test]
-    fn a_loss_before_the_answer_is_noticed() {
+    fn loss_before_subscribe_response_is_detected() {
         let mut view = View::new(0, None);
         view.event(12);
         assert_eq!(view.subscribed(10, Instant::now()), 1);
     }
 
     #[test]
-    fn only_what_a_second_subscription_replays_may_come_twice() {
+    fn duplicates_are_allowed_only_after_resubscribing() {
         let mut view = View::new(0, Some(10));
         view.subscribed(10, Instant::now());
         view.subscribing();

@@ -49,7 +49,7 @@ async fn curl(url: &str, header: &str, upload: Option<&Path>) -> Result<Duration
     Ok(Duration::from_secs_f64(String::from_utf8(done.stdout)?.parse()?))
 }
 
-/// A node with its files in a folder, and somebody who is signed in.
+/// A node that stores files in a folder, and a signed-in user.
 pub(super) struct Node {
     _server: Server,
     pub(super) pid: u32,
@@ -63,7 +63,7 @@ impl Node {
         let (port, mut serve) = (free_port(), Command::new(binary));
         serve.args(["serve", "--listen", &format!("127.0.0.1:{port}"), "--admin-listen", "127.0.0.1:0"]);
         serve.args(["--registration", "open", "--rate-limits", "off", "--data-dir"]).arg(folder.join("node"));
-        // The port is open before the node serves, so this waits for its own word.
+        // The port opens before the node is ready, so wait for its log line.
         let (server, url) = (Server::start("the node", serve).await?, format!("http://127.0.0.1:{port}"));
         let token = Rest::new(&url).register("ada", PASSWORD).await?.access_token;
         let (pid, rest) = (server.pid(), Rest::new(&url).with_token(&token));
@@ -72,8 +72,9 @@ impl Node {
 
     /// Uploads a file in one request. Returns its id, the time until it was stored, and until it was ready.
     pub(super) async fn upload(&self, file: &Path) -> Result<(String, Duration, Duration)> {
-        let wanted = json!({"name": "file", "type": "application/octet-stream", "size": fs::metadata(file)?.len()});
-        let slot: UploadSlot = self.rest.post("/v1/files", &wanted).await?;
+        let request =
+            json!({"name": "file", "type": "application/octet-stream", "size": fs::metadata(file)?.len()});
+        let slot: UploadSlot = self.rest.post("/v1/files", &request).await?;
         let url = format!("{}{}", self.url, slot.upload.url);
         let (sent, began) =
             (curl(&url, "Content-Type: application/octet-stream", Some(file)).await?, Instant::now());
@@ -87,7 +88,7 @@ impl Node {
     }
 }
 
-/// An nginx of one process that takes `PUT`.
+/// A single-process nginx that accepts `PUT`.
 pub(super) struct Nginx {
     _process: Child,
     root: PathBuf,
@@ -112,7 +113,7 @@ impl Nginx {
         Ok(Self { _process: listening(&mut nginx, port).await?, root, port })
     }
 
-    /// The times of both. The upload includes an fsync, which a node does before it answers.
+    /// Times an upload and a download. The upload includes an fsync, as a node's does.
     pub(super) async fn upload_and_download(&self, file: &Path, number: usize) -> Result<(Duration, Duration)> {
         let url = format!("http://127.0.0.1:{}/{number}", self.port);
         let (sent, began) =

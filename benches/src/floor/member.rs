@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_a_full_socket_would_not_take_follows_in_order() {
+    async fn backlog_is_flushed_in_order() {
         LocalSet::new()
             .run_until(async {
                 let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_member_who_reads_nothing_is_dropped_at_the_bound() {
+    async fn stalled_member_is_dropped_at_backlog_limit() {
         LocalSet::new()
             .run_until(async {
                 let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");

@@ -1,9 +1,9 @@
 //! The floor's own tiny protocol, and the frames it delivers.
 //!
-//! A client says `J <room>` or `S <room> <key> <text>`, room a decimal number, text up to the end of the frame, with
-//! nothing in it that JSON would have to escape. The server answers a join with `{"re":0,"ok":{"head":N}}` and
-//! delivers JSON of the shape and size of Hubbub's `message.created`, so that the load generator reads both alike.
-//! There is no answer to `S`: the sender's own copy is its acknowledgement.
+//! A client sends `J <room>` or `S <room> <key> <text>`. The room is a decimal number; the text runs to the end of
+//! the frame and must need no JSON escapes. A join gets the response `{"re":0,"ok":{"head":N}}`. Deliveries have the
+//! shape and size of Hubbub's `message.created`, so the load generator parses both alike. `S` has no response: the
+//! sender's own copy is its acknowledgement.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -13,7 +13,7 @@ pub(crate) enum Request<'a> {
     Send { room: u32, key: &'a str, text: &'a str },
 }
 
-/// Understands a client's text, `None` when it is not of this protocol.
+/// Parses a request; `None` if it is malformed.
 pub(crate) fn request(payload: &[u8]) -> Option<Request<'_>> {
     let text = std::str::from_utf8(payload).ok()?;
     let (verb, rest) = text.split_once(' ')?;
@@ -36,12 +36,12 @@ pub(crate) fn send(room: &str, key: &str, text: &str) -> String {
     format!("S {room} {key} {text}")
 }
 
-/// The answer to a join.
+/// The response to a join.
 pub(crate) fn joined(head: u64) -> String {
     format!(r#"{{"re":0,"ok":{{"head":{head}}}}}"#)
 }
 
-/// A room as it stands in a delivered frame: 13 characters, as long as Hubbub's ids.
+/// A room's id in a delivered frame: 13 characters, like Hubbub's ids.
 pub(crate) fn room_name(room: u32) -> String {
     format!("{room:013}")
 }
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requests_are_read_as_they_are_written() {
+    fn requests_round_trip() {
         assert_eq!(request(join(7).as_bytes()), Some(Request::Join { room: 7 }));
         assert_eq!(
             request(send("8", "k1", "two words").as_bytes()),
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn a_delivered_frame_is_json_of_about_hubbubs_size() {
+    fn delivered_frame_matches_hubbub_in_size() {
         let key = "01920000-0000-7000-8000-000000000000";
         let frame = message(3, 12_345, key, &"x".repeat(120));
         let value: serde_json::Value = serde_json::from_str(&frame).expect("JSON");

@@ -106,7 +106,7 @@ async fn finds_own(member: &Rest, user: UserId, word: &str) -> Result<bool> {
     bail!("the search index has not caught up in ten minutes")
 }
 
-/// Claims people by their links, those who wrote first. Returns them, and how many were searched for.
+/// Claims imported people through their links, authors first. Returns them, and how many were searched for.
 async fn claim(site: &Site, contents: &Contents, lost: &mut Vec<String>) -> Result<(Vec<UserId>, usize)> {
     let mut links: Vec<ClaimLink> =
         serde_json::from_slice(&site.run(&["people", "links", "--community", COMMUNITY, "--json"]).await?)?;

@@ -17,7 +17,7 @@ const PEOPLE: u64 = 500;
 const WORDS: [&str; 12] =
     ["harbour", "the", "anchor", "is", "tide", "we", "northern", "rope", "and", "weather", "of", "lantern"];
 
-/// What stands before and after the messages in the file of one room, and that file's name.
+/// The name of a room's file, and the text before and after its messages.
 fn frame(format: &str, room: u64) -> (String, String, &'static str) {
     let head = |value: Value| format!("{},\"messages\":[", value.to_string().strip_suffix('}').unwrap_or_default());
     match format {

@@ -1,8 +1,7 @@
-//! The people a benchmark plays: registered once a node, reused by every run on it.
+//! The benchmark's accounts: registered once per node, and reused by every run on it.
 //!
 //! Registering costs an Argon2 hash, so it happens before anything is measured, and clients beyond [`ACCOUNTS_MAX`]
-//! share accounts, one session each. A case that asks for a number of users has them made by an owner, without
-//! passwords and so without hashes, and signed in by tokens.
+//! share accounts. With `--users`, the owner creates accounts without passwords and issues their tokens.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +13,7 @@ use tokio::sync::RwLock;
 use super::rest::{Rest, string};
 use crate::parallel::in_parallel;
 
-/// Distinct users of one node, unless a case asks for others: one for each client of the largest case.
+/// The default number of accounts: one for each client of the largest case.
 const ACCOUNTS_MAX: usize = 1_000;
 
 /// Password hashes at once; more would only queue on the node.
@@ -23,7 +22,7 @@ const REGISTERING_AT_ONCE: usize = 8;
 /// Age at which an access token is renewed before a run. It lives for 15 minutes, a run for one.
 const TOKEN_AGE_MAX: Duration = Duration::from_secs(5 * 60);
 
-/// Who makes accounts without passwords.
+/// The name of the installation's owner.
 pub(crate) const OWNER: &str = "owner";
 
 pub(crate) const PASSWORD: &str = "correct horse battery staple";
@@ -44,17 +43,17 @@ pub(crate) struct Accounts {
 }
 
 impl Accounts {
-    /// At most as many as asked for, whom more clients share.
+    /// `users` limits the number of accounts; further clients share them.
     pub(crate) fn new(rest: Rest, users: Option<usize>) -> Self {
         Self { rest, max: users.unwrap_or(ACCOUNTS_MAX), by_owner: users.is_some(), all: RwLock::default() }
     }
 
-    /// Whether an owner has to be there before they can grow.
+    /// Whether the owner must exist before [`Accounts::grow`] is called.
     pub(crate) const fn need_owner(&self) -> bool {
         self.by_owner
     }
 
-    /// Sees to it that `clients` clients have a fresh token, and returns how many accounts there are.
+    /// Ensures that `clients` clients have a fresh token, and returns the number of accounts.
     pub(crate) async fn grow(&self, clients: usize) -> Result<usize> {
         let mut all = self.all.write().await;
         let old = all.len();
@@ -105,10 +104,10 @@ impl Accounts {
 }
 
 async fn signed_in(rest: &Rest, path: &str, by: Option<&str>, body: Value) -> Result<Account> {
-    let answer = rest.call(Method::POST, path, by, Some(&body)).await?;
+    let response = rest.call(Method::POST, path, by, Some(&body)).await?;
     Ok(Account {
-        access: string(&answer, "access_token")?,
-        refresh: string(&answer, "refresh_token")?,
+        access: string(&response, "access_token")?,
+        refresh: string(&response, "refresh_token")?,
         issued: Instant::now(),
     })
 }

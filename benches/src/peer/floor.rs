@@ -23,10 +23,10 @@ pub(crate) struct FloorPeer {
 }
 
 impl FloorPeer {
-    /// The word for it, by which others are compared with it.
+    /// The peer name that summaries use as their baseline.
     pub(crate) const NAME: &str = "floor";
 
-    /// Starts this very program's `floor` in a process of its own.
+    /// Runs this program's `floor` subcommand as a child process.
     pub(crate) async fn start() -> Result<Self> {
         let address = SocketAddr::from(([127, 0, 0, 1], hubbub_tests::free_port()));
         let mut command = Command::new(std::env::current_exe().context("finding this program")?);
@@ -35,7 +35,7 @@ impl FloorPeer {
     }
 }
 
-/// The floor's only request that is no joining: what a client says in a room.
+/// Builds a send request.
 fn say(room: &str, key: Uuid, text: &str) -> String {
     wire::send(room, &key.to_string(), text)
 }
@@ -55,7 +55,7 @@ impl Peer for FloorPeer {
     }
 
     async fn prepare(&self, rooms: usize, _clients: usize) -> Result<Vec<String>> {
-        let count = u32::try_from(rooms).context("that many rooms have no numbers")?;
+        let count = u32::try_from(rooms).context("too many rooms")?;
         let first = self.next_room.fetch_add(count, Ordering::Relaxed);
         Ok((first..first + count).map(wire::room_name).collect())
     }
@@ -82,7 +82,7 @@ mod tests {
     use crate::floor::wire::{Request, request};
 
     #[test]
-    fn what_the_peer_says_the_floor_understands() {
+    fn floor_parses_send_request() {
         let said = say(&wire::room_name(12), Uuid::nil(), "a b");
         let key = Uuid::nil().to_string();
         assert_eq!(request(said.as_bytes()), Some(Request::Send { room: 12, key: &key, text: "a b" }));

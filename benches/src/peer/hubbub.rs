@@ -1,9 +1,9 @@
-//! Hubbub as a peer: the `hubbub` binary, empty, spoken to as `docs/protocol.md` says and not otherwise.
+//! Hubbub as a peer: the `hubbub` binary on an empty store, used only through its public protocol.
 //!
 //! # Invariants
-//! - Every client asks for everything a client gets by default: the pushes nobody needs here are part of the price.
-//! - Texts are durable before anything is delivered; no switch of a node is touched but registration and rate limits,
-//!   which one machine playing a thousand people would run into at once, and what the peer's name sets.
+//! - Clients use the default intents, so the cost includes pushes that the benchmark ignores.
+//! - Messages are durable before delivery. Settings are the defaults, except for open registration, no rate limits,
+//!   and those in the peer's name.
 
 pub(crate) mod deployment;
 mod published;
@@ -30,8 +30,7 @@ use crate::ws::Inbox;
 /// REST calls at once while preparing.
 const CALLS_AT_ONCE: usize = 8;
 
-/// Rooms of one community. Every member is shown all of them when signing in, so a single community of all rooms of a
-/// large case would measure lists of a thousand rooms instead of sign-ins.
+/// Signing in lists all rooms of a user's communities, so one huge community would dominate the cost of a join.
 const ROOMS_PER_COMMUNITY: usize = 20;
 
 const SUBPROTOCOL: &str = "hubbub.v1.json";
@@ -46,14 +45,14 @@ pub(crate) struct HubbubPeer {
     deployment: Deployment,
     rest: Rest,
     accounts: Accounts,
-    /// Who signed in, as the nodes said.
+    /// Ids of the users who have identified.
     users: Mutex<BTreeSet<String>>,
 }
 
-/// A session at a node, and the connection it has.
+/// A session and its connection.
 #[derive(Debug)]
 pub(crate) struct Session {
-    /// What it is resumed by.
+    /// The token for `resume`.
     pub(crate) token: String,
     pub(crate) link: Link,
     pub(crate) inbox: Inbox,
@@ -70,14 +69,14 @@ impl HubbubPeer {
         Ok(peer)
     }
 
-    /// The peer of nodes that are up.
+    /// Wraps a running deployment.
     fn over(name: String, deployment: Deployment, users: Option<usize>) -> Result<Self> {
         let rest = Rest::new(deployment.address(0), deployment.tls())?;
         let accounts = Accounts::new(rest.clone(), users);
         Ok(Self { name, deployment, accounts, rest, users: Mutex::default() })
     }
 
-    /// Begins a session of client `client` that follows `room`, from after a seq or from its head.
+    /// Starts a session for `client` and subscribes to `room`, from `after` or from its head.
     pub(crate) async fn identify(
         &self,
         client: usize,
@@ -89,7 +88,7 @@ impl HubbubPeer {
         let token = self.accounts.token(client).await?;
         let identify = json!({"id": IDENTIFY, "op": "identify", "token": token, "device": "bench"});
         let identified = link.request(&mut inbox, IDENTIFY, &identify.to_string()).await?;
-        self.users.lock().expect("nobody panics with it in hand").insert(string(&identified["ok"]["user"], "id")?);
+        self.users.lock().expect("the lock is not poisoned").insert(string(&identified["ok"]["user"], "id")?);
         let subscribe = match after {
             None => json!({"id": SUBSCRIBE, "op": "subscribe", "room": room}),
             Some(after) => json!({"id": SUBSCRIBE, "op": "subscribe", "room": room, "after": after}),
@@ -99,7 +98,7 @@ impl HubbubPeer {
         Ok(Session { token: string(&identified["ok"], "session")?, link, inbox, head })
     }
 
-    /// Takes a session up again that follows `room`, from after `cursor`.
+    /// Resumes a session that is subscribed to `room`, from `cursor`.
     ///
     /// # Errors
     /// [`SessionUnknown`](crate::link::SessionUnknown) when the node does not know it any more.
@@ -122,8 +121,8 @@ impl HubbubPeer {
 
     async fn hello(&self, place: usize) -> Result<(Link, Inbox)> {
         let (address, tls) = (self.deployment.address(place), self.deployment.tls());
-        let (link, mut inbox) = Link::open_under(tls, address, "/v1/ws", Some(SUBPROTOCOL)).await?;
-        link.heard(&mut inbox, |frame| frame["ev"] == "hello").await?;
+        let (link, mut inbox) = Link::open_with_tls(tls, address, "/v1/ws", Some(SUBPROTOCOL)).await?;
+        link.wait_for(&mut inbox, |frame| frame["ev"] == "hello").await?;
         Ok((link, inbox))
     }
 
@@ -131,7 +130,7 @@ impl HubbubPeer {
         self.deployment.nodes()
     }
 
-    /// Ends a node as a loss of power would.
+    /// Kills a node with SIGKILL.
     pub(crate) async fn kill(&self, node: usize) -> Result<()> {
         self.deployment.kill(node).await
     }
@@ -141,7 +140,7 @@ impl HubbubPeer {
         self.deployment.start_again(node).await
     }
 
-    /// Statements that the database has carried out; `None` of an embedded store. Asking is not one of them.
+    /// Statements that PostgreSQL has executed, excluding this query; `None` for the embedded store.
     pub(crate) async fn statements(&self) -> Result<Option<u64>> {
         let Some(database) = self.deployment.database() else { return Ok(None) };
         let sql = "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'";
@@ -150,8 +149,8 @@ impl HubbubPeer {
         Ok(Some(said.trim().parse().with_context(|| format!("no count: {said}"))?))
     }
 
-    /// Makes fresh rooms, and lets each client's account into the community of its own; `assignments` has a room for each.
-    pub(crate) async fn prepare_seated(&self, rooms: usize, assignments: &[usize]) -> Result<Vec<String>> {
+    /// Creates rooms, and adds each client's account to its room's community. `assignments` maps clients to rooms.
+    pub(crate) async fn prepare_assigned(&self, rooms: usize, assignments: &[usize]) -> Result<Vec<String>> {
         let clients = assignments.len();
         let accounts = self.accounts.grow(clients).await?;
         let owner = self.accounts.token(0).await?;
@@ -198,7 +197,7 @@ impl Peer for HubbubPeer {
     }
 
     fn heartbeat(&self) -> Option<&'static str> {
-        // No benchmark sends so many messages that this id is one of theirs.
+        // This id is above every message number.
         Some(r#"{"id":4294967295,"op":"heartbeat"}"#)
     }
 
@@ -207,11 +206,11 @@ impl Peer for HubbubPeer {
     }
 
     async fn prepare(&self, rooms: usize, clients: usize) -> Result<Vec<String>> {
-        self.prepare_seated(rooms, &(0..clients).map(|client| client % rooms.max(1)).collect::<Vec<_>>()).await
+        self.prepare_assigned(rooms, &(0..clients).map(|client| client % rooms.max(1)).collect::<Vec<_>>()).await
     }
 
     async fn users(&self) -> Option<usize> {
-        Some(self.users.lock().expect("nobody panics with it in hand").len())
+        Some(self.users.lock().expect("the lock is not poisoned").len())
     }
 
     async fn join(&self, client: usize, place: usize, room: &str) -> Result<(Link, Inbox)> {
@@ -228,8 +227,7 @@ impl Peer for HubbubPeer {
     }
 }
 
-/// Which account has to join which community: that of the room of each of its clients. The first account made all of
-/// them and so is in each.
+/// The `(account, community)` pairs to join. Account 0 created all communities, so it is already a member.
 fn memberships(assignments: &[usize], accounts: usize) -> Vec<(usize, usize)> {
     let of = |(client, room): (usize, &usize)| (client % accounts.max(1), room / ROOMS_PER_COMMUNITY);
     let members: BTreeSet<_> = assignments.iter().enumerate().map(of).filter(|(account, _)| *account > 0).collect();

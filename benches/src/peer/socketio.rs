@@ -1,11 +1,10 @@
-//! A Socket.IO server as a peer: what many would write first, with rooms, PostgreSQL, and Redis between processes.
+//! A typical Socket.IO server as a peer: rooms, PostgreSQL, and Redis between processes.
 //!
-//! The server is `benches/peers/socketio/server.cjs`; this side speaks Engine.IO 4 and Socket.IO 5 by hand, over
-//! WebSocket alone.
+//! The server is `benches/peers/socketio/server.cjs`. This client implements Engine.IO 4 and Socket.IO 5 directly,
+//! over WebSocket only.
 //!
 //! # Invariants
-//! - Its messages carry no number of the room's, so only the order between one sender's messages, and that all members
-//!   saw one order, is judged.
+//! - Messages have no seq, so the ledger checks only the order per sender, and that all members saw the same order.
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -20,7 +19,7 @@ use uuid::Uuid;
 use super::{Acknowledgement, Peer, installed};
 use crate::link::Link;
 use crate::processes::{Part, Role};
-use crate::scan::{Heard, find, number_after, number_of_text_after, stands_between};
+use crate::scan::{Incoming, find, is_between, number_after, number_of_text_after};
 use crate::server::Server;
 use crate::ws::Inbox;
 
@@ -35,9 +34,9 @@ const CONNECT: &str = "40";
 const EVENT: &str = "42";
 /// Engine.IO's `message`, Socket.IO's `ack`; the request's id follows.
 const ACK: &[u8] = b"43";
-/// How a message of a room begins.
+/// The prefix of a room's message.
 const MESSAGE: &[u8] = br#"42["message","#;
-/// Engine.IO's `pong`. Said unasked every 20 s it starts the server's 25 s anew, so that no `ping` comes.
+/// Engine.IO's `pong`. Sending it every 20 s resets the server's 25 s timer, so that it never pings.
 const PONG: &str = "3";
 
 #[derive(Debug)]
@@ -102,12 +101,12 @@ impl Peer for SocketIoPeer {
     async fn join(&self, _client: usize, place: usize, room: &str) -> Result<(Link, Inbox)> {
         let (_, address) = self.servers.get(place % self.servers.len()).context("there is no server")?;
         let (link, mut inbox) = Link::open(*address, PATH, None).await?;
-        link.heard_text(&mut inbox, |frame| frame.starts_with(b"0{")).await?;
+        link.wait_for_text(&mut inbox, |frame| frame.starts_with(b"0{")).await?;
         link.send_text(CONNECT).await?;
-        link.heard_text(&mut inbox, |frame| frame.starts_with(b"40{")).await?;
+        link.wait_for_text(&mut inbox, |frame| frame.starts_with(b"40{")).await?;
         link.send_text(&format!(r#"{EVENT}{JOIN}["join","{room}"]"#)).await?;
-        let answer = link.heard_text(&mut inbox, |frame| frame.starts_with(ACK)).await?;
-        ensure!(hear(&answer, room) == Heard::Reply { id: JOIN, ok: true }, "the room was not joined");
+        let answer = link.wait_for_text(&mut inbox, |frame| frame.starts_with(ACK)).await?;
+        ensure!(hear(&answer, room) == Incoming::Reply { id: JOIN, ok: true }, "the room was not joined");
         Ok((link, inbox))
     }
 
@@ -115,7 +114,7 @@ impl Peer for SocketIoPeer {
         send(id, room, text)
     }
 
-    fn hear(&self, frame: &[u8], room: &str) -> Heard {
+    fn hear(&self, frame: &[u8], room: &str) -> Incoming {
         hear(frame, room)
     }
 
@@ -131,16 +130,16 @@ fn send(id: u32, room: &str, text: &str) -> String {
     format!(r#"{EVENT}{id}["send",{{"room":"{room}","text":"{text}"}}]"#)
 }
 
-fn hear(frame: &[u8], room: &str) -> Heard {
+fn hear(frame: &[u8], room: &str) -> Incoming {
     if frame.starts_with(ACK) {
         let id = number_after(frame, ACK).and_then(|id| u32::try_from(id).ok()).unwrap_or(u32::MAX);
-        return Heard::Reply { id, ok: find(frame, b"\"ok\":").is_some() };
+        return Incoming::Reply { id, ok: find(frame, b"\"ok\":").is_some() };
     }
     if !frame.starts_with(MESSAGE) {
-        return Heard::Other;
+        return Incoming::Other;
     }
-    let own_room = stands_between(frame, b"\"room\":\"", b'"', room);
-    number_of_text_after(frame, b"\"text\":\"").map_or(Heard::Other, |number| Heard::Message {
+    let own_room = is_between(frame, b"\"room\":\"", b'"', room);
+    number_of_text_after(frame, b"\"text\":\"").map_or(Incoming::Other, |number| Incoming::Message {
         seq: None,
         number,
         own_room,
@@ -153,20 +152,20 @@ mod tests {
     use crate::scan::text_of;
 
     #[test]
-    fn messages_answers_and_the_rest_are_told_apart() {
+    fn frames_are_classified() {
         let message = |room: &str| {
             format!(r#"42["message",{{"id":"9","room":"{room}","author":"x","text":"{}"}}]"#, text_of(7, 40))
         };
         let heard = |frame: &str| hear(frame.as_bytes(), "room-1");
-        assert_eq!(heard(&message("room-1")), Heard::Message { seq: None, number: 7, own_room: true });
-        assert_eq!(heard(&message("room-10")), Heard::Message { seq: None, number: 7, own_room: false });
-        assert_eq!(heard(r#"4312[{"ok":true,"id":"9"}]"#), Heard::Reply { id: 12, ok: true });
-        assert_eq!(heard(r#"4312[{"error":"not stored"}]"#), Heard::Reply { id: 12, ok: false });
-        assert_eq!(heard("2"), Heard::Other);
+        assert_eq!(heard(&message("room-1")), Incoming::Message { seq: None, number: 7, own_room: true });
+        assert_eq!(heard(&message("room-10")), Incoming::Message { seq: None, number: 7, own_room: false });
+        assert_eq!(heard(r#"4312[{"ok":true,"id":"9"}]"#), Incoming::Reply { id: 12, ok: true });
+        assert_eq!(heard(r#"4312[{"error":"not stored"}]"#), Incoming::Reply { id: 12, ok: false });
+        assert_eq!(heard("2"), Incoming::Other);
     }
 
     #[test]
-    fn a_send_is_an_event_that_wants_an_answer() {
+    fn send_is_an_event_with_ack_id() {
         assert_eq!(send(12, "room-1", "hi"), r#"4212["send",{"room":"room-1","text":"hi"}]"#);
     }
 }

@@ -1,5 +1,4 @@
-//! How a peer is named on the command line: its kind, whether it has a cache, what clients reach it by, and
-//! settings that it runs with beyond the usual ones.
+//! Parses a peer's name on the command line: its kind, Redis, TLS, and extra settings.
 //!
 //! `hubbub`, `hubbub-redis`, `hubbub-tls` and `hubbub@metrics.enabled=false` are four peers of one comparison.
 
@@ -40,9 +39,9 @@ impl Kind {
     }
 }
 
-/// Ends the name of nodes that share a Redis.
+/// Suffix for nodes that share a Redis.
 const REDIS: &str = "-redis";
-/// Ends the name of a node that clients reach over TLS.
+/// Suffix for a node that serves TLS.
 const TLS: &str = "-tls";
 
 /// A peer to be started.
@@ -51,13 +50,13 @@ pub(crate) struct Spec {
     pub(crate) kind: Kind,
     /// Whether the nodes share a Redis.
     pub(crate) redis: bool,
-    /// Whether clients come over TLS.
+    /// Whether clients use TLS.
     pub(crate) tls: bool,
     /// Keys of a node's configuration with their values, in the order given.
     pub(crate) settings: Vec<(String, String)>,
-    /// Most users, for cases that ask; clients beyond share them. For Hubbub alone, whose clients have accounts.
+    /// The maximum number of accounts; further clients share them. Hubbub only.
     pub(crate) users: Option<usize>,
-    /// Whether its database counts the statements that it carries out, for cases that ask.
+    /// Whether to enable `pg_stat_statements`.
     pub(crate) counts_statements: bool,
 }
 
@@ -125,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_peer_is_named_with_the_settings_it_runs_with() {
+    fn spec_round_trips_with_settings() {
         let spec: Spec = "hubbub2@metrics.enabled=false@edge.heartbeat=30s".parse().expect("a peer");
         assert_eq!(spec.kind, Kind::Hubbub2);
         let variables = spec.environment();
@@ -141,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_that_is_none_is_told_which_there_are() {
+    fn invalid_spec_error_lists_alternatives() {
         let refused = |text: &str| text.parse::<Spec>().expect_err("no peer");
         let known = "floor, hubbub, hubbub-pg, hubbub2, hubbub3, hubbub6, socketio, socketio2";
         assert!(refused("hubub").contains(known));

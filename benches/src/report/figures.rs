@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_figure_stands_beside_its_aim() {
+    fn figure_shows_whether_aim_is_met() {
         let figure = Figure::new("searches", 1_234_567.4, "ms").at_most(60.0);
         assert_eq!(figure.cells(), ["searches", "1,234,567 ms", "at most 60", "NO"]);
         assert_eq!(

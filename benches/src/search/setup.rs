@@ -18,10 +18,10 @@ use crate::{output, procfs};
 const HITS: usize = 25;
 
 /// How often progress is reported.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Longest wait for index merges to finish.
-const MERGED_WITHIN: Duration = Duration::from_secs(300);
+const MERGE_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub(super) const MIB: f64 = 1_048_576.0;
 
@@ -52,7 +52,7 @@ pub(crate) struct SearchArgs {
 
 /// Indexes all of `store`; returns how long it took until everything was searchable.
 pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<Duration> {
-    let (begun, mut told) = (Instant::now(), Instant::now());
+    let (begun, mut reported) = (Instant::now(), Instant::now());
     searcher.follow((0..BITS.count()).map(ShardId));
     loop {
         // Polling the status costs the index some work.
@@ -65,8 +65,8 @@ pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<D
             output::note(&format!("{} messages are indexed after {:.1?}", status.documents, begun.elapsed()));
             return Ok(begun.elapsed());
         }
-        if told.elapsed() >= TELL_EVERY {
-            told = Instant::now();
+        if reported.elapsed() >= PROGRESS_INTERVAL {
+            reported = Instant::now();
             let per_s = status.documents as f64 / begun.elapsed().as_secs_f64();
             let (documents, mib) = (status.documents, status.bytes as f64 / MIB);
             output::note(&format!("{documents} of {} messages, {per_s:.0} a second, {mib:.0} MiB", store.count()));
@@ -77,19 +77,19 @@ pub(super) async fn index(searcher: &Searcher, store: &EndlessStore) -> Result<D
 /// Waits until this program is idle: after many commits, index segments are still being merged.
 pub(super) async fn merged(searcher: &Searcher) -> Result<()> {
     let begun = Instant::now();
-    output::note(&format!("waiting until the index is at rest, {MERGED_WITHIN:?} at most"));
+    output::note(&format!("waiting for index merges, {MERGE_TIMEOUT:?} at most"));
     // After a search the last messages are committed within this time.
     searcher.search(request_for("rest", &EndlessStore::rooms_of_reader().collect())?).await?;
     sleep(Duration::from_secs(3)).await;
-    while begun.elapsed() < MERGED_WITHIN {
+    while begun.elapsed() < MERGE_TIMEOUT {
         let before = procfs::own_cpu()?;
         sleep(Duration::from_secs(1)).await;
         if procfs::own_cpu()?.saturating_sub(before) < Duration::from_millis(100) {
-            output::note(&format!("at rest after {:.0?}", begun.elapsed()));
+            output::note(&format!("merged after {:.0?}", begun.elapsed()));
             return Ok(());
         }
     }
-    output::note("parts of the index are still put together: searching all the same");
+    output::note("index segments are still merging; searching anyway");
     Ok(())
 }
 

@@ -1,7 +1,7 @@
-//! The HTTP upgrade of both ends.
+//! The WebSocket handshake, for client and server.
 //!
-//! The client always sends RFC 6455's example nonce, so the answer it must get is known beforehand and neither end
-//! hashes anything. The nonce only keeps caches from answering; a benchmark on one machine has none.
+//! The client always sends RFC 6455's example nonce, so neither end needs to hash it. The nonce only guards against
+//! caches, and there are none on loopback.
 
 use std::net::SocketAddr;
 
@@ -12,20 +12,20 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 const NONCE: &str = "dGhlIHNhbXBsZSBub25jZQ==";
 const ACCEPT: &str = "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
 
-/// Longest head of a request or answer: a few hundred bytes here, 8 KiB is what common servers allow.
+/// The limit for HTTP headers, as in common servers.
 const HEAD_BYTES_MAX: usize = 8 * 1024;
 
-/// Asks for `path` as a WebSocket and returns the bytes that came behind the answer.
-pub(crate) async fn ask(
+/// Requests an upgrade at `path`, and returns the bytes that followed the response.
+pub(crate) async fn connect(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     host: SocketAddr,
     path: &str,
     subprotocol: Option<&str>,
 ) -> Result<BytesMut> {
-    let wish = protocol_line(subprotocol);
+    let protocol = protocol_line(subprotocol);
     let request = format!(
         "GET {path} HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
-         Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {NONCE}\r\n{wish}\r\n"
+         Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {NONCE}\r\n{protocol}\r\n"
     );
     stream.write_all(request.as_bytes()).await?;
     let (head, rest) = read_head(stream).await?;
@@ -38,12 +38,12 @@ pub(crate) async fn ask(
         header(&head, "sec-websocket-accept") == Some(ACCEPT),
         "the upgrade was answered with a wrong Sec-WebSocket-Accept"
     );
-    ensure!(header(&head, "sec-websocket-protocol") == subprotocol, "the subprotocol asked for was not taken");
+    ensure!(header(&head, "sec-websocket-protocol") == subprotocol, "the subprotocol was not accepted");
     Ok(rest)
 }
 
-/// Answers a client's [`ask`], takes up `subprotocol`, and returns the bytes that came behind the request.
-pub(crate) async fn answer(
+/// Accepts an upgrade with `subprotocol`, and returns the bytes that followed the request.
+pub(crate) async fn accept(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     subprotocol: Option<&str>,
 ) -> Result<BytesMut> {
@@ -93,24 +93,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_header_is_found_whatever_its_case() {
+    fn header_lookup_ignores_case() {
         let head = "HTTP/1.1 101 x\r\nSec-WebSocket-ACCEPT:  abc \r\n\r\n";
         assert_eq!(header(head, "sec-websocket-accept"), Some("abc"));
         assert_eq!(header(head, "upgrade"), None);
     }
 
     #[tokio::test]
-    async fn both_ends_agree_and_lose_nothing_sent_early() {
+    async fn handshake_preserves_early_data() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound");
         let server = tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.expect("a client");
-            answer(&mut stream, None).await.expect("our own client is taken");
+            accept(&mut stream, None).await.expect("our own client is taken");
             stream.write_all(b"early").await.expect("written");
             stream
         });
         let mut client = TcpStream::connect(address).await.expect("listening");
-        let mut rest = ask(&mut client, address, "/", None).await.expect("upgraded");
+        let mut rest = connect(&mut client, address, "/", None).await.expect("upgraded");
         while rest.len() < 5 {
             let read = client.read_buf(&mut rest).await.expect("readable");
             assert!(read > 0, "the server sent five bytes and closed too early");
@@ -120,12 +120,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_stranger_is_refused() {
+    async fn unknown_nonce_is_rejected() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound");
         let server = tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.expect("a client");
-            answer(&mut stream, None).await.is_err()
+            accept(&mut stream, None).await.is_err()
         });
         let mut client = TcpStream::connect(address).await.expect("listening");
         client.write_all(b"GET / HTTP/1.1\r\nSec-WebSocket-Key: other\r\n\r\n").await.expect("written");

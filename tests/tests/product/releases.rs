@@ -18,14 +18,14 @@ use std::{
 
 use serde_json::Value;
 
-/// Names the folder to be written, while `$HUBBUB_BIN` names the program.
+/// The variable that names the release to record; `$HUBBUB_BIN` is its binary.
 const RECORDED: &str = "HUBBUB_RECORD_RELEASE";
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("releases")
 }
 
-/// The folder to be written, if one is.
+/// The folder to record into; `None` when replaying.
 fn recorded() -> Option<PathBuf> {
     std::env::var_os(RECORDED).map(|name| folder().join(name))
 }
@@ -41,7 +41,7 @@ fn releases() -> Vec<PathBuf> {
     releases
 }
 
-/// The values of a file, one a line.
+/// Reads a file of JSON lines.
 fn lines(file: &Path) -> Vec<Value> {
     let text = fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
     let read = |line: &str| serde_json::from_str(line).unwrap_or_else(|error| panic!("{line}: {error}"));

@@ -1,4 +1,4 @@
-//! Holds the generator to the requests of the SDK, whose own tests check the same file.
+//! Compares the generator's requests with the SDK's, whose tests check the same file.
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -13,7 +13,7 @@ fn names(script: Script) -> Vec<String> {
 }
 
 #[test]
-fn members_make_the_same_requests_as_the_sdk() {
+fn member_requests_match_sdk() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/packages/sdk/test/member-requests.json");
     let listed = std::fs::read(file).expect("the SDK lists its requests");
     let listed: BTreeMap<String, Vec<String>> = serde_json::from_slice(&listed).expect("requests by act");
@@ -36,7 +36,7 @@ fn members_make_the_same_requests_as_the_sdk() {
 }
 
 #[test]
-fn the_client_from_before_sync_asks_for_every_room() {
+fn unread_client_subscribes_to_every_room() {
     let rooms: Vec<String> = (0..100).map(|room| room.to_string()).collect();
     let page = |cursor| Page { client: Client::Unread, community: "C", open: Some(("0", cursor)) };
     assert_eq!(names(page(None).open("T", rooms.iter().map(String::as_str))).len(), 106);

@@ -1,7 +1,6 @@
-//! The processes behind a peer of Hubbub's: one node, or a cluster, with a database of their own where they share one.
+//! The processes of a Hubbub peer: one node or a cluster, with PostgreSQL and Redis if needed.
 //!
-//! A cluster is founded as an operator does it, with `init`, `token create`, `join` and `serve`, by what the chaos rig
-//! founds its clusters with.
+//! A cluster is formed with `init`, `token create`, `join` and `serve`, by the same code as in the chaos tests.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -24,11 +23,11 @@ use crate::server::Server;
 #[derive(Debug)]
 pub(crate) struct Deployment {
     nodes: Nodes,
-    /// That of a single node; a cluster has its own.
+    /// A single node's database; a cluster's is in its `Members`.
     database: Option<postgres::Server>,
     /// The Redis that the nodes share, where they have one.
     cache: Option<redis::Server>,
-    /// Who signed what a node shows, where clients come over TLS.
+    /// Set if clients use TLS.
     security: Option<Security>,
     /// Removed when the peer is dropped, after the nodes have ended.
     data: TempDir,
@@ -40,7 +39,7 @@ enum Nodes {
     Cluster(Box<Members>),
 }
 
-/// An authority of this run's own, and how clients speak that trust it.
+/// A temporary certificate authority, and a client configuration that trusts it.
 #[derive(Debug)]
 struct Security {
     client: Arc<ClientConfig>,
@@ -58,8 +57,8 @@ struct Program {
 }
 
 impl Program {
-    /// Runs a command of the operator's on the node's data.
-    async fn tell(&self, data: &Path, arguments: &[&str]) -> Result<()> {
+    /// Runs a `hubbub` command on the node's data directory.
+    async fn run_command(&self, data: &Path, arguments: &[&str]) -> Result<()> {
         let mut command = Command::new(&self.binary);
         command.args(arguments).arg("--data-dir").arg(data).envs(self.environment.iter().cloned());
         let output = command.stdin(Stdio::null()).output().await.context("cannot run the node's program")?;
@@ -74,7 +73,7 @@ impl Program {
     }
 }
 
-/// Lets a fresh database count the statements that it carries out, whoever sends them.
+/// Enables `pg_stat_statements`, which restarts the database.
 pub(crate) fn count_statements(database: &postgres::Server) {
     database.sql("ALTER SYSTEM SET shared_preload_libraries = 'pg_stat_statements'");
     database.stop();
@@ -130,7 +129,7 @@ impl Deployment {
         Ok(started)
     }
 
-    /// That of a node that is up.
+    /// Wraps a running node.
     pub(super) fn of_one(server: Server, address: SocketAddr, data: TempDir) -> Self {
         Self {
             nodes: Nodes::One { server: RwLock::new(Arc::new(server)), address, program: None },
@@ -154,12 +153,12 @@ impl Deployment {
         Ok(Self { nodes: Nodes::Cluster(Box::new(members)), database: None, cache: None, security: None, data })
     }
 
-    /// Makes the owner of the installation, as its operator does.
+    /// Creates the installation's owner with `user create`.
     pub(crate) async fn make_owner(&self) -> Result<()> {
         let file = self.data.path().join("password");
         std::fs::write(&file, PASSWORD)?;
         let file = file.display().to_string();
-        self.tell(&["user", "create", OWNER, "--owner", "--password-file", &file]).await
+        self.run_command(&["user", "create", OWNER, "--owner", "--password-file", &file]).await
     }
 
     /// The data directory of a single node; it contains those of a cluster's nodes.
@@ -168,15 +167,15 @@ impl Deployment {
     }
 
     /// Runs an operator's command on the first node.
-    pub(crate) async fn tell(&self, arguments: &[&str]) -> Result<()> {
+    pub(crate) async fn run_command(&self, arguments: &[&str]) -> Result<()> {
         match &self.nodes {
-            Nodes::One { program: Some(program), .. } => program.tell(self.data.path(), arguments).await,
+            Nodes::One { program: Some(program), .. } => program.run_command(self.data.path(), arguments).await,
             Nodes::One { program: None, .. } => bail!("the node was not started here"),
             Nodes::Cluster(members) => members.tell(0, arguments).await.map(drop),
         }
     }
 
-    /// Where clients reach the node for `place`: places go round the nodes.
+    /// The public address of node `place`, modulo the number of nodes.
     pub(crate) fn address(&self, place: usize) -> SocketAddr {
         match &self.nodes {
             Nodes::One { address, .. } => *address,
@@ -187,7 +186,7 @@ impl Deployment {
         }
     }
 
-    /// How clients speak TLS, where they do.
+    /// The clients' TLS configuration, if any.
     pub(super) fn tls(&self) -> Option<&Arc<ClientConfig>> {
         self.security.as_ref().map(|security| &security.client)
     }
@@ -206,7 +205,6 @@ impl Deployment {
         parts
     }
 
-    /// How many nodes there are.
     pub(crate) fn nodes(&self) -> usize {
         match &self.nodes {
             Nodes::One { .. } => 1,
@@ -214,7 +212,7 @@ impl Deployment {
         }
     }
 
-    /// The cluster; `None` of a single node.
+    /// `None` for a single node.
     pub(crate) fn members(&self) -> Option<&Members> {
         match &self.nodes {
             Nodes::One { .. } => None,
@@ -222,12 +220,12 @@ impl Deployment {
         }
     }
 
-    /// Where the data is; `None` of an embedded store.
+    /// `None` for the embedded store.
     pub(crate) fn database(&self) -> Option<&postgres::Server> {
         self.members().and_then(|members| members.server.as_deref()).or(self.database.as_ref())
     }
 
-    /// Ends a node as a loss of power would.
+    /// Kills a node with SIGKILL.
     pub(crate) async fn kill(&self, node: usize) -> Result<()> {
         match &self.nodes {
             Nodes::One { server, .. } => {
@@ -258,10 +256,10 @@ impl Deployment {
         match &self.nodes {
             Nodes::One { server, .. } => current(server).stop().await,
             Nodes::Cluster(members) => {
-                // One that a case killed is not missed here.
+                // Skip nodes that the benchmark killed.
                 for node in (0..members.len()).filter(|node| members.pid(*node).is_some()) {
-                    ensure!(members.runs(node), "n{node} ended by itself; it said:\n{}", members.last_words(node));
-                    // How a cluster drains is measured by the chaos rig, and takes its time.
+                    ensure!(members.runs(node), "n{node} ended by itself; its log:\n{}", members.last_words(node));
+                    // Draining is slow, and the chaos tests measure it.
                     members.kill(node);
                 }
                 Ok(())

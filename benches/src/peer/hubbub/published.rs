@@ -1,4 +1,4 @@
-//! A room that anybody reads on the web.
+//! Sets up a published room for the `pages` benchmark.
 
 use std::sync::Arc;
 
@@ -17,9 +17,9 @@ const THREADS: usize = 50;
 const REPLIES: usize = 4;
 
 impl HubbubPeer {
-    /// Fills a room with what people say, and publishes it; returns the address of its first page.
+    /// Fills a room with messages and publishes it; returns the URL of its first page.
     pub(crate) async fn publish_room(&self, texts: &Arc<Texts>) -> Result<String> {
-        let rooms = self.prepare_seated(1, &[0; PEOPLE]).await?;
+        let rooms = self.prepare_assigned(1, &[0; PEOPLE]).await?;
         let room = rooms.first().context("no room was made")?;
         let mut tokens = Vec::with_capacity(PEOPLE);
         for person in 0..PEOPLE {
@@ -35,7 +35,7 @@ impl HubbubPeer {
             post(format!("/rooms/{room}/messages"), &tokens[number % PEOPLE], body)
         });
         let said = said.await.context("filling the room")?;
-        // Threads grow all over the room, and from its newest messages too.
+        // Spread the threads evenly, up to the newest message.
         let begun = in_parallel(THREADS, CALLS_AT_ONCE, |number| {
             let seq = &said[(number + 1) * MESSAGES / THREADS - 1]["seq"];
             post(format!("/rooms/{room}/messages/{seq}/thread"), &owner, json!({}))

@@ -1,4 +1,4 @@
-//! The adapter and the whole load generator against a tiny node that keeps the contract, or breaks it on purpose.
+//! Runs the adapter and the load generator against a fake node, with and without injected faults.
 
 mod fake;
 
@@ -18,7 +18,7 @@ use crate::server::Server;
 
 const CASE: Case = Case { name: "test", rooms: 2, members_per_room: 3, senders: 4, messages_per_s: 200 };
 
-/// A peer whose node is the fake; its measured process is one that sleeps.
+/// A peer that connects to the fake node, and measures a sleeping process.
 async fn peer_of(node: &FakeNode) -> Arc<dyn Peer> {
     let mut sleeper = Command::new("sh");
     sleeper.args(["-c", "echo 'listening on http://x' >&2; exec sleep 60"]);
@@ -43,7 +43,7 @@ async fn run_against(fault: Fault) -> RunReport {
 }
 
 #[tokio::test]
-async fn a_node_that_keeps_the_contract_has_a_clean_run() {
+async fn correct_node_gives_clean_run() {
     let report = run_against(Fault::None).await;
     assert!(report.verdict.is_clean(), "{report:?}");
     assert_eq!((report.verdict.sent, report.verdict.received), (60, 180));
@@ -52,33 +52,33 @@ async fn a_node_that_keeps_the_contract_has_a_clean_run() {
 }
 
 #[tokio::test]
-async fn what_a_node_does_not_deliver_is_lost() {
+async fn dropped_delivery_counts_as_lost() {
     let verdict = run_against(Fault::LosesOne).await.verdict;
     assert_eq!((verdict.lost, verdict.faults.doubled), (1, 0));
 }
 
 #[tokio::test]
-async fn what_a_node_delivers_twice_is_doubled() {
+async fn repeated_delivery_counts_as_doubled() {
     let verdict = run_against(Fault::DoublesOne).await.verdict;
     assert_eq!((verdict.lost, verdict.faults.doubled), (0, 1));
 }
 
 #[tokio::test]
-async fn what_a_node_refuses_is_refused_and_not_lost() {
+async fn refused_send_does_not_count_as_lost() {
     let verdict = run_against(Fault::RefusesOne).await.verdict;
     assert_eq!((verdict.refused, verdict.lost, verdict.unanswered), (1, 0, 0));
     assert!(!verdict.is_clean());
 }
 
 #[tokio::test]
-async fn a_client_that_is_thrown_out_is_counted() {
+async fn closed_connection_is_counted() {
     let verdict = run_against(Fault::ClosesOne).await.verdict;
     assert_eq!(verdict.closed, 1);
     assert!(verdict.lost > 0, "it missed what came after");
 }
 
 #[tokio::test]
-async fn rooms_of_a_second_run_are_fresh_and_accounts_are_not_made_again() {
+async fn second_run_gets_new_rooms_and_reuses_accounts() {
     let node = FakeNode::start(Fault::None).await;
     let peer = peer_of(&node).await;
     let first = peer.prepare(2, 3).await.expect("prepared");
@@ -88,7 +88,7 @@ async fn rooms_of_a_second_run_are_fresh_and_accounts_are_not_made_again() {
 }
 
 #[tokio::test]
-async fn silent_connections_are_gathered_and_held() {
+async fn idle_connections_stay_open() {
     let node = FakeNode::start(Fault::None).await;
     let idle_connections =
         IdleConnections { connections: 25, per_room: 10, at_once: 5, hold: Duration::from_millis(50) };
@@ -98,7 +98,7 @@ async fn silent_connections_are_gathered_and_held() {
 }
 
 #[tokio::test]
-async fn a_send_is_the_documented_request() {
+async fn send_and_heartbeat_match_protocol() {
     let peer = peer_of(&FakeNode::start(Fault::None).await).await;
     let said = peer.say(7, "0AXS751X00W7C", Uuid::nil(), &crate::scan::text_of(7, 120));
     let request: Value = serde_json::from_str(&said).expect("JSON");

@@ -1,4 +1,4 @@
-//! The calls of clients, answered as every release before has answered them.
+//! REST and WebSocket requests get the responses that earlier releases gave.
 
 use std::{
     path::{Path, PathBuf},
@@ -10,33 +10,33 @@ use serde_json::Value;
 
 use super::{interface, lines, play::Replay, recorded, releases, write_lines};
 
-/// How long nothing must come before all has.
-const SILENT: Duration = Duration::from_secs(2);
+/// While recording, pushes are collected until none has arrived for this long.
+const QUIET_PERIOD: Duration = Duration::from_secs(2);
 
-/// For each release, its answers that were wrong and have been corrected: how the difference begins, and what is right.
+/// Wrong responses that have been corrected, by release: the start of the reported difference, and the reason.
 const CORRECTED: [(&str, &[(&str, &str)]); 1] = [("de5f073", &CORRECTED_SINCE_DE5F073)];
 
 const CORRECTED_SINCE_DE5F073: [(&str, &str); 7] = [
-    ("hubbub.v1.json.limits.frame_bytes", "a text of the longest may be written in escapes"),
+    ("hubbub.v1.json.limits.frame_bytes", "the longest text may be fully escaped"),
     ("hubbub.v1.msgpack.limits.frame_bytes", "the same"),
     (r#"{"device":"laptop"#, "a mention that an edit took away does not count"),
     (r#"{"device":"phone"#, "a change of a room's settings leaves it read"),
     (
-        r#"bob 2 is not told {"by":"<bob>","data":{"mentions"#,
+        r#"bob 2 did not receive {"by":"<bob>","data":{"mentions"#,
         "the words of a deleted message are gone from its events",
     ),
     (
-        r#"bob 2 is not told {"by":"<bob>","data":{"room"#,
+        r#"bob 2 did not receive {"by":"<bob>","data":{"room"#,
         "and so is the title of its thread, which the thread's room has",
     ),
-    ("POST /v1/communities/<cave>/rooms", "two rooms of a community have two names"),
+    ("POST /v1/communities/<cave>/rooms", "room names are unique in a community"),
 ];
 
 fn node() -> Node {
     Node::fresh(&["--rate-limits", "on"])
 }
 
-/// The owner's account is made by the token of the link that a node prints.
+/// Binds `<setup>` to the token in the set-up link that the node prints.
 fn replay(node: &Node) -> Replay {
     let mut replay = Replay::of(node);
     let link = node.said().iter().find_map(|line| line.split_once("/setup#")).expect("a link for the owner");
@@ -51,37 +51,39 @@ async fn record(folder: &Path) {
     for step in &mut steps {
         match step["on"].as_str().filter(|_| step.get("told").is_some()) {
             Some(on) => {
-                let told = replay.told_until_silent(on, SILENT).await;
-                step["told"] = told.iter().map(|event| replay.names.named(event)).collect();
+                let pushes = replay.collect_pushes(on, QUIET_PERIOD).await;
+                step["told"] = pushes.iter().map(|event| replay.names.named(event)).collect();
             }
             None => {
-                let came = replay.play(step).await;
-                step["answer"] = replay.names.named(&came);
+                let actual = replay.play(step).await;
+                step["answer"] = replay.names.named(&actual);
             }
         }
     }
     write_lines(&folder.join("calls.jsonl"), &steps);
 }
 
-/// What is different, step by step.
+/// Replays `steps` on a fresh node, and returns the differences from the recording.
 async fn differences(steps: &[Value]) -> Vec<String> {
     let node = node();
     let mut replay = replay(&node);
     let mut found = Vec::new();
     for step in steps {
         let name = |field: &str| step[field].as_str().unwrap_or_default();
-        if let Some(told) = step["told"].as_array() {
-            let missing = replay.missing(name("on"), told).await;
-            let heard = replay.told(name("on"));
-            found.extend(missing.iter().map(|event| format!("{} is not told {event} but {heard:?}", name("on"))));
+        if let Some(pushes) = step["told"].as_array() {
+            let missing = replay.missing(name("on"), pushes).await;
+            let received = replay.pushes(name("on"));
+            found.extend(
+                missing.iter().map(|event| format!("{} did not receive {event} but {received:?}", name("on"))),
+            );
             continue;
         }
-        let came = replay.play(step).await;
-        let written = interface::ordered(step["answer"].clone());
-        if let Err(why) = replay.names.compare(&written, &interface::ordered(came)) {
-            let asked = [name("call"), name("connect"), name("raw")].concat();
-            let asked = if asked.is_empty() { step["send"].to_string() } else { asked };
-            found.push(format!("{asked}{why}"));
+        let actual = replay.play(step).await;
+        let expected = interface::ordered(step["answer"].clone());
+        if let Err(why) = replay.names.compare(&expected, &interface::ordered(actual)) {
+            let request = [name("call"), name("connect"), name("raw")].concat();
+            let request = if request.is_empty() { step["send"].to_string() } else { request };
+            found.push(format!("{request}{why}"));
         }
     }
     found
@@ -115,9 +117,9 @@ async fn check(releases: &[PathBuf]) {
         for (begin, why) in corrected {
             let before = found.len();
             found.retain(|difference| !difference.starts_with(begin));
-            assert!(found.len() < before, "{begin:?} ({why}) is as it was: take it from the list");
+            assert!(found.len() < before, "{begin:?} ({why}) no longer differs: remove it from CORRECTED");
         }
-        assert!(found.is_empty(), "{} had it otherwise:\n{}", release.display(), found.join("\n"));
+        assert!(found.is_empty(), "{} differs from this build:\n{}", release.display(), found.join("\n"));
     }
 }
 

@@ -1,4 +1,4 @@
-//! The command line of earlier releases: each flag is still taken, and each line ends with the code it ended with.
+//! The flags of earlier releases are still accepted, and their commands exit with the same codes.
 
 use std::{
     fs,
@@ -11,11 +11,11 @@ use tempfile::TempDir;
 
 use super::{lines, names::Names, recorded, releases, write_lines};
 
-/// Codes that were wrong and have been corrected: a part of the line, and what is right.
+/// Wrong exit codes that have been corrected: a part of the command line, and the reason.
 const CORRECTED: [(&str, &str); 3] = [
-    (r#""--password-file","<missing>""#, "a file that is not there is 5, as documented"),
+    (r#""--password-file","<missing>""#, "a missing file exits with 5, as documented"),
     (r#""import","jsonl","<missing>""#, "the same"),
-    (r#"["status","--data-dir","<data>"]"#, "a node that runs in no cluster is no conflict"),
+    (r#"["status","--data-dir","<data>"]"#, "a standalone node is not a conflict"),
 ];
 
 fn ended(arguments: &[&str]) -> Output {
@@ -27,7 +27,7 @@ fn ended(arguments: &[&str]) -> Output {
     command.output().expect("the program starts")
 }
 
-/// The flags of a command and of those below it, each as its help writes it.
+/// The flags of a command and its subcommands, parsed from `--help`.
 fn flags(command: &[&str]) -> Vec<Value> {
     let help = ended(&[command, &["--help"]].concat());
     let help = String::from_utf8(help.stdout).expect("it prints text");
@@ -51,8 +51,8 @@ fn flags(command: &[&str]) -> Vec<Value> {
     all
 }
 
-/// A node and files that the lines are about, under their names.
-async fn place() -> (TempDir, Node, Names) {
+/// The node and files that the commands use, with their placeholders.
+async fn fixture() -> (TempDir, Node, Names) {
     let folder = TempDir::new().expect("a temporary folder");
     let mut names = Names::default();
     for name in ["data", "newer", "none", "file", "missing", "password", "archive"] {
@@ -65,14 +65,14 @@ async fn place() -> (TempDir, Node, Names) {
     }
     let node = Node::over(&folder.path().join("data"), free_port(), &[]);
     let ada = node.person("ada").await;
-    ada.rest.create_community("Lab", true).await.expect("anyone may");
+    ada.rest.create_community("Lab", true).await.expect("any user may create a community");
     names.keep("url", &node.url());
     names.keep("token", &ada.signed.access_token);
     (folder, node, names)
 }
 
 async fn play(mut steps: Vec<Value>) -> Vec<Value> {
-    let (_folder, _node, names) = place().await;
+    let (_folder, _node, names) = fixture().await;
     for step in &mut steps {
         let line = names.filled(&step["line"]);
         let line: Vec<&str> = line.as_array().expect("a list").iter().filter_map(Value::as_str).collect();
@@ -82,7 +82,7 @@ async fn play(mut steps: Vec<Value>) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_command_of_earlier_releases_is_taken_and_ends_as_it_did() {
+async fn recorded_flags_and_exit_codes_are_unchanged() {
     if let Some(folder) = recorded() {
         let ended = play(lines(&super::folder().join("commands.jsonl"))).await;
         write_lines(&folder.join("commands.jsonl"), &[flags(&[]), ended].concat());
@@ -107,7 +107,7 @@ async fn every_command_of_earlier_releases_is_taken_and_ends_as_it_did() {
         }
         let mut other = Vec::new();
         for (before, now) in ended.iter().zip(&found).filter(|(before, now)| before != now) {
-            // What was no command may be one by now.
+            // A usage error may have become a valid command.
             let is_new = before["exit"] == 2;
             let corrected = CORRECTED.iter().any(|(line, _)| before["line"].to_string().contains(line));
             if !is_new && !corrected {

@@ -1,8 +1,8 @@
-//! The description of the REST interface, cut down to what a client goes by: routes, and the names of their fields.
+//! Reduces the OpenAPI document to what clients depend on: routes and field names.
 
 use serde_json::{Map, Value, json};
 
-/// For each route its parameters, and the fields of its body and of its answers.
+/// Each route's parameters, and the fields of its request and responses.
 pub(super) fn of(api: &Value) -> Value {
     let mut routes = Map::new();
     for (path, methods) in api["paths"].as_object().expect("it has paths") {
@@ -12,8 +12,8 @@ pub(super) fn of(api: &Value) -> Value {
             let (needed, further) = fields(api, &route["requestBody"]);
             let answers = route["responses"].as_object().into_iter().flatten();
             let answers: Map<String, Value> = answers
-                .map(|(status, answer)| {
-                    let (needed, further) = fields(api, answer);
+                .map(|(status, response)| {
+                    let (needed, further) = fields(api, response);
                     (status.clone(), [needed, further].concat().into())
                 })
                 .collect();
@@ -26,8 +26,7 @@ pub(super) fn of(api: &Value) -> Value {
     routes.into()
 }
 
-/// The same with the fields of answers in one order: a client finds them by name, wherever they stand and whether or not
-/// they are always there.
+/// Sorts the response fields, so that neither their order nor whether they are required is compared.
 pub(super) fn ordered(mut described: Value) -> Value {
     let routes = described.get_mut("body").and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut);
     let answers = routes.filter_map(|route| route.get_mut("answers")?.as_object_mut()).flat_map(Map::values_mut);
@@ -37,7 +36,7 @@ pub(super) fn ordered(mut described: Value) -> Value {
     described
 }
 
-/// The fields that a body must have, and those that it may.
+/// The required and the optional fields of a body.
 fn fields(api: &Value, body: &Value) -> (Vec<String>, Vec<String>) {
     fields_of(api, &body["content"]["application/json"]["schema"])
 }

@@ -33,11 +33,11 @@ use tokio_tungstenite::{
 
 use super::{interface, names::Names, passkey};
 
-/// How long the node may take to say something that it has to say.
-const SAYS_WITHIN: Duration = Duration::from_secs(10);
-/// How long what is on its way may take once the last of it has come.
-const SILENT: Duration = Duration::from_millis(500);
-/// Headers of an answer that clients go by.
+/// Timeout for an expected response or push.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long to wait for other pushes after the last recorded one has arrived.
+const QUIET_PERIOD: Duration = Duration::from_millis(500);
+/// Response headers that clients depend on.
 const HEADERS: [&str; 6] =
     ["allow", "cache-control", "content-type", "location", "ratelimit-limit", "www-authenticate"];
 
@@ -45,11 +45,11 @@ struct Socket {
     stream: WebSocketStream<MaybeTlsStream<TcpStream>>,
     format: Format,
     requests: u32,
-    /// Pushes that nobody asked for yet.
-    told: Vec<Value>,
+    /// Pushes that no step has matched yet.
+    pushes: Vec<Value>,
 }
 
-/// The node, the people's sockets, and what names stand for.
+/// The connections and placeholders of one script.
 pub(super) struct Replay {
     url: String,
     http: Client,
@@ -61,13 +61,13 @@ impl Socket {
     async fn connect(url: &str, subprotocol: &str) -> Self {
         let mut request = url.replacen("http", "ws", 1).into_client_request().expect("a URL");
         request.headers_mut().insert("sec-websocket-protocol", subprotocol.parse().expect("a name"));
-        let (stream, _) = connect_async(request).await.expect("the node takes it");
-        let format = Format::negotiate(subprotocol).expect("one of two");
-        Self { stream, format, requests: 0, told: Vec::new() }
+        let (stream, _) = connect_async(request).await.expect("the node accepts the upgrade");
+        let format = Format::negotiate(subprotocol).expect("a known subprotocol");
+        Self { stream, format, requests: 0, pushes: Vec::new() }
     }
 
-    /// What comes next; the code when the node ends the connection, nothing when it is silent for as long.
-    async fn hear(&mut self, within: Duration) -> Option<Value> {
+    /// The next frame, or the close code; `None` on a timeout.
+    async fn receive(&mut self, within: Duration) -> Option<Value> {
         loop {
             return match timeout(within, self.stream.next()).await.ok()? {
                 Some(Ok(Message::Text(text))) => self.format.read(text.as_bytes()),
@@ -81,69 +81,69 @@ impl Socket {
         }
     }
 
-    async fn say(&mut self, value: &Value) {
+    async fn send(&mut self, value: &Value) {
         let bytes = self.format.write(value);
         let frame = match self.format {
             Format::Json => Message::text(String::from_utf8(bytes).expect("JSON")),
             Format::MessagePack => Message::binary(bytes),
         };
-        self.stream.send(frame).await.expect("the connection stands");
+        self.stream.send(frame).await.expect("the connection is open");
     }
 
-    async fn ask(&mut self, request: &Value) -> Value {
+    async fn request(&mut self, request: &Value) -> Value {
         self.requests += 1;
         let mut request = request.clone();
         request["id"] = self.requests.into();
-        self.say(&request).await;
+        self.send(&request).await;
         loop {
-            let mut heard = self.hear(SAYS_WITHIN).await.unwrap_or_else(|| panic!("no answer to {request}"));
-            if heard.get("re") == Some(&request["id"]) {
-                heard.as_object_mut().expect("an object").remove("re");
-                return heard;
+            let mut received =
+                self.receive(RESPONSE_TIMEOUT).await.unwrap_or_else(|| panic!("no answer to {request}"));
+            if received.get("re") == Some(&request["id"]) {
+                received.as_object_mut().expect("an object").remove("re");
+                return received;
             }
-            if heard.get("closed").is_some() {
-                return heard;
+            if received.get("closed").is_some() {
+                return received;
             }
-            self.told.push(heard);
+            self.pushes.push(received);
         }
     }
 }
 
 impl Replay {
-    /// An empty one before `node`.
     pub(super) fn of(node: &Node) -> Self {
         let http = hubbub_client::trust::http().build().expect("an HTTP client");
         Self { url: node.url(), http, sockets: BTreeMap::new(), names: Names::default() }
     }
 
-    /// Carries a step out, and gives what came of it.
+    /// Runs a step and returns its result.
     pub(super) async fn play(&mut self, step: &Value) -> Value {
         let step = &self.names.filled(step);
         let text = |field: &str| step[field].as_str().unwrap_or_default();
-        let mut came = if !text("call").is_empty() {
+        let mut actual = if !text("call").is_empty() {
             self.call(text("by"), step).await
         } else if !text("connect").is_empty() {
             let mut socket = Socket::connect(&format!("{}/v1/ws", self.url), text("connect")).await;
-            let hello = socket.hear(SAYS_WITHIN).await.expect("a hello");
+            let hello = socket.receive(RESPONSE_TIMEOUT).await.expect("a hello");
             self.sockets.insert(text("on").to_owned(), socket);
             hello
         } else {
             let socket = self.sockets.get_mut(text("on")).unwrap_or_else(|| panic!("no socket for {step}"));
             if step["send"].is_object() {
-                socket.ask(&step["send"]).await
+                socket.request(&step["send"]).await
             } else {
-                socket.stream.send(Message::text(text("raw"))).await.expect("the connection stands");
-                socket.hear(SAYS_WITHIN).await.expect("a goodbye")
+                socket.stream.send(Message::text(text("raw"))).await.expect("the connection is open");
+                socket.receive(RESPONSE_TIMEOUT).await.expect("a close frame")
             }
         };
         for (name, pointer) in step["keep"].as_object().into_iter().flatten() {
-            let kept = came.pointer(pointer.as_str().expect("a pointer")).and_then(Value::as_str);
-            self.names.keep(name, kept.unwrap_or_else(|| panic!("nothing at {pointer} of {came} after {step}")));
+            let kept = actual.pointer(pointer.as_str().expect("a pointer")).and_then(Value::as_str);
+            self.names.keep(name, kept.unwrap_or_else(|| panic!("nothing at {pointer} of {actual} after {step}")));
         }
         for field in step["omit"].as_array().into_iter().flatten() {
-            omit(&mut came, field.as_str().expect("a field name"));
+            omit(&mut actual, field.as_str().expect("a field name"));
         }
-        came
+        actual
     }
 
     async fn call(&self, by: &str, step: &Value) -> Value {
@@ -164,9 +164,9 @@ impl Replay {
             let challenge = self.names.get("challenge").expect("an earlier step kept a challenge");
             request = request.json(&passkey::body(ceremony, challenge, &self.url));
         }
-        let answer = request.send().await.expect("the node answers");
-        let (status, headers) = (answer.status().as_u16(), recorded_headers(answer.headers()));
-        let body = answer.text().await.expect("a body");
+        let response = request.send().await.expect("the node answers");
+        let (status, headers) = (response.status().as_u16(), recorded_headers(response.headers()));
+        let body = response.text().await.expect("a body");
         let body = if step["download"] == true {
             Value::String(body)
         } else {
@@ -176,43 +176,44 @@ impl Replay {
         json!({"status": status, "headers": headers, "body": body})
     }
 
-    /// All pushes to a socket until it has been silent for so long.
-    pub(super) async fn told_until_silent(&mut self, on: &str, silent: Duration) -> Vec<Value> {
+    /// Collects a socket's pushes until none arrives for `silent`.
+    pub(super) async fn collect_pushes(&mut self, on: &str, silent: Duration) -> Vec<Value> {
         let socket = self.sockets.get_mut(on).expect("a socket");
-        while let Some(heard) = socket.hear(silent).await.filter(|heard| heard.get("closed").is_none()) {
-            socket.told.push(heard);
+        while let Some(received) = socket.receive(silent).await.filter(|received| received.get("closed").is_none())
+        {
+            socket.pushes.push(received);
         }
-        std::mem::take(&mut socket.told)
+        std::mem::take(&mut socket.pushes)
     }
 
-    /// What a socket was told and nobody asked for.
-    pub(super) fn told(&self, on: &str) -> &[Value] {
-        &self.sockets[on].told
+    /// A socket's unmatched pushes.
+    pub(super) fn pushes(&self, on: &str) -> &[Value] {
+        &self.sockets[on].pushes
     }
 
-    /// Waits until everything in `written` has been pushed to a socket, in whatever order and with whatever else; gives
-    /// what has not. The last of it came last: once that is there, the rest is not waited for.
-    pub(super) async fn missing(&mut self, on: &str, written: &[Value]) -> Vec<Value> {
-        let mut left: Vec<&Value> = written.iter().collect();
+    /// Waits for the pushes in `expected`, in any order, and returns those that are missing. Once the last one has
+    /// arrived, the others get only a short grace period.
+    pub(super) async fn missing(&mut self, on: &str, expected: &[Value]) -> Vec<Value> {
+        let mut left: Vec<&Value> = expected.iter().collect();
         loop {
-            left.retain(|event| !self.was_told(on, event));
-            let patience = if left.last() == written.last().as_ref() { SAYS_WITHIN } else { SILENT };
+            left.retain(|event| !self.take_push(on, event));
+            let wait = if left.last() == expected.last().as_ref() { RESPONSE_TIMEOUT } else { QUIET_PERIOD };
             let socket = self.sockets.get_mut(on).expect("a socket");
-            let heard = if left.is_empty() { None } else { socket.hear(patience).await };
-            match heard.filter(|heard| heard.get("closed").is_none()) {
-                Some(heard) => socket.told.push(heard),
+            let received = if left.is_empty() { None } else { socket.receive(wait).await };
+            match received.filter(|received| received.get("closed").is_none()) {
+                Some(received) => socket.pushes.push(received),
                 None => return left.into_iter().cloned().collect(),
             }
         }
     }
 
-    /// Whether a socket was told of an event, which is taken from what it was told.
-    fn was_told(&mut self, on: &str, event: &Value) -> bool {
+    /// Removes the first push that matches `event`; returns whether there was one.
+    fn take_push(&mut self, on: &str, event: &Value) -> bool {
         let socket = self.sockets.get_mut(on).expect("a socket");
-        for at in 0..socket.told.len() {
+        for at in 0..socket.pushes.len() {
             let mut names = self.names.clone();
-            if names.compare(event, &socket.told[at]).is_ok() {
-                socket.told.remove(at);
+            if names.compare(event, &socket.pushes[at]).is_ok() {
+                socket.pushes.remove(at);
                 self.names = names;
                 return true;
             }
@@ -221,7 +222,7 @@ impl Replay {
     }
 }
 
-/// The headers that matter; of cookies, their names and what else is said of them.
+/// The headers in [`HEADERS`], and each cookie's name and attributes.
 fn recorded_headers(headers: &HeaderMap) -> Value {
     let text = |name: &str| Some((name.to_owned(), headers.get(name)?.to_str().ok()?.into()));
     let mut recorded: Map<String, Value> = HEADERS.into_iter().filter_map(text).collect();

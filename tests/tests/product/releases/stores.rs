@@ -1,7 +1,8 @@
-//! Stores that earlier releases left behind, opened by today's program: nothing is missing.
+//! This build opens the stores of earlier releases without losing data.
 //!
-//! `embedded.tar.gz` is a data directory and `postgres.sql.gz` a database, each with a page `.jsonl` of what its release
-//! said of it last. What would have ended by its age is dated far ahead, so that it can be opened in years.
+//! `embedded.tar.gz` is a data directory, and `postgres.sql.gz` a database whose uploads are in
+//! `postgres-files.tar.gz`. Each store has a `.jsonl` file with its contents as its release reported them. Expiry
+//! times are moved far ahead, so that the recordings stay valid.
 
 use std::{
     fs::{self, File},
@@ -21,16 +22,16 @@ use super::{lines, play::Replay, recorded, releases, write_lines};
 const PEOPLE: [&str; 3] = ["ada", "bob", "eve"];
 const WORDS: [&str; 12] =
     ["wave", "harbour", "salt", "north", "lantern", "rope", "quiet", "tide", "gull", "anchor", "mist", "long"];
-/// Lets signed-in devices and what they resume from last until 2100.
-const FAR_AHEAD: &str =
+/// Keeps sessions and resume states valid until 2100.
+const EXTEND_EXPIRY: &str =
     "UPDATE session SET expires_at = 4102444800000; UPDATE resume_state SET saved_at = 4102444800000;";
 
-/// Some words that are the same in every run.
+/// A reproducible message text.
 fn text(number: usize) -> String {
     (0..3 + number % 7).map(|at| WORDS[(number * 5 + at * 7) % WORDS.len()]).collect::<Vec<_>>().join(" ")
 }
 
-/// Lets people talk, and gives what the node says of it all in the end.
+/// Fills the node's store, and returns its contents as the API reports them.
 async fn fill(node: &Node) -> Vec<Value> {
     let mut replay = Replay::of(node);
     for name in PEOPLE {
@@ -74,16 +75,16 @@ async fn fill(node: &Node) -> Vec<Value> {
         threads.extend(talk(&mut replay, room, at).await);
     }
     rooms.extend(threads);
-    let mut told = vec![json!({"invite": replay.names.text("<invite>")})];
+    let mut contents = vec![json!({"invite": replay.names.text("<invite>")})];
     for name in PEOPLE {
-        told.push(device(&mut replay, name, &rooms).await);
+        contents.push(device(&mut replay, name, &rooms).await);
     }
     for room in rooms {
         let (events, messages) = (events(&mut replay, &room).await, messages(&mut replay, &room).await);
-        told.push(json!({"room": room, "events": events, "messages": messages}));
+        contents.push(json!({"room": room, "events": events, "messages": messages}));
     }
-    told.push(json!({"checks": add_features(node).await}));
-    told
+    contents.push(json!({"checks": add_features(node).await}));
+    contents
 }
 
 /// Runs `stored.jsonl`, and returns the steps that read its data back, with their responses.
@@ -102,7 +103,7 @@ async fn add_features(node: &Node) -> Vec<Value> {
     checks
 }
 
-/// Messages with all that can become of one; gives the thread that was begun.
+/// Sends, edits, reacts to, deletes and pins messages; returns the id of a new thread.
 async fn talk(replay: &mut Replay, room: &str, number: usize) -> Option<String> {
     let mut seqs = Vec::new();
     for at in 0..12 {
@@ -124,7 +125,7 @@ async fn talk(replay: &mut Replay, room: &str, number: usize) -> Option<String> 
         let done = replay.play(&json!({"on": by, "send": request})).await;
         assert!(done["ok"].is_object(), "{op}: {done}");
     }
-    // Whoever may not pin here leaves it.
+    // The user may lack the permission to pin, which is fine.
     replay.play(&json!({"on": PEOPLE[number / 2 % 3], "send": {"op": "pin", "room": room, "seq": seqs[2]}})).await;
     let thread = json!({"op": "thread", "room": room, "seq": seqs[4], "title": "Aside"});
     let begun = replay.play(&json!({"on": "ada", "send": thread})).await;
@@ -134,24 +135,25 @@ async fn talk(replay: &mut Replay, room: &str, number: usize) -> Option<String> 
     Some(thread)
 }
 
-/// What somebody's device needs to come back, and finds then.
+/// The tokens that a user's device resumes with, and the rooms that it should find.
 async fn device(replay: &mut Replay, name: &str, rooms: &[String]) -> Value {
     for room in rooms.iter().take(3) {
         replay.play(&json!({"on": name, "send": {"op": "subscribe", "room": room}})).await;
     }
-    let told = replay.names.filled(&json!({
+    let contents = replay.names.filled(&json!({
         "person": name, "refresh": format!("<{name} refresh>"), "session": format!("<{name} session>"),
     }));
     let found = rooms_of(replay, name, &format!("<{name} token>")).await;
-    json!({"device": told, "rooms": found})
+    json!({"device": contents, "rooms": found})
 }
 
 /// The rooms as `identify` lists them, by their ids.
 async fn rooms_of(replay: &mut Replay, name: &str, token: &str) -> Value {
     let on = format!("{name} again");
     replay.play(&json!({"on": on, "connect": "hubbub.v1.json"})).await;
-    let answer = replay.play(&json!({"on": on, "send": {"op": "identify", "token": token, "device": "new"}})).await;
-    let rooms = answer["ok"]["rooms"].as_array().unwrap_or_else(|| panic!("{answer}"));
+    let response =
+        replay.play(&json!({"on": on, "send": {"op": "identify", "token": token, "device": "new"}})).await;
+    let rooms = response["ok"]["rooms"].as_array().unwrap_or_else(|| panic!("{response}"));
     rooms
         .iter()
         .map(|room| (room["room"].as_str().expect("an id").to_owned(), room.clone()))
@@ -161,17 +163,17 @@ async fn rooms_of(replay: &mut Replay, name: &str, token: &str) -> Value {
 
 async fn events(replay: &mut Replay, room: &str) -> Vec<Value> {
     let path = format!("GET /v1/rooms/{room}/events?after=0&limit=100");
-    let answer = replay.play(&json!({"by": "ada", "call": path})).await;
-    assert!(answer["body"]["next"].is_null(), "a room of a few dozen events: {answer}");
-    answer["body"]["items"].as_array().unwrap_or_else(|| panic!("{answer}")).clone()
+    let response = replay.play(&json!({"by": "ada", "call": path})).await;
+    assert!(response["body"]["next"].is_null(), "a room of a few dozen events: {response}");
+    response["body"]["items"].as_array().unwrap_or_else(|| panic!("{response}")).clone()
 }
 
 /// The messages as they stand, with reactions, pins and threads.
 async fn messages(replay: &mut Replay, room: &str) -> Value {
-    let answer =
+    let response =
         replay.play(&json!({"by": "ada", "call": format!("GET /v1/rooms/{room}/messages?limit=100")})).await;
-    assert_eq!(answer["status"], 200, "{answer}");
-    answer["body"].clone()
+    assert_eq!(response["status"], 200, "{response}");
+    response["body"].clone()
 }
 
 fn run(program: &str, arguments: &[&str]) -> Vec<u8> {
@@ -186,7 +188,7 @@ async fn record(release: &Path) {
     let mut node = Node::over(&data, free_port(), &[]);
     write_lines(&release.join("embedded.jsonl"), &fill(&node).await);
     assert_eq!(node.stop(), Some(0));
-    run("sqlite3", &[&data.join("hubbub.sqlite").display().to_string(), FAR_AHEAD]);
+    run("sqlite3", &[&data.join("hubbub.sqlite").display().to_string(), EXTEND_EXPIRY]);
     let packed = release.join("embedded.tar.gz").display().to_string();
     run("tar", &["-czf", &packed, "-C", &folder.path().display().to_string(), "data"]);
     let url = postgres::fresh_database();
@@ -196,14 +198,14 @@ async fn record(release: &Path) {
     assert_eq!(node.stop(), Some(0));
     let packed = release.join("postgres-files.tar.gz").display().to_string();
     run("tar", &["-czf", &packed, "-C", &folder.path().display().to_string(), "postgres/files"]);
-    postgres::sql(&url, FAR_AHEAD);
+    postgres::sql(&url, EXTEND_EXPIRY);
     let dump = run("pg_dump", &["--no-owner", "--no-privileges", &url]);
     let file = File::create(release.join("postgres.sql.gz")).expect("a writable folder");
     let mut packed = GzEncoder::new(file, Compression::best());
     packed.write_all(&dump).and_then(|()| packed.finish()).expect("a writable folder");
 }
 
-/// The words of a message that was deleted later were still told by its events; they are gone.
+/// Early releases kept the text of deleted messages in their events; it is now erased.
 fn without_deleted(events: &mut [Value]) {
     let deleted: Vec<Value> = events
         .iter()
@@ -217,10 +219,10 @@ fn without_deleted(events: &mut [Value]) {
     }
 }
 
-/// Holds the node against what its store held.
-async fn find_all(node: &Node, told: Vec<Value>) {
+/// Checks the node against the recorded contents of its store.
+async fn check_contents(node: &Node, contents: Vec<Value>) {
     let mut replay = Replay::of(node);
-    for page in told {
+    for page in contents {
         if let Some(device) = page.get("device") {
             let name = device["person"].as_str().expect("a name");
             let account = json!({"name": name, "password": PASSWORD});
@@ -237,8 +239,8 @@ async fn find_all(node: &Node, told: Vec<Value>) {
                 json!({"op": "resume", "token": "<old token>", "session": device["session"], "cursors": {}});
             let resumed = replay.play(&json!({"on": "old", "send": resume})).await;
             let followed =
-                resumed["ok"]["rooms"].as_object().unwrap_or_else(|| panic!("{name} is sent away: {resumed}"));
-            assert_eq!(followed.len(), 3, "{name} follows what was followed: {resumed}");
+                resumed["ok"]["rooms"].as_object().unwrap_or_else(|| panic!("{name} cannot resume: {resumed}"));
+            assert_eq!(followed.len(), 3, "{name} keeps the subscriptions: {resumed}");
         } else if let Some(room) = page["room"].as_str() {
             let mut written = page["events"].as_array().expect("a list").clone();
             without_deleted(&mut written);
@@ -277,12 +279,12 @@ async fn check_stores(release: &Path) {
     run("tar", &["-xzf", &packed, "-C", &folder.path().display().to_string()]);
     mark_as_original(&folder.path().join("data/witness"));
     let node = Node::over(&folder.path().join("data"), free_port(), &[]);
-    find_all(&node, lines(&release.join("embedded.jsonl"))).await;
+    check_contents(&node, lines(&release.join("embedded.jsonl"))).await;
     drop(node);
     let url = postgres::fresh_database();
     let mut dump = String::new();
     let file = File::open(release.join("postgres.sql.gz")).expect("a dump");
-    GzDecoder::new(file).read_to_string(&mut dump).expect("it is whole");
+    GzDecoder::new(file).read_to_string(&mut dump).expect("a valid gzip file");
     let script = folder.path().join("dump.sql");
     fs::write(&script, dump).expect("a writable folder");
     run("psql", &[&url, "-qv", "ON_ERROR_STOP=1", "-f", &script.display().to_string()]);
@@ -294,7 +296,7 @@ async fn check_stores(release: &Path) {
         run("tar", &["-xzf", &files.display().to_string(), "-C", &folder.path().display().to_string()]);
     }
     let node = Node::over(&folder.path().join("postgres"), free_port(), &["--store", &url]);
-    find_all(&node, lines(&release.join("postgres.jsonl"))).await;
+    check_contents(&node, lines(&release.join("postgres.jsonl"))).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

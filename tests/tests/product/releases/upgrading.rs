@@ -1,4 +1,4 @@
-//! Stores of the first release under today's program: who may change their format, and what others notice.
+//! Which commands upgrade a store of the first release, and how an upgrade affects other database clients.
 
 use std::{
     fs::{self, File},
@@ -18,7 +18,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 const RELEASE: &str = "de5f073";
-const WITHIN: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A data directory, and a store of that release in it or in a database.
 struct OldStore {
@@ -101,7 +101,7 @@ fn commands_leave_the_format_to_store_upgrade(store: &OldStore) {
 }
 
 #[test]
-fn commands_read_an_older_embedded_store_and_leave_its_format_alone() {
+fn commands_read_old_embedded_store_without_upgrading() {
     let store = OldStore::embedded();
     assert!(store.run(0, &["community", "list"]).0.contains("Cave"));
     store.run(0, &["token", "list"]);
@@ -111,12 +111,12 @@ fn commands_read_an_older_embedded_store_and_leave_its_format_alone() {
 }
 
 #[test]
-fn commands_read_an_older_database_and_leave_its_format_alone() {
+fn commands_read_old_database_without_upgrading() {
     commands_leave_the_format_to_store_upgrade(&OldStore::database());
 }
 
 #[test]
-fn moving_restoring_founding_and_a_refused_start_upgrade_nothing() {
+fn migrate_restore_init_and_refused_start_do_not_upgrade() {
     let (embedded, database) = (OldStore::embedded(), OldStore::database());
     let before = (embedded.schema(), database.schema());
     embedded.run(6, &["store", "migrate", "--from", "sqlite", "--to", &database.url]);
@@ -136,7 +136,7 @@ fn moving_restoring_founding_and_a_refused_start_upgrade_nothing() {
 }
 
 #[test]
-fn serve_announces_an_upgrade_and_leaves_a_copy_of_the_embedded_store() {
+fn serve_logs_upgrade_and_keeps_copy_of_embedded_store() {
     let store = OldStore::embedded();
     let old = store.schema();
     let name = format!("hubbub-schema-{old}.sqlite");
@@ -153,10 +153,10 @@ fn serve_announces_an_upgrade_and_leaves_a_copy_of_the_embedded_store() {
 }
 
 #[test]
-fn an_embedded_store_is_not_upgraded_without_its_copy_unless_that_is_asked_for() {
+fn failed_copy_blocks_upgrade_unless_no_copy() {
     let store = OldStore::embedded();
     let old = store.schema();
-    // In the copy's way, as a full disk would be.
+    // Makes the copy fail, as a full disk would.
     fs::create_dir(store.folder.path().join(format!("hubbub-schema-{old}.sqlite.new"))).expect("our own folder");
     assert!(store.run(1, &["store", "upgrade"]).1.contains("--no-copy"));
     assert_eq!(store.schema(), old);
@@ -182,14 +182,14 @@ fn dump_in_progress(url: &str) -> Running {
     let hold = "BEGIN ISOLATION LEVEL REPEATABLE READ; \
                 LOCK TABLE message, room, session, user_account IN ACCESS SHARE MODE; SELECT 'held';";
     writeln!(psql.0.stdin.as_mut().expect("piped"), "{hold}").expect("psql reads");
-    let answer = BufReader::new(psql.0.stdout.as_mut().expect("piped")).lines().next();
-    assert_eq!(answer.expect("an answer").expect("text"), "held");
+    let response = BufReader::new(psql.0.stdout.as_mut().expect("piped")).lines().next();
+    assert_eq!(response.expect("an answer").expect("text"), "held");
     psql
 }
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
-fn an_upgrade_waits_for_a_dump_without_holding_anybody_up() {
+fn upgrade_waits_for_dump_without_blocking_queries() {
     let store = OldStore::database();
     let old = store.schema();
     let dump = dump_in_progress(&store.url);
@@ -203,7 +203,7 @@ fn an_upgrade_waits_for_a_dump_without_holding_anybody_up() {
             if said.contains(text) {
                 return said;
             }
-            assert!(node.0.try_wait().expect("our child").is_none() && begun.elapsed() < WITHIN, "{said}");
+            assert!(node.0.try_wait().expect("our child").is_none() && begun.elapsed() < TIMEOUT, "{said}");
             meanwhile();
             sleep(Duration::from_millis(50));
         }

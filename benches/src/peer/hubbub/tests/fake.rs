@@ -1,6 +1,6 @@
-//! A node of the size of a test: the calls and requests the adapter makes, on one port, in memory.
+//! A fake node in memory, which serves only the requests that the adapter makes.
 //!
-//! It refuses what the contract refuses, so that an adapter that asks wrongly fails.
+//! It validates them, so that a malformed request fails the test.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -13,7 +13,7 @@ use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 
 use crate::ws::{self, Inbox, handshake};
 
-/// What the node does wrong, once.
+/// A fault that is injected once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fault {
     None,
@@ -137,7 +137,7 @@ fn route(head: &str, token: Option<&str>, body: Value, state: &Mutex<State>) -> 
 
 #[expect(clippy::disallowed_methods, reason = "a test sends it no more than a few frames")]
 async fn socket(mut stream: TcpStream, state: Arc<Mutex<State>>, fault: Fault) {
-    let rest = handshake::answer(&mut stream, Some("hubbub.v1.json")).await.expect("our client");
+    let rest = handshake::accept(&mut stream, Some("hubbub.v1.json")).await.expect("our client");
     let mut inbox = Inbox::default();
     inbox.absorb(&rest);
     let (mut reader, mut writer) = stream.into_split();
