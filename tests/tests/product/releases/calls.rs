@@ -101,7 +101,7 @@ fn script(release: &Path) -> Vec<Value> {
 
 /// The newest release with each distinct script, and all other releases.
 fn distinct_and_repeated() -> (Vec<PathBuf>, Vec<PathBuf>) {
-    let mut seen = Vec::new();
+    let mut seen: Vec<Vec<Value>> = Vec::new();
     releases().into_iter().rev().partition(|release| {
         let script = script(release);
         let is_new = !seen.contains(&script);

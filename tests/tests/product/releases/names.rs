@@ -31,6 +31,9 @@ impl Names {
 
     /// Replaces the placeholders in `text` with their values.
     pub(super) fn text(&self, text: &str) -> String {
+        if !text.contains('<') {
+            return text.to_owned();
+        }
         self.0.iter().fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
     }
 
