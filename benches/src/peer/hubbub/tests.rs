@@ -35,7 +35,7 @@ async fn run_against(fault: Fault) -> RunReport {
         arrivals: Arrivals::Even,
         warm_up: Duration::from_millis(100),
         window: Duration::from_millis(200),
-        drain: Duration::from_millis(500),
+        drain: Duration::from_secs(3),
     };
     let report = load::run(&peer, CASE, timing, 1).await.expect("the run ends");
     assert_eq!(node.members(), 6, "each member registered and joined the community");
