@@ -130,7 +130,7 @@ install_web_packages() {
 # `--all-targets` would also compile libraries with `test = false` a second time.
 build_tests() {
   tests/cargo metadata --format-version 1 --locked >"$scratch/packages"
-  tests/cargo nextest list --workspace --locked --tests --examples --bench '*' "$@" \
+  tests/cargo nextest list --workspace --locked --tests --examples "$@" \
     --list-type binaries-only --message-format json >"$scratch/binaries"
 }
 

@@ -1,16 +1,22 @@
-//! People who do what is written down, one thing after the other, on a node.
+//! Runs the steps of a script against a node.
 //!
-//! A step is an object of one line:
+//! A step is a JSON object on one line:
 //!
-//! | step | does | gives |
+//! | step | action | result |
 //! |---|---|---|
-//! | `{"by": "ada", "call": "GET /v1/…", "headers"?, "body"?}` | a REST request with `<ada token>`, or with none | `status`, `headers`, `body` |
+//! | `{"by"?: "ada", "call": "GET /v1/…", "headers"?, "body"?}` | a request with `<ada token>` | the response |
 //! | `{"on": "ada 1", "connect": "hubbub.v1.json"}` | opens a socket of that name | its `hello` |
-//! | `{"on": "ada 1", "send": {"op": …}}` | a request with the next id | the answer without that |
-//! | `{"on": "ada 1", "raw": "…"}` | a text frame that ends the connection | the code it is `closed` with |
-//! | `{"on": "ada 1", "told": …}` | waits for pushes | those that came and were not told yet |
+//! | `{"on": "ada 1", "send": {"op": …}}` | a request with the next id | the response without the id |
+//! | `{"on": "ada 1", "raw": "…"}` | a text frame that ends the connection | the close code, as `closed` |
+//! | `{"on": "ada 1", "told": …}` | waits for pushes | those not matched before |
 //!
-//! `"keep": {"name": "/pointer"}` names a part of what it gives for later steps.
+//! | option | effect |
+//! |---|---|
+//! | `"keep": {"name": "/pointer"}` | binds `<name>` to a part of the result, for later steps |
+//! | `"omit": ["field"]` | drops fields that vary between runs from the result, at any depth |
+//! | `"upload": "…"` | sends this text as the body |
+//! | `"download": true` | returns the body as text instead of JSON |
+//! | `"passkey": "create"` or `"get"` | sends a passkey's response to `<challenge>` as the body |
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -25,13 +31,13 @@ use tokio_tungstenite::{
     tungstenite::{Message, client::IntoClientRequest as _},
 };
 
-use super::{interface, names::Names};
+use super::{interface, names::Names, passkey};
 
-/// How long the node may take to say something that it has to say.
-const SAYS_WITHIN: Duration = Duration::from_secs(10);
-/// How long what is on its way may take once the last of it has come.
-const SILENT: Duration = Duration::from_millis(500);
-/// Headers of an answer that clients go by.
+/// Timeout for an expected response or push.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long to wait for other pushes after the last recorded one has arrived.
+const QUIET_PERIOD: Duration = Duration::from_millis(500);
+/// Response headers that clients depend on.
 const HEADERS: [&str; 6] =
     ["allow", "cache-control", "content-type", "location", "ratelimit-limit", "www-authenticate"];
 
@@ -39,11 +45,11 @@ struct Socket {
     stream: WebSocketStream<MaybeTlsStream<TcpStream>>,
     format: Format,
     requests: u32,
-    /// Pushes that nobody asked for yet.
-    told: Vec<Value>,
+    /// Pushes that no step has matched yet.
+    pushes: Vec<Value>,
 }
 
-/// The node, the people's sockets, and what names stand for.
+/// The connections and placeholders of one script.
 pub(super) struct Replay {
     url: String,
     http: Client,
@@ -55,13 +61,13 @@ impl Socket {
     async fn connect(url: &str, subprotocol: &str) -> Self {
         let mut request = url.replacen("http", "ws", 1).into_client_request().expect("a URL");
         request.headers_mut().insert("sec-websocket-protocol", subprotocol.parse().expect("a name"));
-        let (stream, _) = connect_async(request).await.expect("the node takes it");
-        let format = Format::negotiate(subprotocol).expect("one of two");
-        Self { stream, format, requests: 0, told: Vec::new() }
+        let (stream, _) = connect_async(request).await.expect("the node accepts the upgrade");
+        let format = Format::negotiate(subprotocol).expect("a known subprotocol");
+        Self { stream, format, requests: 0, pushes: Vec::new() }
     }
 
-    /// What comes next; the code when the node ends the connection, nothing when it is silent for as long.
-    async fn hear(&mut self, within: Duration) -> Option<Value> {
+    /// The next frame, or the close code; `None` on a timeout.
+    async fn receive(&mut self, within: Duration) -> Option<Value> {
         loop {
             return match timeout(within, self.stream.next()).await.ok()? {
                 Some(Ok(Message::Text(text))) => self.format.read(text.as_bytes()),
@@ -75,66 +81,69 @@ impl Socket {
         }
     }
 
-    async fn say(&mut self, value: &Value) {
+    async fn send(&mut self, value: &Value) {
         let bytes = self.format.write(value);
         let frame = match self.format {
             Format::Json => Message::text(String::from_utf8(bytes).expect("JSON")),
             Format::MessagePack => Message::binary(bytes),
         };
-        self.stream.send(frame).await.expect("the connection stands");
+        self.stream.send(frame).await.expect("the connection is open");
     }
 
-    async fn ask(&mut self, request: &Value) -> Value {
+    async fn request(&mut self, request: &Value) -> Value {
         self.requests += 1;
         let mut request = request.clone();
         request["id"] = self.requests.into();
-        self.say(&request).await;
+        self.send(&request).await;
         loop {
-            let mut heard = self.hear(SAYS_WITHIN).await.unwrap_or_else(|| panic!("no answer to {request}"));
-            if heard.get("re") == Some(&request["id"]) {
-                heard.as_object_mut().expect("an object").remove("re");
-                return heard;
+            let mut received =
+                self.receive(RESPONSE_TIMEOUT).await.unwrap_or_else(|| panic!("no answer to {request}"));
+            if received.get("re") == Some(&request["id"]) {
+                received.as_object_mut().expect("an object").remove("re");
+                return received;
             }
-            if heard.get("closed").is_some() {
-                return heard;
+            if received.get("closed").is_some() {
+                return received;
             }
-            self.told.push(heard);
+            self.pushes.push(received);
         }
     }
 }
 
 impl Replay {
-    /// An empty one before `node`.
     pub(super) fn of(node: &Node) -> Self {
         let http = hubbub_client::trust::http().build().expect("an HTTP client");
         Self { url: node.url(), http, sockets: BTreeMap::new(), names: Names::default() }
     }
 
-    /// Carries a step out, and gives what came of it.
+    /// Runs a step and returns its result.
     pub(super) async fn play(&mut self, step: &Value) -> Value {
         let step = &self.names.filled(step);
         let text = |field: &str| step[field].as_str().unwrap_or_default();
-        let came = if !text("call").is_empty() {
+        let mut actual = if !text("call").is_empty() {
             self.call(text("by"), step).await
         } else if !text("connect").is_empty() {
             let mut socket = Socket::connect(&format!("{}/v1/ws", self.url), text("connect")).await;
-            let hello = socket.hear(SAYS_WITHIN).await.expect("a hello");
+            let hello = socket.receive(RESPONSE_TIMEOUT).await.expect("a hello");
             self.sockets.insert(text("on").to_owned(), socket);
             hello
         } else {
             let socket = self.sockets.get_mut(text("on")).unwrap_or_else(|| panic!("no socket for {step}"));
             if step["send"].is_object() {
-                socket.ask(&step["send"]).await
+                socket.request(&step["send"]).await
             } else {
-                socket.stream.send(Message::text(text("raw"))).await.expect("the connection stands");
-                socket.hear(SAYS_WITHIN).await.expect("a goodbye")
+                socket.stream.send(Message::text(text("raw"))).await.expect("the connection is open");
+                socket.receive(RESPONSE_TIMEOUT).await.expect("a close frame")
             }
         };
         for (name, pointer) in step["keep"].as_object().into_iter().flatten() {
-            let kept = came.pointer(pointer.as_str().expect("a pointer")).and_then(Value::as_str);
-            self.names.keep(name, kept.unwrap_or_else(|| panic!("nothing at {pointer} of {came} after {step}")));
+            let kept = actual.pointer(pointer.as_str().expect("a pointer")).and_then(Value::as_str);
+            self.names.keep(name, kept.unwrap_or_else(|| panic!("nothing at {pointer} of {actual} after {step}")));
         }
-        came
+        for field in step["omit"].as_array().into_iter().flatten() {
+            omit(&mut actual, field.as_str().expect("a field name"));
+        }
+        actual
     }
 
     async fn call(&self, by: &str, step: &Value) -> Value {
@@ -149,52 +158,62 @@ impl Replay {
         }
         if let Some(body) = step.get("body") {
             request = request.json(body);
+        } else if let Some(text) = step["upload"].as_str() {
+            request = request.body(text.to_owned());
+        } else if let Some(ceremony) = step["passkey"].as_str() {
+            let challenge = self.names.get("challenge").expect("an earlier step kept a challenge");
+            request = request.json(&passkey::body(ceremony, challenge, &self.url));
         }
-        let answer = request.send().await.expect("the node answers");
-        let (status, headers) = (answer.status().as_u16(), told(answer.headers()));
-        let body = answer.text().await.expect("a body");
-        let body = if body.is_empty() { Value::Null } else { serde_json::from_str(&body).unwrap_or(Value::Null) };
+        let response = request.send().await.expect("the node answers");
+        let (status, headers) = (response.status().as_u16(), recorded_headers(response.headers()));
+        let body = response.text().await.expect("a body");
+        let body = if step["download"] == true {
+            Value::String(body)
+        } else {
+            serde_json::from_str(&body).unwrap_or(Value::Null)
+        };
         let body = if path == "/v1/openapi.json" { interface::of(&body) } else { body };
         json!({"status": status, "headers": headers, "body": body})
     }
 
-    /// All pushes to a socket until it has been silent for so long.
-    pub(super) async fn told_until_silent(&mut self, on: &str, silent: Duration) -> Vec<Value> {
+    /// Collects a socket's pushes until none arrives for `silent`.
+    pub(super) async fn collect_pushes(&mut self, on: &str, silent: Duration) -> Vec<Value> {
         let socket = self.sockets.get_mut(on).expect("a socket");
-        while let Some(heard) = socket.hear(silent).await.filter(|heard| heard.get("closed").is_none()) {
-            socket.told.push(heard);
+        while let Some(received) = socket.receive(silent).await.filter(|received| received.get("closed").is_none())
+        {
+            socket.pushes.push(received);
         }
-        std::mem::take(&mut socket.told)
+        std::mem::take(&mut socket.pushes)
     }
 
-    /// What a socket was told and nobody asked for.
-    pub(super) fn told(&self, on: &str) -> &[Value] {
-        &self.sockets[on].told
+    /// A socket's unmatched pushes.
+    pub(super) fn pushes(&self, on: &str) -> &[Value] {
+        &self.sockets[on].pushes
     }
 
-    /// Waits until everything in `written` has been pushed to a socket, in whatever order and with whatever else; gives
-    /// what has not. The last of it came last: once that is there, the rest is not waited for.
-    pub(super) async fn missing(&mut self, on: &str, written: &[Value]) -> Vec<Value> {
-        let mut left: Vec<&Value> = written.iter().collect();
+    /// Waits for the pushes in `expected`, in any order, and returns those that are missing. Once the last one has
+    /// arrived, the others get only a short grace period.
+    pub(super) async fn missing(&mut self, on: &str, expected: &[Value]) -> Vec<Value> {
+        let mut left: Vec<&Value> = expected.iter().collect();
         loop {
-            left.retain(|event| !self.was_told(on, event));
-            let patience = if left.last() == written.last().as_ref() { SAYS_WITHIN } else { SILENT };
+            left.retain(|event| !self.take_push(on, event));
+            let wait = if left.last() == expected.last().as_ref() { RESPONSE_TIMEOUT } else { QUIET_PERIOD };
             let socket = self.sockets.get_mut(on).expect("a socket");
-            let heard = if left.is_empty() { None } else { socket.hear(patience).await };
-            match heard.filter(|heard| heard.get("closed").is_none()) {
-                Some(heard) => socket.told.push(heard),
+            let received = if left.is_empty() { None } else { socket.receive(wait).await };
+            match received.filter(|received| received.get("closed").is_none()) {
+                Some(received) => socket.pushes.push(received),
                 None => return left.into_iter().cloned().collect(),
             }
         }
     }
 
-    /// Whether a socket was told of an event, which is taken from what it was told.
-    fn was_told(&mut self, on: &str, event: &Value) -> bool {
+    /// Removes the first push that matches `event`; returns whether there was one.
+    fn take_push(&mut self, on: &str, event: &Value) -> bool {
         let socket = self.sockets.get_mut(on).expect("a socket");
-        for at in 0..socket.told.len() {
+        for at in 0..socket.pushes.len() {
             let mut names = self.names.clone();
-            if names.compare(event, &socket.told[at]).is_ok() {
-                socket.told.remove(at);
+            if names.compare(event, &socket.pushes[at]).is_ok() {
+                socket.pushes.remove(at);
                 self.names = names;
                 return true;
             }
@@ -203,10 +222,10 @@ impl Replay {
     }
 }
 
-/// The headers that matter; of cookies, their names and what else is said of them.
-fn told(headers: &HeaderMap) -> Value {
+/// The headers in [`HEADERS`], and each cookie's name and attributes.
+fn recorded_headers(headers: &HeaderMap) -> Value {
     let text = |name: &str| Some((name.to_owned(), headers.get(name)?.to_str().ok()?.into()));
-    let mut told: Map<String, Value> = HEADERS.into_iter().filter_map(text).collect();
+    let mut recorded: Map<String, Value> = HEADERS.into_iter().filter_map(text).collect();
     let cookies = headers.get_all("set-cookie").iter().filter_map(|line| line.to_str().ok());
     let cookies = cookies.filter_map(|line| {
         let (name, rest) = line.split_once('=')?;
@@ -214,7 +233,19 @@ fn told(headers: &HeaderMap) -> Value {
     });
     let cookies: Vec<Value> = cookies.collect();
     if !cookies.is_empty() {
-        told.insert("set-cookie".to_owned(), cookies.into());
+        recorded.insert("set-cookie".to_owned(), cookies.into());
     }
-    told.into()
+    recorded.into()
+}
+
+/// Removes `field` from all objects in `value`.
+fn omit(value: &mut Value, field: &str) {
+    match value {
+        Value::Object(fields) => {
+            fields.remove(field);
+            fields.values_mut().for_each(|value| omit(value, field));
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| omit(item, field)),
+        _ => {}
+    }
 }
