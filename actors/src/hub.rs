@@ -1,15 +1,15 @@
 //! The handle through which the rest of a node uses its actor system.
 
 mod all_nodes;
+mod handles;
 mod observing;
 mod old_titles;
 mod parts;
 mod placing;
-mod subjects;
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_jobs::{Jobs, Runner};
+use hubbub_jobs::Jobs;
 use hubbub_protocol::{
     ids::{RoomId, UserId},
     push::Push,
@@ -23,34 +23,32 @@ use tokio::task::JoinHandle;
 
 use self::parts::Parts;
 use crate::{
-    communities::{self, Moderation},
     env::{HubConfig, Ports, RoomChanged, SearchSource, SignedOut, UserChanged},
     metadata_cache::MetadataCache,
     meter::Meters,
-    notifications::Notifications,
     peers::{HubInbox, MetadataChange},
     people::{PeopleActor, PeopleState},
-    personal::Personal,
     room::Rooms,
     session::{Sessions, snapshots::KEEP_MS},
     shard::ShardActor,
     tails,
 };
 
-pub use self::observing::{RoomObserved, SupervisorsObserved, UserObserved};
+pub use self::{
+    handles::Handles,
+    observing::{RoomObserved, SupervisorsObserved, UserObserved},
+};
 
 /// How long a drain waits for in-flight work.
-const DRAIN_WAIT: Duration = Duration::from_secs(10);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The actor system of one node. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Hub {
     parts: Arc<Parts>,
     sessions: Sessions,
-    communities: Arc<communities::Shared>,
-    notifications: Notifications,
     /// Background tasks, including write-behind and budget enforcement.
-    keepers: Arc<Mutex<Vec<JoinHandle<()>>>>,
+    tasks: Arc<Mutex<Vec<JoinHandle<()>>>>,
 }
 
 /// Statistics about a node's actors.
@@ -110,8 +108,8 @@ impl Hub {
         let (people, _) = Actor::spawn(None, PeopleActor, people).await.map_err(cannot_start)?;
         parts.supervisors.set(supervisors, people.get_cell());
         parts.users.start();
-        let keepers = vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
-        let (sessions, communities) = (parts::sessions(&parts), parts::communities(&parts));
+        let tasks = vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
+        let sessions = parts::sessions(&parts);
         let more = [
             tokio::spawn(parts.invalidator.clone().run()),
             tokio::spawn(parts.metadata_cache.heads.clone().run()),
@@ -120,17 +118,10 @@ impl Hub {
             tokio::spawn(put_hints(parts.clone())),
             tokio::spawn(parts.member_lists.clone().run()),
         ];
-        let keepers: Vec<_> = keepers.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
-        Ok(Self {
-            notifications: parts::notifications(&parts),
-            parts,
-            sessions,
-            communities,
-            keepers: Arc::new(Mutex::new(keepers)),
-        })
+        let tasks: Vec<_> = tasks.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
+        Ok(Self { parts, sessions, tasks: Arc::new(Mutex::new(tasks)) })
     }
 
-    /// The store.
     #[must_use]
     pub fn store(&self) -> &Arc<dyn Store> {
         &self.parts.env.store
@@ -142,24 +133,12 @@ impl Hub {
         &self.parts.env.jobs
     }
 
-    /// Registers the background work of notifications, personal lists and moderation.
-    pub fn register_jobs(&self, runner: &mut Runner) {
-        self.notifications.register_jobs(runner);
-        self.personal().register_jobs(runner);
-        self.retention().register_jobs(runner);
-        runner.queue(&self.moderation(), Moderation::enforce_automod);
-        runner.queue(&self.moves(), |moves, job| async { moves.run(job).await.map(drop) });
-        runner.queue(&self.moderation(), |moderation, job| async { moderation.purge(job).await.map(drop) });
-        runner.queue(&self.personal_data(), |data, job| async move { data.remove_messages(job).await.map(drop) });
-    }
-
     /// The cache of hints.
     #[must_use]
     pub fn cache(&self) -> &Arc<dyn HintCache> {
         &self.parts.env.ports.cache
     }
 
-    /// The time now.
     #[must_use]
     pub fn now(&self) -> Timestamp {
         self.parts.env.now()
@@ -171,7 +150,6 @@ impl Hub {
         self.parts.env.next_id()
     }
 
-    /// The rooms.
     #[must_use]
     pub fn rooms(&self) -> Rooms {
         self.parts.rooms.clone()
@@ -188,19 +166,6 @@ impl Hub {
         parts::budget(&self.parts).sweep()
     }
 
-    /// Notifications and their settings.
-    #[must_use]
-    pub const fn notifications(&self) -> &Notifications {
-        &self.notifications
-    }
-
-    /// Favourites, saved messages and scheduled messages.
-    #[must_use]
-    pub fn personal(&self) -> Personal {
-        parts::personal(&self.parts)
-    }
-
-    /// The sessions.
     #[must_use]
     pub fn sessions(&self) -> Sessions {
         self.sessions.clone()
@@ -217,22 +182,20 @@ impl Hub {
         self.parts.notifier.push(&[user], push, None);
     }
 
-    /// The same to many users.
+    /// Like [`Hub::push`], for several users.
     pub fn push_to(&self, users: &[UserId], push: &Push) {
         self.parts.notifier.push(users, push, None);
     }
 
-    /// Call after changing metadata in the store. Invalidates it on every node and notifies users of rooms that are
-    /// new to them. Returns once the old metadata is no longer in use.
+    /// Call after changing metadata in the store. Returns once no node uses the old metadata.
     pub async fn changed(&self, metadata: Vec<MetadataChange>) {
-        self.parts.invalidator.metadata_changed(metadata.clone()).await;
-        self.communities.push_rooms_of(&metadata).await;
+        self.parts.invalidator.metadata_changed(metadata).await;
     }
 
-    /// Registers `hear` to be called when a device is signed out through another node. Only the first registration
+    /// Registers `callback` to be called when a device is signed out through another node. Only the first registration
     /// takes effect.
-    pub fn on_sign_out(&self, hear: SignedOut) {
-        self.parts.callbacks.set_signed_out(hear);
+    pub fn on_sign_out(&self, callback: SignedOut) {
+        self.parts.callbacks.set_signed_out(callback);
     }
 
     /// Sets the handler for searches over a WebSocket. Only the first call takes effect.
@@ -240,16 +203,16 @@ impl Hub {
         self.parts.callbacks.set_search(search);
     }
 
-    /// Registers `hear` to be called when a room's settings change through any node. Only the first registration
+    /// Registers `callback` to be called when a room's settings change through any node. Only the first registration
     /// takes effect.
-    pub fn on_room_changed(&self, hear: RoomChanged) {
-        self.parts.callbacks.set_room_changed(hear);
+    pub fn on_room_changed(&self, callback: RoomChanged) {
+        self.parts.callbacks.set_room_changed(callback);
     }
 
-    /// Registers `hear` to be called when an account changes through any node. Only the first registration takes
+    /// Registers `callback` to be called when an account changes through any node. Only the first registration takes
     /// effect.
-    pub fn on_user_changed(&self, hear: UserChanged) {
-        self.parts.callbacks.set_user_changed(hear);
+    pub fn on_user_changed(&self, callback: UserChanged) {
+        self.parts.callbacks.set_user_changed(callback);
     }
 
     /// The actors' metrics.
@@ -294,14 +257,14 @@ impl Hub {
     /// Tells clients to reconnect later, waits for in-flight work, flushes deferred writes and stops the actors.
     pub async fn drain(&self, reconnect_after_ms: u64) {
         self.sessions().drain(reconnect_after_ms);
-        if tokio::time::timeout(DRAIN_WAIT, self.parts.appenders.barrier()).await.is_err() {
-            tracing::error!("what is in flight was not settled in {DRAIN_WAIT:?}; unanswered clients will repeat");
+        if tokio::time::timeout(DRAIN_TIMEOUT, self.parts.appenders.barrier()).await.is_err() {
+            tracing::error!("pending appends did not finish in {DRAIN_TIMEOUT:?}; their clients will retry");
         }
-        let keepers = std::mem::take(&mut *self.keepers.lock());
-        for keeper in keepers {
-            keeper.abort();
+        let tasks = std::mem::take(&mut *self.tasks.lock());
+        for task in tasks {
+            task.abort();
             // Wait for the task to end, so that two writers never interleave.
-            let _ = keeper.await;
+            let _ = task.await;
         }
         flush(&self.parts).await;
         // The next owner of these rooms starts from these tails.

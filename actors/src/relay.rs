@@ -109,13 +109,7 @@ impl Relays {
     }
 
     /// Lets a session follow a room; `answer` is given ahead of the first event.
-    pub(crate) fn follow(
-        &self,
-        room: RoomId,
-        follower: Box<Follower>,
-        after: Option<Seq>,
-        answer: Answer<Subscription>,
-    ) {
+    pub fn follow(&self, room: RoomId, follower: Box<Follower>, after: Option<Seq>, answer: Answer<Subscription>) {
         let deps = &self.deps;
         let start = || {
             let supervisor = deps.supervisors.of_shard(deps.env.shard_of(room));
@@ -312,6 +306,3 @@ impl Drop for RelayState {
         }
     }
 }
-
-#[cfg(test)]
-mod tests;

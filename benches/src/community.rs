@@ -111,7 +111,7 @@ async fn sending(worlds: &[World; 2], viewers: usize, messages: usize) -> Result
                     .post(world.owner, world.room, NewPost::of(MessageKey(Uuid::now_v7()), text))
                     .await?;
             }
-            world.hub.notifications().catch_up().await?;
+            world.notifications.catch_up().await?;
             cpu[at].push(per(own_cpu()? - before.0, messages as u64));
             bytes[at].push((written()? - before.1) / messages as f64);
         }
@@ -132,25 +132,25 @@ async fn sending(worlds: &[World; 2], viewers: usize, messages: usize) -> Result
 
 /// Prefixes have one to six letters of some member's name.
 async fn lookups(world: &World, count: usize) -> Result<Vec<Figure>> {
-    let (hub, mut times) = (world.hub.clone(), [Vec::new(), Vec::new(), Vec::new()]);
+    let (communities, mut times) = (world.communities.clone(), [Vec::new(), Vec::new(), Vec::new()]);
     let ms = |began: Instant| began.elapsed().as_secs_f64() * 1e3;
     let began = Instant::now();
-    let total = hub.members().member_window(world.owner, world.room, 0..100).await?.total;
+    let total = communities.members().member_window(world.owner, world.room, 0..100).await?.total;
     let first = ms(began);
     ensure!(total == world.members as u64 + 1, "the member list has {total} people");
     for at in 0..count {
         let name = name_of(at * 7_919 % world.members);
         let (prefix, began) = (&name[..=at % 6], Instant::now());
         ensure!(
-            !hub.members().suggest_mentions(world.owner, world.room, prefix).await?.users.is_empty(),
+            !communities.members().suggest_mentions(world.owner, world.room, prefix).await?.users.is_empty(),
             "nobody is suggested for `{prefix}`"
         );
         times[0].push(ms(began));
         let began = Instant::now();
-        hub.members().room_members(world.owner, world.room, None, 51, Some(prefix)).await?;
+        communities.members().room_members(world.owner, world.room, None, 51, Some(prefix)).await?;
         times[1].push(ms(began));
         let (from, began) = ((at * 7_919 % world.members) as u64, Instant::now());
-        hub.members().member_window(world.owner, world.room, from..from + 100).await?;
+        communities.members().member_window(world.owner, world.room, from..from + 100).await?;
         times[2].push(ms(began));
     }
     let [suggesting, listing, windows] = times.map(|times| quantile(times, 0.99));

@@ -77,7 +77,7 @@ fn rss_kib() -> Result<f64> {
 /// Prints each step when it is over, so that a run that hits a limit shows how far it got.
 pub(crate) async fn measure(args: CrowdArgs) -> Result<()> {
     let world = World::with(args.members as usize).await?;
-    let (room_manager, mut rooms) = (world.hub.room_manager(), vec![world.room]);
+    let (room_manager, mut rooms) = (world.communities.room_manager(), vec![world.room]);
     for room in 1..args.rooms {
         let request: CreateRoom = serde_json::from_value(serde_json::json!({"name": format!("room-{room}")}))?;
         rooms.push(room_manager.create_room(world.owner, world.community, request).await?.id);

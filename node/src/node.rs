@@ -26,6 +26,7 @@ use hubbub_base::{
     store,
 };
 use hubbub_cluster::SingleNode;
+use hubbub_communities::{Communities, Notifications, Personal};
 use hubbub_files::decoder::Decoder;
 use hubbub_identity::{
     auth::{Auth, AuthConfig, resume_token::ResumeTokens},
@@ -137,11 +138,14 @@ impl Node {
         };
         let hub = Hub::start(store.clone(), ports, hub_config(config)).await?;
         sign_out.connect(&hub, &auth);
-        let search = SearchService::new(&hub, placement.clone(), bus, config.edge.rate_limits, &config.search);
+        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
+        let search =
+            SearchService::new(&hub, &communities, placement.clone(), bus, config.edge.rate_limits, &config.search);
 
         let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
         let files = Files::open(
             hub.clone(),
+            communities.clone(),
             placement.clone(),
             data.path(),
             config.files.clone(),
@@ -149,19 +153,21 @@ impl Node {
             decoder,
         )?;
         let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
-        let mail = Mailer::new(&config.for_mail(), auth.clone(), hub.clone())?;
+        let mail =
+            Mailer::new(&config.for_mail(), auth.clone(), hub.clone(), communities.clone(), notifications.clone())?;
         let app = Arc::new(AppState {
             oidc: Oidc::new(
                 &config.for_oidc(),
                 auth.clone(),
                 hub.clone(),
+                communities.clone(),
                 mail.clone(),
                 Arc::new(AvatarFiles(files.clone())),
             )?,
             mail,
             link_previews: LinkPreviews::new(hub.clone(), files.clone(), &config.outgoing, config.edge.rate_limits),
             url: config.listen.public_url(),
-            webhooks: Webhooks::new(hub.clone(), placement.clone(), outgoing()),
+            webhooks: Webhooks::new(hub.clone(), communities.integrations(), placement.clone(), outgoing()),
             uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
             personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
             files,
@@ -184,7 +190,10 @@ impl Node {
             proxies: startup.proxies.clone(),
             member: member.map(Into::into).unwrap_or_default(),
             search,
-            push: WebPush::new(hub.clone(), outgoing()),
+            push: WebPush::new(hub.clone(), notifications.clone(), outgoing()),
+            personal: Personal::new(hub.handles()),
+            communities,
+            notifications,
             hub,
         });
         Ok(Self { app, continuity, data })

@@ -1,9 +1,9 @@
-//! What every node tells of its rooms and of itself, asked of all of them at once.
+//! Collects the hot rooms and the status of all nodes concurrently.
 //!
 //! # Failure
 //!
-//! A node that does not answer within 1.5 s, or is of a release that does not know the question, is told as silent; so
-//! an operator always has an answer. A member that is down is not asked.
+//! A node that does not respond within 1.5 s, or whose release does not know the request, is reported as `None`.
+//! Members that are down are left out.
 
 use std::{
     collections::BTreeMap,
@@ -21,8 +21,7 @@ use crate::{
 };
 
 impl Hub {
-    /// The rooms that cost most lately, as each node tells of those that it orders or has followers of; none of a node
-    /// that does not answer.
+    /// Each node's most expensive rooms, among those that it owns or relays.
     pub async fn hot_rooms(&self, by: Measure) -> Vec<(NodeId, Option<HotReport>)> {
         let parts = &self.parts;
         let asked = parts.peers.request_all::<HotRoomsReport>(&GetHotRooms { by }).await;
@@ -30,8 +29,8 @@ impl Hub {
         with_silent_nodes(parts, parts.hot.report(by, Instant::now()), told)
     }
 
-    /// What the shards that this node orders cost it lately, in microseconds of work in a second: what would leave with
-    /// them. Their rooms' deliveries to connections here would not.
+    /// The recent cost of this node's shards, in microseconds of work per second. Local deliveries are excluded, since
+    /// they would not move with a shard.
     #[must_use]
     pub fn shard_costs(&self) -> Vec<(ShardId, u32)> {
         let parts = &self.parts;
@@ -47,7 +46,7 @@ impl Hub {
         costs.into_iter().collect()
     }
 
-    /// What each node says of itself: JSON that [`Hub::set_node_status`] gave there.
+    /// Each node's status, as JSON from its [`Hub::set_node_status`].
     pub async fn node_statuses(&self) -> Vec<(NodeId, Option<Bytes>)> {
         let parts = &self.parts;
         let asked = parts.peers.request_all::<NodeStatus>(&GetNodeStatus {}).await;
@@ -55,19 +54,19 @@ impl Hub {
         with_silent_nodes(parts, parts.callbacks.node_status(), told)
     }
 
-    /// Lets `source` tell what this node says of itself from now on. The first call counts.
+    /// Sets the source of this node's status. Only the first call takes effect.
     pub fn set_node_status(&self, source: NodeStatusSource) {
         self.parts.callbacks.set_node_status(source);
     }
 }
 
-/// Microseconds in a second that ordering a room takes.
+/// The cost of owning a room, in microseconds per second.
 fn work_per_s(cost: Cost, period: Duration) -> u32 {
     let period_ms = period.as_millis().max(1_000);
     u32::try_from(u128::from(cost.ordering_ns) / period_ms).unwrap_or(u32::MAX)
 }
 
-/// What was told, by node; with nothing for those that were asked and are silent.
+/// The responses by node, with `None` for nodes that did not respond.
 fn with_silent_nodes<T>(parts: &Parts, here: T, told: Vec<(NodeId, T)>) -> Vec<(NodeId, Option<T>)> {
     let silent: Vec<NodeId> =
         parts.peers.live().iter().copied().filter(|node| !told.iter().any(|(known, _)| known == node)).collect();

@@ -1,9 +1,9 @@
-//! How single actors stand, as operators and tests ask for it: each is asked itself.
+//! Requests the status of individual actors, for operators and tests.
 //!
 //! # Failure
 //!
-//! An actor that does not answer within [`OBSERVE_WAIT`](crate::observed::OBSERVE_WAIT) is told apart from one that is
-//! not in memory: it is at work on something that takes too long.
+//! An actor that does not respond within [`OBSERVE_WAIT`](crate::observed::OBSERVE_WAIT) is busy, and is reported
+//! differently from one that is not in memory.
 
 use futures_util::future::join_all;
 use hubbub_protocol::{
@@ -28,16 +28,13 @@ use crate::{
 /// The actors of a room on this node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RoomObserved {
-    /// The room itself.
     pub room: Observed<RoomStatus>,
-    /// Its relay.
     pub relay: Observed<RelayStatus>,
 }
 
 /// The actors of a user on this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UserObserved {
-    /// The user itself.
     pub user: Observed<UserStatus>,
     /// The user's sessions, in any order.
     pub sessions: Vec<Observed<SessionStatus>>,
@@ -46,14 +43,14 @@ pub struct UserObserved {
 /// The supervisors of this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SupervisorsObserved {
-    /// That of users and sessions.
+    /// The supervisor of users and sessions.
     pub people: Observed<PeopleStatus>,
-    /// Those of the shards, by number.
+    /// The shards' supervisors, by number.
     pub shards: Vec<(ShardId, Observed<ShardStatus>)>,
 }
 
 impl Hub {
-    /// How a room's actors stand here.
+    /// The status of a room's actors on this node.
     pub async fn observe_room(&self, room: RoomId) -> RoomObserved {
         let slots = &self.parts.slots;
         let (actor, relay) = (slots.with_room(room, Clone::clone), slots.with_relay(room, Clone::clone));
@@ -61,7 +58,7 @@ impl Hub {
         RoomObserved { room, relay }
     }
 
-    /// How a user's actors stand here.
+    /// The status of a user's actors on this node.
     pub async fn observe_user(&self, user: UserId) -> UserObserved {
         let sessions = self.parts.sessions.of_user(user);
         let sessions = sessions.into_iter().map(|session| self.parts.sessions.observe(session));
@@ -69,7 +66,7 @@ impl Hub {
         UserObserved { user, sessions }
     }
 
-    /// How the supervisors stand.
+    /// The status of the supervisors.
     pub async fn observe_supervisors(&self) -> SupervisorsObserved {
         let supervisors = &self.parts.supervisors;
         let people = Some(ActorRef::<PeopleMessage>::from(supervisors.people()));
@@ -80,7 +77,7 @@ impl Hub {
     }
 }
 
-/// What tests and measurements look at, and hurry.
+/// Access for tests and benchmarks.
 impl Hub {
     /// The sessions in memory.
     #[must_use]
@@ -88,13 +85,13 @@ impl Hub {
         &self.parts.sessions
     }
 
-    /// The users who are here.
+    /// The users on this node.
     #[must_use]
     pub fn users(&self) -> &Users {
         &self.parts.users
     }
 
-    /// How far those who are here have read.
+    /// The read markers of the users on this node.
     #[must_use]
     pub fn markers(&self) -> &Markers {
         &self.parts.markers
@@ -106,7 +103,7 @@ impl Hub {
         self.parts.env.shard_of(room)
     }
 
-    /// Writes now what sessions are resumed from.
+    /// Flushes the sessions' resume states.
     ///
     /// # Errors
     /// [`StoreError::Write`]: what was not written is kept for the next time.
@@ -114,18 +111,18 @@ impl Hub {
         self.parts.snapshots.flush().await
     }
 
-    #[cfg(test)]
-    pub(crate) fn relays(&self) -> &crate::relay::Relays {
+    #[must_use]
+    pub fn relays(&self) -> &crate::relay::Relays {
         &self.parts.relays
     }
 
-    #[cfg(test)]
-    pub(crate) fn tails(&self) -> &crate::tails::Tails {
+    #[must_use]
+    pub fn tails(&self) -> &crate::tails::Tails {
         &self.parts.tails
     }
 
-    #[cfg(test)]
-    pub(crate) fn snapshots(&self) -> &crate::session::snapshots::Snapshots {
+    #[must_use]
+    pub fn snapshots(&self) -> &crate::session::snapshots::Snapshots {
         &self.parts.snapshots
     }
 }

@@ -3,13 +3,11 @@
 use std::{sync::Arc, time::Instant};
 
 use hubbub_storage::Store;
-use parking_lot::Mutex;
 
 use crate::{
     appender::Appenders,
     badge_changes::BadgeChanges,
     budget::Budget,
-    communities,
     env::{Callbacks, Env, HubConfig, Ports},
     heads::Heads,
     hot::HotRooms,
@@ -17,12 +15,10 @@ use crate::{
     markers::Markers,
     member_lists::MemberLists,
     metadata_cache::MetadataCache,
-    notifications::{self, Notifications},
     peers::{
         HubInbox, Invalidator, Notifier, Peers, Reachability, first_markers::FirstMarkers, forward, homes::Homes,
         inbox, invalidator::Checks, room_links::RoomLinks,
     },
-    personal::Personal,
     relay::{self, Relays},
     room::{self, Rooms},
     session::{self, SessionRegistry, Sessions, snapshots::Snapshots},
@@ -44,7 +40,6 @@ pub(super) struct Parts {
     pub(super) shards: Arc<LocalShards>,
     /// The supervisors that actors are linked to.
     pub(super) supervisors: Arc<Supervisors>,
-    /// The appenders.
     pub(super) appenders: Arc<Appenders>,
     /// Active rooms and relays.
     pub(super) slots: Arc<Slots>,
@@ -70,7 +65,6 @@ pub(super) struct Parts {
     pub(super) member_lists: Arc<MemberLists>,
     /// The other nodes.
     pub(super) peers: Peers,
-    /// The rooms.
     pub(super) rooms: Rooms,
     /// The relays of this node.
     pub(super) relays: Relays,
@@ -209,45 +203,6 @@ pub(super) fn sessions(parts: &Arc<Parts>) -> Sessions {
         peers: parts.peers.clone(),
         callbacks: parts.callbacks.clone(),
     }))
-}
-
-pub(super) fn communities(parts: &Arc<Parts>) -> Arc<communities::Shared> {
-    Arc::new(communities::Shared {
-        joins: communities::JoinSteps::new(&parts.env, parts.invalidator.clone()),
-        env: parts.env.clone(),
-        metadata_cache: parts.metadata_cache.clone(),
-        user_locks: parts.user_locks.clone(),
-        appenders: parts.appenders.clone(),
-        notifier: parts.notifier.clone(),
-        invalidator: parts.invalidator.clone(),
-        rooms: parts.rooms.clone(),
-        announcing_reports: Mutex::default(),
-        imported_counts: Mutex::default(),
-        member_lists: parts.member_lists.clone(),
-    })
-}
-
-pub(super) fn notifications(parts: &Parts) -> Notifications {
-    Notifications::new(notifications::Dependencies {
-        env: parts.env.clone(),
-        metadata_cache: parts.metadata_cache.clone(),
-        user_locks: parts.user_locks.clone(),
-        notifier: parts.notifier.clone(),
-        member_lists: parts.member_lists.clone(),
-        rooms: parts.rooms.clone(),
-        backlog: notifications::Backlog::default(),
-        keywords: tokio::sync::Mutex::default(),
-    })
-}
-
-pub(super) fn personal(parts: &Parts) -> Personal {
-    Personal {
-        env: parts.env.clone(),
-        metadata_cache: parts.metadata_cache.clone(),
-        user_locks: parts.user_locks.clone(),
-        notifier: parts.notifier.clone(),
-        rooms: parts.rooms.clone(),
-    }
 }
 
 pub(super) fn shards(parts: &Parts) -> shard::Dependencies {

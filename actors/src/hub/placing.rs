@@ -13,13 +13,11 @@ use tokio::sync::oneshot;
 use super::Hub;
 use crate::{appender::ShardsToRelease, room::RoomMessage};
 
-/// How long rooms that are released may take to settle what is under way; what is left then is refused by the fence,
-/// and its authors repeat it.
-const SETTLED_WITHIN: Duration = Duration::from_secs(3);
+/// How long released rooms may take to finish pending appends. The fence refuses the rest, and their authors retry.
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Hub {
-    /// Takes the rooms of these shards out, so that what comes next starts them anew, elsewhere or, under the newer
-    /// epoch, here.
+    /// Removes these shards' rooms, so that the next request starts them at the current owner and epoch.
     fn end_rooms(&self, shards: &ShardsToRelease) -> Vec<oneshot::Receiver<()>> {
         let (env, slots) = (&self.parts.env, &self.parts.slots);
         let rooms = slots.rooms().into_iter().map(|(room, _)| room);
@@ -31,7 +29,7 @@ impl Hub {
         ended.collect()
     }
 
-    /// Relays of these shards' rooms subscribe at whoever orders them now.
+    /// Resubscribes these shards' relays at the current owner.
     fn subscribe_again(&self, shards: &ShardsToRelease) {
         let relays = self.parts.slots.relays().into_iter().map(|(room, _)| room);
         let theirs = relays.filter(|room| shards.contains_key(&self.parts.env.shard_of(*room)));
@@ -53,7 +51,7 @@ impl ShardHost for Hub {
         }
         parts.metadata_cache.heads.map_changed(shards);
         parts.users.map_changed(shards);
-        // They settle what is under way by themselves, or are refused by the fence.
+        // The rooms finish their pending appends, or the fence refuses them.
         drop(self.end_rooms(&placed));
         let released = parts.appenders.release(&placed);
         let hub = self.clone();
@@ -71,9 +69,9 @@ impl ShardHost for Hub {
         Box::pin(async move {
             let shards: ShardsToRelease = shards.into_iter().map(|shard| (shard, None)).collect();
             let ended = hub.end_rooms(&shards);
-            if tokio::time::timeout(SETTLED_WITHIN, join_all(ended)).await.is_err() {
+            if tokio::time::timeout(RELEASE_TIMEOUT, join_all(ended)).await.is_err() {
                 tracing::warn!(
-                    "rooms that are handed over did not settle in {SETTLED_WITHIN:?}; the fence refuses the rest"
+                    "released rooms did not finish in {RELEASE_TIMEOUT:?}; the fence refuses their appends"
                 );
             }
             hub.parts.appenders.release(&shards).await;

@@ -2,7 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::{Caller, HubConfig, answer::Answer, communities::Action, room::Change};
+use hubbub_actors::{Caller, HubConfig, answer::Answer, room::Change};
+use hubbub_communities::Action;
 use hubbub_jobs::Runner;
 use hubbub_protocol::{
     ids::{RoomId, Seq, UserId},
@@ -39,7 +40,8 @@ impl Stage {
         let (ada, bob) = (world.user("ada").await, world.user("bob").await);
         let (community, room) = world.community(ada, &[bob]).await;
         let (owner, request) = (Action { by: ada.user, community, reason: None }, CreateRole::default());
-        let role = world.hub.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..request }).await;
+        let role =
+            world.communities.roles().create_role(&owner, CreateRole { name: "crowd".into(), ..request }).await;
         let role = role.expect("she owns it").id;
         let mut holders = Vec::new();
         for number in 0..HOLDERS {
@@ -59,7 +61,7 @@ impl Stage {
     async fn begin_to_call(&self) -> (Seq, JoinHandle<()>) {
         self.world.store.faults().delay(|| Duration::from_millis(50));
         let mut runner = Runner::new(self.world.hub.jobs());
-        self.world.hub.register_jobs(&mut runner);
+        self.world.notifications.register_jobs(&mut runner);
         let following = tokio::spawn(runner.run(CancellationToken::new()));
         let seq = self.world.say(self.ada, self.room, &self.call).await;
         while self.notified(seq).await == 0 {}
@@ -79,7 +81,7 @@ async fn later_mention_in_the_same_room_overtakes_a_large_role() {
     let later = stage.world.say(stage.ada, stage.room, &format!("<@{}> and you", stage.bob.user)).await;
     while stage.notified(later).await == 0 {}
     assert!(stage.notified(call).await < HOLDERS);
-    stage.world.hub.notifications().catch_up().await.expect("the store answers");
+    stage.world.notifications.catch_up().await.expect("the store answers");
     assert_eq!(stage.notified(call).await, HOLDERS);
 }
 
@@ -90,7 +92,7 @@ async fn large_role_notification_completes_after_crash() {
     following.abort();
     assert!(stage.notified(call).await < HOLDERS);
     let restarted = World::with_cache(HubConfig::default(), stage.world.store.clone(), Arc::new(NoCache)).await;
-    restarted.hub.notifications().catch_up().await.expect("the store answers");
+    restarted.notifications.catch_up().await.expect("the store answers");
     assert_eq!(stage.notified(call).await, HOLDERS);
     assert_eq!((stage.badge_of(stage.holders[0]).await, stage.badge_of(stage.holders[HOLDERS - 1]).await), (1, 1));
     assert_eq!(stage.world.store.deferred_events().await.expect("a read"), []);
@@ -103,7 +105,7 @@ async fn deletion_during_fan_out_leaves_no_notifications() {
     let (answer, deleted) = Answer::awaited();
     stage.world.hub.rooms().change_in_order(stage.ada, stage.room, call, Change::Delete(None), answer).await;
     deleted.await.expect("an answer").expect("it is hers");
-    stage.world.hub.notifications().catch_up().await.expect("the store answers");
+    stage.world.notifications.catch_up().await.expect("the store answers");
     assert_eq!(stage.notified(call).await, 0);
     assert_eq!((stage.badge_of(stage.holders[0]).await, stage.badge_of(stage.holders[HOLDERS - 1]).await), (0, 0));
 }
@@ -130,7 +132,7 @@ async fn push_overtakes_earlier_large_audience() {
     };
     let added = holders.iter().map(|user| due(*user, 2)).chain([due(bob.user, 1)]).collect();
     world.store.record_decisions(&Decisions { added, ..Decisions::default() }).await.expect("a write");
-    let (pushes, has_more) = world.hub.notifications().lease_pushes().await.expect("the store answers");
+    let (pushes, has_more) = world.notifications.lease_pushes().await.expect("the store answers");
     assert!(has_more);
     assert_eq!(pushes.iter().map(|push| push.notifications[0].recipient).collect::<Vec<_>>(), [bob.user]);
 }

@@ -11,7 +11,7 @@ use hubbub_storage::{InviteStore as _, MemberStore as _, mem::AppendFault};
 
 async fn closed_community(world: &World, owner: Caller) -> CommunityId {
     let request = rest::CreateCommunity { name: "closed".into(), description: String::new(), public: false };
-    world.hub.communities().create(owner, request).await.expect("a community").id
+    world.communities.create(owner, request).await.expect("a community").id
 }
 
 fn invite(max_uses: Option<u32>, expires_in_s: Option<u64>) -> rest::CreateInvite {
@@ -33,12 +33,12 @@ async fn invite_use_limit_holds_under_concurrency() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let community = closed_community(&world, ada).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     members.create_invite(ada, community, invite(Some(3), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     for n in 0..12 {
         let caller = world.user(&format!("user{n}")).await;
-        let members = world.hub.members();
+        let members = world.communities.members();
         trying.spawn(async move { members.accept_invite(caller, "door").await.map(|_| ()) });
     }
     let tried = trying.join_all().await;
@@ -52,12 +52,12 @@ async fn repeated_accept_consumes_no_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     let mut trying = tokio::task::JoinSet::new();
     world.store.faults().hold_appends();
     for _ in 0..8 {
-        let members = world.hub.members();
+        let members = world.communities.members();
         trying.spawn(async move { members.accept_invite(bob, "door").await });
     }
     world.release_slowly().await;
@@ -77,7 +77,7 @@ async fn failed_join_refunds_invite_use() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().next_append(AppendFault::TakenOver);
     let refused = members.accept_invite(bob, "door").await.expect_err("nothing was stored");
@@ -92,7 +92,7 @@ async fn successful_join_with_lost_response_keeps_use_consumed() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let community = closed_community(&world, ada).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     members.create_invite(ada, community, invite(Some(1), None), "door".into()).await.expect("ada has permission");
     world.store.faults().hold_appends();
     let waiting = tokio::spawn({
@@ -114,7 +114,7 @@ async fn expired_or_revoked_invite_is_rejected() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let community = closed_community(&world, ada).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     members
         .create_invite(ada, community, invite(None, Some(60)), "short".into())
         .await
@@ -138,7 +138,7 @@ async fn concurrent_dm_creation_yields_one_conversation() {
     let mut trying = tokio::task::JoinSet::new();
     world.store.faults().hold_appends();
     for (from, to) in [(ada, bob), (bob, ada), (ada, bob), (bob, ada)] {
-        let conversations = world.hub.conversations();
+        let conversations = world.communities.conversations();
         trying.spawn(async move { conversations.create_dm(from, vec![to.user]).await.expect("acquainted").id });
     }
     world.release_slowly().await;
@@ -146,7 +146,7 @@ async fn concurrent_dm_creation_yields_one_conversation() {
     rooms.dedup();
     assert_eq!(rooms.len(), 1);
     let stranger = world.user("eve").await;
-    let refused = world.hub.conversations().create_dm(stranger, vec![ada.user]).await;
+    let refused = world.communities.conversations().create_dm(stranger, vec![ada.user]).await;
     assert_eq!(refused.expect_err("a stranger").code, ErrorCode::NotFound);
 }
 
@@ -159,17 +159,17 @@ async fn group_is_limited_to_ten_members() {
         others.push(world.user(&format!("user{n}")).await);
     }
     world.community(ada, &others).await;
-    let hub = world.hub.clone();
+    let communities = world.communities.clone();
     let users: Vec<_> = others.iter().map(|other| other.user).collect();
     assert_eq!(
-        hub.conversations().create_dm(ada, users.clone()).await.expect_err("eleven").code,
+        communities.conversations().create_dm(ada, users.clone()).await.expect_err("eleven").code,
         ErrorCode::BadRequest
     );
-    let group = hub.conversations().create_dm(ada, users[..9].to_vec()).await.expect("ten").id;
-    let refused = hub.members().add_room_member(ada, group, users[9]).await;
+    let group = communities.conversations().create_dm(ada, users[..9].to_vec()).await.expect("ten").id;
+    let refused = communities.members().add_room_member(ada, group, users[9]).await;
     assert_eq!(refused.expect_err("the eleventh").code, ErrorCode::Conflict);
-    hub.members().remove_room_member(others[0], group, users[0]).await.expect("anyone may leave");
-    hub.members().add_room_member(ada, group, users[9]).await.expect("the group is no longer full");
+    communities.members().remove_room_member(others[0], group, users[0]).await.expect("anyone may leave");
+    communities.members().add_room_member(ada, group, users[9]).await.expect("the group is no longer full");
 }
 
 #[tokio::test]
@@ -181,7 +181,7 @@ async fn join_and_leave_notify_own_devices() {
     let of_it =
         |frame: &serde_json::Value| frame["ev"] == "community" && frame["community"] == community.to_string();
     phone.until("told of it", |frame| of_it(frame) && frame["name"] == "lab").await;
-    world.hub.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
+    world.communities.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
     phone.until("told of it", |frame| of_it(frame) && frame["removed"] == true).await;
     let told = ["member.joined", "room.created", "member.joined", "member.left"];
     assert_eq!(log(&world, ada, community).await, told);

@@ -28,7 +28,7 @@ async fn kicked_member_receives_nothing_after_response() {
     world.say(ada, general, "before").await;
     phone.until("told of it", |frame| frame["data"]["text"] == "before").await;
 
-    let (hub, busy) = (world.hub.clone(), AtomicBool::new(true));
+    let (communities, busy) = (world.communities.clone(), AtomicBool::new(true));
     let talk = async {
         while busy.load(Ordering::Relaxed) {
             world.say(ada, general, "during").await;
@@ -37,7 +37,11 @@ async fn kicked_member_receives_nothing_after_response() {
     // Keep the session busy, so that only the relay's unsubscription is tested.
     phone.keep_busy(100);
     let kick = async {
-        hub.members().remove_member(ada, community, bob.user, Some("spam".into())).await.expect("ada owns it");
+        communities
+            .members()
+            .remove_member(ada, community, bob.user, Some("spam".into()))
+            .await
+            .expect("ada owns it");
         let seen = phone.events_of(general).len();
         busy.store(false, Ordering::Relaxed);
         seen
@@ -60,10 +64,10 @@ async fn member_kicked_while_subscribing_receives_nothing() {
     let (community, general) = world.community(ada, &[]).await;
     for round in 0..40 {
         let bob = world.user(&format!("bob{round}")).await;
-        world.hub.members().join(bob, community).await.expect("it is public");
+        world.communities.members().join(bob, community).await.expect("it is public");
         let phone = world.connect(bob).await;
         let follow = phone.follow(2, general);
-        let kick = world.hub.members();
+        let kick = world.communities.members();
         let kick = async {
             kick.remove_member(ada, community, bob.user, None).await.expect("ada owns it");
             world.say(ada, general, "after").await;
@@ -79,7 +83,7 @@ async fn kick_needs_permission_and_cannot_target_owner() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
-    let members = world.hub.members();
+    let members = world.communities.members();
     let code = |refused: Result<(), hubbub_protocol::error::Refusal>| refused.expect_err("no permission").code;
     assert_eq!(code(members.remove_member(bob, community, eve.user, None).await), ErrorCode::Forbidden);
     promote(&world, community, bob).await;
@@ -112,7 +116,7 @@ async fn failed_kick_changes_nothing() {
     // From here on, permissions are checked from the cache.
     world.hub.metadata_cache().access(ada.user, general).await.expect("ada is a member");
     world.store.faults().fail_reads(true);
-    let refused = world.hub.members().remove_member(ada, community, bob.user, None).await;
+    let refused = world.communities.members().remove_member(ada, community, bob.user, None).await;
     world.store.faults().fail_reads(false);
     assert_eq!(refused.expect_err("nothing can be read").code, ErrorCode::Unavailable);
     // Refused before anything was committed: bob is still a member and still receives events.
@@ -134,7 +138,7 @@ async fn making_room_private_unsubscribes_others_before_response() {
         assert!(client.follow(id + 1, thread).await["ok"].is_object());
     }
     let change = rest::UpdateRoom { name: Some("hidden".into()), ..private(true) };
-    world.hub.room_manager().update_room(ada, general, change).await.expect("ada owns it");
+    world.communities.room_manager().update_room(ada, general, change).await.expect("ada owns it");
     world.say(ada, general, "secret").await;
     world.say(ada, thread, "secret too").await;
     desk.until("told", |frame| frame["data"]["text"] == "secret too").await;
@@ -158,14 +162,14 @@ async fn making_room_private_again_resets_members() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, _) = world.community(ada, &[bob]).await;
     let room = world.private_room(ada, community).await.id;
-    let hub = world.hub.clone();
-    hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
+    let communities = world.communities.clone();
+    communities.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
     world.hub.metadata_cache().access(bob.user, room).await.expect("a member now");
-    hub.room_manager().update_room(ada, room, private(false)).await.expect("ada owns it");
-    hub.room_manager().update_room(ada, room, private(true)).await.expect("ada owns it");
+    communities.room_manager().update_room(ada, room, private(false)).await.expect("ada owns it");
+    communities.room_manager().update_room(ada, room, private(true)).await.expect("ada owns it");
     let refused = world.hub.metadata_cache().access(bob.user, room).await.expect_err("nobody let bob in");
     assert_eq!(refused.code, ErrorCode::NotFound);
-    let members = hub.members().room_members(ada, room, None, 10, None).await.expect("ada sees them");
+    let members = communities.members().room_members(ada, room, None, 10, None).await.expect("ada sees them");
     assert_eq!(members.iter().map(|member| member.user.id).collect::<Vec<_>>(), [ada.user]);
 }
 
@@ -176,7 +180,7 @@ async fn private_room_is_not_announced_to_outsiders() {
     let (community, _) = world.community(ada, &[bob]).await;
     let phone = world.connect(bob).await;
     let room = world.private_room(ada, community).await.id;
-    let room_manager = world.hub.room_manager();
+    let room_manager = world.communities.room_manager();
     let change = rest::UpdateRoom { topic: Some("very secret".into()), ..rest::UpdateRoom::default() };
     room_manager.update_room(ada, room, change).await.expect("ada owns it");
     room_manager.delete_room(ada, room).await.expect("ada owns it");
@@ -192,12 +196,12 @@ async fn removal_is_last_event_sent_to_removed_member() {
     let (community, _) = world.community(ada, &[bob]).await;
     let room: RoomId = world.private_room(ada, community).await.id;
     for round in 0..10 {
-        world.hub.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
+        world.communities.members().add_room_member(ada, room, bob.user).await.expect("bob is a community member");
         let phone = world.connect(bob).await;
         assert!(phone.follow(2, room).await["ok"].is_object());
         let tablet = world.connect(bob).await;
         tablet.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
-        let (hub, busy) = (world.hub.clone(), AtomicBool::new(true));
+        let (communities, busy) = (world.communities.clone(), AtomicBool::new(true));
         let talk = async {
             while busy.load(Ordering::Relaxed) {
                 world.say(ada, room, "talk").await;
@@ -205,7 +209,7 @@ async fn removal_is_last_event_sent_to_removed_member() {
         };
         let remove = async {
             tokio::task::yield_now().await;
-            hub.members().remove_room_member(ada, room, bob.user).await.expect("ada owns it");
+            communities.members().remove_room_member(ada, room, bob.user).await.expect("ada owns it");
             busy.store(false, Ordering::Relaxed);
         };
         tokio::join!(remove, talk);
@@ -227,7 +231,7 @@ async fn owner_stays_subscribed_after_leaving_private_room() {
     let room = world.private_room(ada, community).await.id;
     let desk = world.connect(ada).await;
     desk.follow(2, room).await;
-    world.hub.members().remove_room_member(ada, room, ada.user).await.expect("anyone may leave");
+    world.communities.members().remove_room_member(ada, room, ada.user).await.expect("anyone may leave");
     world.say(ada, room, "I own the place").await;
     desk.until("told", |frame| frame["data"]["text"] == "I own the place").await;
 }
@@ -239,13 +243,16 @@ async fn deleted_community_is_gone_for_everyone() {
     let (community, general) = world.community(ada, &[bob]).await;
     let phone = world.connect(bob).await;
     phone.follow(2, general).await;
-    let hub = world.hub.clone();
-    assert_eq!(hub.communities().delete(bob, community).await.expect_err("not his").code, ErrorCode::Forbidden);
-    hub.communities().delete(ada, community).await.expect("hers");
+    let communities = world.communities.clone();
+    assert_eq!(communities.delete(bob, community).await.expect_err("not his").code, ErrorCode::Forbidden);
+    communities.delete(ada, community).await.expect("hers");
     phone.until("told", |frame| frame["ev"] == "community" && frame["removed"] == true).await;
     for caller in [ada, bob] {
-        assert_eq!(hub.communities().get(caller, community).await.expect_err("gone").code, ErrorCode::NotFound);
-        assert_eq!(hub.room_manager().room(caller, general).await.expect_err("gone").code, ErrorCode::NotFound);
+        assert_eq!(communities.get(caller, community).await.expect_err("gone").code, ErrorCode::NotFound);
+        assert_eq!(
+            communities.room_manager().room(caller, general).await.expect_err("gone").code,
+            ErrorCode::NotFound
+        );
     }
 }
 

@@ -175,7 +175,7 @@ async fn kick_applies_on_every_node() {
     assert!(phone.follow(2, general).await["ok"].is_object());
     one.say(ada, general, "#0").await;
     phone.until("told of it", |frame| frame["data"]["text"] == "#0").await;
-    two.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    two.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let seen = phone.events_of(general).len();
     for _ in 0..20 {
         one.say(ada, general, "after").await;
@@ -212,7 +212,7 @@ async fn kick_applies_on_partitioned_node_within_bound() {
     let phone = two.connect(bob).await;
     assert!(phone.follow(2, elsewhere).await["ok"].is_object());
     nodes.cut(1, 2, true);
-    one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    one.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     // The partitioned node must revoke by itself, within the 6 s bound.
     tokio::time::sleep(Duration::from_secs(4)).await;
     for _ in 0..5 {
@@ -231,7 +231,7 @@ async fn kick_during_brief_partition_applies_within_bound() {
     let phone = two.connect(bob).await;
     assert!(phone.follow(2, general).await["ok"].is_object());
     nodes.cut(1, 2, true);
-    one.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    one.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     nodes.cut(1, 2, false);
     // The second node missed the invalidation, and its links are restored.
     tokio::time::sleep(Duration::from_secs(5)).await;

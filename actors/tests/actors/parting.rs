@@ -42,12 +42,13 @@ async fn removed_member_receives_no_presence() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
     let (elsewhere, _) = world.community(eve, &[bob]).await;
-    let hub = world.hub.clone();
-    let conversation = hub.conversations().create_dm(ada, vec![bob.user]).await.expect("they know each other").id;
+    let communities = world.communities.clone();
+    let conversation =
+        communities.conversations().create_dm(ada, vec![bob.user]).await.expect("they know each other").id;
     let (of_ada, of_bob, of_eve) = (world.connect(ada).await, world.connect(bob).await, world.connect(eve).await);
     assert_eq!(watch(&of_bob, 2, &[ada, eve]).await, [ada.user.to_string(), eve.user.to_string()]);
     assert_eq!(watch(&of_ada, 2, &[bob]).await, [bob.user.to_string()]);
-    hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let seen = presences(&of_bob);
     is_now(&of_ada, 3, Status::Dnd).await;
     is_now(&of_eve, 2, Status::Dnd).await;
@@ -57,7 +58,7 @@ async fn removed_member_receives_no_presence() {
     assert_eq!(watch(&of_bob, 3, &[ada, eve]).await, [eve.user.to_string()]);
     assert_eq!(watch(&of_ada, 4, &[bob]).await, Vec::<String>::new(), "nor does ada see bob");
     world.say(ada, conversation, "what they said to each other goes on").await;
-    hub.members().remove_member(eve, elsewhere, bob.user, None).await.expect("eve owns it");
+    communities.members().remove_member(eve, elsewhere, bob.user, None).await.expect("eve owns it");
     assert_eq!(watch(&of_bob, 4, &[ada, eve]).await, Vec::<String>::new());
 }
 
@@ -67,9 +68,13 @@ async fn old_conversations_do_not_leak_presence() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, _) = world.community(ada, &[bob, eve]).await;
-    let hub = world.hub.clone();
-    let group =
-        hub.conversations().create_dm(ada, vec![bob.user, eve.user]).await.expect("they know each other").id;
+    let communities = world.communities.clone();
+    let group = communities
+        .conversations()
+        .create_dm(ada, vec![bob.user, eve.user])
+        .await
+        .expect("they know each other")
+        .id;
     let (of_ada, of_bob, of_eve) = (world.connect(ada).await, world.connect(bob).await, world.connect(eve).await);
     let typing = |client: &Client, whom: Caller| {
         let frames = client.frames().into_iter().filter(|frame| frame["ev"] == "typing");
@@ -84,7 +89,7 @@ async fn old_conversations_do_not_leak_presence() {
     world.say(ada, group, "hi").await;
     of_bob.until("told that nobody does", |frame| frame["ev"] == "typing" && frame["users"] == json!([])).await;
 
-    hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let seen = of_bob.frames().iter().filter(|frame| frame["ev"] == "typing").count();
     let _ = of_ada.ask(4, Op::Typing { room: group }).await;
     world.until("eve is told", || typing(&of_eve, ada) == 2).await;
@@ -104,20 +109,20 @@ async fn member_list_watcher_sees_joins_and_leaves() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
-    let hub = world.hub.clone();
+    let communities = world.communities.clone();
     let (of_ada, of_bob) = (world.connect(ada).await, world.connect(bob).await);
     assert_eq!(look_at(&of_ada, 2, general).await.len(), 2);
     assert_eq!(look_at(&of_bob, 2, general).await.len(), 2);
-    hub.members().join(eve, community).await.expect("it is public");
+    communities.members().join(eve, community).await.expect("it is public");
     for client in [&of_ada, &of_bob] {
         let told = client.until("told that eve came", |frame| frame["ev"] == "members").await;
         assert_eq!(told, json!({"ev": "members", "room": general, "joined": [eve.user], "left": []}));
     }
-    hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let told = json!({"ev": "members", "room": general, "joined": [], "left": [bob.user]});
     of_ada.until("told that bob went", |frame| *frame == told).await;
     let seen = news(&of_bob);
-    hub.members().remove_member(eve, community, eve.user, None).await.expect("anyone may leave");
+    communities.members().remove_member(eve, community, eve.user, None).await.expect("anyone may leave");
     let told = json!({"ev": "members", "room": general, "joined": [], "left": [eve.user]});
     of_ada.until("told that eve went", |frame| *frame == told).await;
     assert_eq!(news(&of_bob), seen, "bob is no longer a member");
@@ -134,7 +139,7 @@ async fn private_room_and_its_threads_use_own_member_list() {
     let (in_room, in_thread) = (world.connect(ada).await, world.connect(ada).await);
     assert_eq!(look_at(&in_room, 2, cellar).await, [ada.user.to_string()]);
     assert_eq!(look_at(&in_thread, 2, thread).await, [ada.user.to_string()], "not the whole community");
-    world.hub.members().add_room_member(ada, cellar, bob.user).await.expect("bob is a community member");
+    world.communities.members().add_room_member(ada, cellar, bob.user).await.expect("bob is a community member");
     for (client, room) in [(&in_room, cellar), (&in_thread, thread)] {
         let told = client.until("told that bob came", |frame| frame["ev"] == "members").await;
         assert_eq!(told, json!({"ev": "members", "room": room, "joined": [bob.user], "left": []}));
@@ -147,22 +152,22 @@ async fn member_list_watch_follows_room_turning_private() {
     let world = World::new().await;
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (community, general) = world.community(ada, &[bob]).await;
-    let hub = world.hub.clone();
+    let communities = world.communities.clone();
     let of_ada = world.connect(ada).await;
     assert_eq!(look_at(&of_ada, 2, general).await.len(), 2);
     let turn = |private| UpdateRoom { private: Some(private), ..UpdateRoom::default() };
     let names = |frame: &Value, field: &str, who: Caller| {
         frame["ev"] == "members" && frame[field].as_array().is_some_and(|users| users.contains(&json!(who.user)))
     };
-    hub.room_manager().update_room(ada, general, turn(true)).await.expect("ada owns it");
-    hub.members().join(eve, community).await.expect("it is public");
-    hub.members().add_room_member(ada, general, bob.user).await.expect("bob is a community member");
+    communities.room_manager().update_room(ada, general, turn(true)).await.expect("ada owns it");
+    communities.members().join(eve, community).await.expect("it is public");
+    communities.members().add_room_member(ada, general, bob.user).await.expect("bob is a community member");
     of_ada.until("told that bob came", |frame| names(frame, "joined", bob)).await;
     // Changes are published in batches. Once the room is open again, eve is a member of it and may be announced.
     tokio::time::sleep(Duration::from_secs(5)).await;
     assert!(!news(&of_ada).iter().any(|frame| names(frame, "joined", eve)), "she never was in the private room");
-    hub.room_manager().update_room(ada, general, turn(false)).await.expect("ada owns it");
-    hub.members().remove_member(ada, community, eve.user, None).await.expect("ada owns it");
+    communities.room_manager().update_room(ada, general, turn(false)).await.expect("ada owns it");
+    communities.members().remove_member(ada, community, eve.user, None).await.expect("ada owns it");
     of_ada.until("told that eve went", |frame| names(frame, "left", eve)).await;
 }
 
@@ -176,7 +181,7 @@ async fn remaining_members_get_no_updates_about_former_member() {
     assert_eq!(watch(&by_name, 2, &[bob]).await.len(), 1);
     assert_eq!(look_at(&by_list, 2, general).await.len(), 2);
     world.store.faults().delay(|| Duration::from_millis(50));
-    world.hub.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
+    world.communities.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
     of_bob.ask(2, Op::Presence { status: Status::Dnd, text: Some("at the doctor".into()), emoji: None }).await;
     tokio::time::sleep(Duration::from_secs(5)).await;
     assert_eq!([presences(&by_name), presences(&by_list)], [0, 0]);

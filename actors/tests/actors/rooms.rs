@@ -31,7 +31,7 @@ async fn equivalent_room_names_conflict_within_community() {
     let world = World::new().await;
     let ada = world.user("ada").await;
     let (community, general) = world.community(ada, &[]).await;
-    let room_manager = world.hub.room_manager();
+    let room_manager = world.communities.room_manager();
     let create = |name: &str| room_manager.create_room(ada, community, called(name));
     let cafe = create("Caf\u{e9} talk").await.expect("a free name").id;
     for same in ["general", "General", " general", "gen\u{200b}eral", "cafe\u{301}  TALK"] {
@@ -54,7 +54,7 @@ async fn concurrent_creation_of_same_name_succeeds_once() {
     let (community, _) = world.community(ada, &[]).await;
     for round in 0..10 {
         let name = format!("room {round}");
-        let room_manager = world.hub.room_manager();
+        let room_manager = world.communities.room_manager();
         let made = (0..8).map(|_| Box::pin(room_manager.create_room(ada, community, called(&name))));
         let made = futures_util::future::join_all(made).await;
         assert_eq!(made.iter().filter(|made| made.is_ok()).count(), 1);
@@ -75,7 +75,7 @@ async fn existing_duplicate_room_names_remain_usable() {
     let metadata = hubbub_storage::metadata::Room { name: "general".into(), ..metadata };
     world.store.apply(&[Effect::PutRoom(Box::new(metadata))]).await.expect("a write");
     world.hub.metadata_cache().forget_room(other, Some(community));
-    let room_manager = world.hub.room_manager();
+    let room_manager = world.communities.room_manager();
     for room in [general, other] {
         let change = rest::UpdateRoom { topic: Some("t".into()), ..renamed("General") };
         let changed = room_manager.update_room(ada, room, change).await.expect("the folded name is unchanged");
@@ -101,7 +101,7 @@ async fn unchanged_settings_are_not_reported_as_changes() {
         ..archived(false)
     };
     for change in [all.clone(), all, renamed("harbour")] {
-        world.hub.room_manager().update_room(ada, general, change).await.expect("it is hers");
+        world.communities.room_manager().update_room(ada, general, change).await.expect("it is hers");
     }
     client.until("told of the name", |frame| frame["data"]["name"] == "harbour").await;
     let frames = client.frames();
@@ -123,7 +123,7 @@ async fn concurrent_room_updates_are_all_applied() {
             rest::UpdateRoom { category: Some(text.clone()), ..rest::UpdateRoom::default() },
             rest::UpdateRoom { position: Some(round), ..rest::UpdateRoom::default() },
         ];
-        let room_manager = world.hub.room_manager();
+        let room_manager = world.communities.room_manager();
         let changes = changes.map(|change| Box::pin(room_manager.update_room(ada, general, change)));
         for changed in futures_util::future::join_all(changes).await {
             changed.expect("ada owns it");
@@ -154,7 +154,7 @@ async fn threads_are_archived_and_restored_with_their_room() {
     let world = World::new().await;
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, general) = world.community(ada, &[bob]).await;
-    let (rooms, room_manager) = (world.hub.rooms(), world.hub.room_manager());
+    let (rooms, room_manager) = (world.hub.rooms(), world.communities.room_manager());
     let mut threads = Vec::new();
     for text in ["used", "asleep", "closed"] {
         let seq = world.say(ada, general, text).await;

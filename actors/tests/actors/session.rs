@@ -112,7 +112,7 @@ async fn resume_sends_response_then_replay_then_resumed() {
     for _ in 0..=REPLAY_EVENTS_MAX {
         world.say(ada, busy, "chatter").await;
     }
-    world.hub.room_manager().delete_room(ada, lost).await.expect("ada owns it");
+    world.communities.room_manager().delete_room(ada, lost).await.expect("ada owns it");
 
     let back = world.recorder();
     let connection: Arc<dyn Connection> = back.clone();
@@ -262,7 +262,7 @@ async fn removed_member_is_notified_and_unsubscribed() {
     let (community, room) = world.community(ada, &[bob]).await;
     let client = world.connect(bob).await;
     client.follow(2, room).await;
-    world.hub.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
+    world.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let told = client.until("told", |frame| frame["ev"] == "community" && frame["removed"] == true).await;
     assert_eq!(told["community"], json!(community));
     world.say(ada, room, "behind bob's back").await;

@@ -5,7 +5,8 @@ mod preferences;
 
 use std::{sync::atomic::Ordering, time::Duration};
 
-use hubbub_actors::{Caller, communities::Action};
+use hubbub_actors::Caller;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     ids::{CommunityId, RoleId, RoomId, Seq},
     op::{Mode, Op, WatchTarget},
@@ -36,7 +37,7 @@ async fn stage() -> Stage {
 
 /// A new room that only the holders of a new role see.
 pub(crate) async fn room_for_a_role(world: &World, owner: Caller, community: CommunityId) -> (RoomId, RoleId) {
-    let (roles, action) = (world.hub.roles(), Action { by: owner.user, community, reason: None });
+    let (roles, action) = (world.communities.roles(), Action { by: owner.user, community, reason: None });
     let wanted = serde_json::from_value(json!({"name": "crew", "permissions": "0"})).expect("a request");
     let role = roles.create_role(&action, wanted).await.expect("a role").id;
     let room = world.public_room(owner, community, "bridge").await;
@@ -55,7 +56,12 @@ impl Stage {
 
     async fn rename(&self, room: RoomId, name: &str) {
         let change = UpdateRoom { name: Some(name.to_owned()), ..UpdateRoom::default() };
-        self.world.hub.room_manager().update_room(self.ada, room, change).await.expect("the owner has permission");
+        self.world
+            .communities
+            .room_manager()
+            .update_room(self.ada, room, change)
+            .await
+            .expect("the owner has permission");
     }
 }
 
@@ -136,11 +142,16 @@ async fn pushes_and_resume_carry_only_changed_contents() {
     let unchanged = device.resume(world, false).await;
     assert_eq!(fields(&unchanged["lists"][0]), ["community", "cursor", "member_count"]);
     device.disconnect();
-    world.hub.room_manager().delete_room(*ada, other).await.expect("the owner has permission");
+    world.communities.room_manager().delete_room(*ada, other).await.expect("the owner has permission");
     let changed = device.resume(world, false).await;
     assert_eq!((&changed["lists"][0]["removed"], &changed["lists"][0]["rooms"]), (&json!([other]), &Value::Null));
     device.disconnect();
-    world.hub.members().remove_member(*ada, *community, bob.user, None).await.expect("the owner has permission");
+    world
+        .communities
+        .members()
+        .remove_member(*ada, *community, bob.user, None)
+        .await
+        .expect("the owner has permission");
     assert_eq!(device.resume(world, false).await["left"], json!([community]));
 }
 
@@ -158,7 +169,7 @@ async fn hidden_room_is_never_synced() {
     stage.rename(room, "secret").await;
     assert_eq!(device.settled().await, [] as [Value; 0], "not even the cursor changes");
 
-    let roles = world.hub.roles();
+    let roles = world.communities.roles();
     roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     device.settled().await;
     assert_eq!(
@@ -185,7 +196,7 @@ async fn revoked_room_gets_no_badge_while_list_is_pending() {
     let stage = stage().await;
     let Stage { world, ada, bob, community, .. } = &stage;
     let (room, role) = room_for_a_role(world, *ada, *community).await;
-    let roles = world.hub.roles();
+    let roles = world.communities.roles();
     roles.set_member_role(&stage.action(), bob.user, role, true).await.expect("the owner has permission");
     let device = Device::open(world, *bob, false).await;
     device.settled().await;
@@ -219,7 +230,7 @@ async fn timeout_expiry_is_pushed() {
     let may_send = || device.lists().room(stage.general).map(|room| room.permissions.has(Permissions::SEND));
     stage
         .world
-        .hub
+        .communities
         .moderation()
         .time_out(&stage.action(), stage.bob.user, 600)
         .await
@@ -235,12 +246,13 @@ async fn timeout_expiry_is_pushed() {
 async fn new_conversation_includes_participants_and_badge() {
     let Stage { world, ada, bob, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
-    let room = world.hub.conversations().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
+    let room =
+        world.communities.conversations().create_dm(ada, vec![bob.user]).await.expect("they share a community").id;
     world.say(ada, room, "hello").await;
     device.settled().await;
     let listed = || device.lists().room(room).cloned().expect("it is listed");
     assert_eq!((listed().people, device.badge(room)), (vec![ada.user, bob.user], (true, 0)));
-    world.hub.conversations().set_block(ada, bob.user, true).await.expect("no permission is needed");
+    world.communities.conversations().set_block(ada, bob.user, true).await.expect("no permission is needed");
     device.settled().await;
     assert!(!listed().permissions.has(Permissions::SEND));
 }

@@ -1,6 +1,6 @@
 //! A node's actors over an in-memory store, and clients that record what they receive.
 
-#![allow(dead_code, reason = "each test file uses a part of it")]
+#![allow(dead_code, reason = "the allocation tests of `benches` use only a part")]
 
 use std::{
     sync::{
@@ -13,6 +13,7 @@ use std::{
 use hubbub_actors::{
     Caller, Connection, Hub, HubConfig, Ports, room::NewPost, session::SessionTokens, testing::SingleNode,
 };
+use hubbub_communities::{Communities, Notifications};
 use hubbub_protocol::{
     error::CloseCode,
     frame::Frame,
@@ -63,6 +64,8 @@ impl SessionTokens for PlainTokens {
 /// A node.
 pub(crate) struct World {
     pub(crate) hub: Hub,
+    pub(crate) communities: Communities,
+    pub(crate) notifications: Notifications,
     pub(crate) store: Arc<MemStore>,
     clock: Arc<TickingClock>,
 }
@@ -88,7 +91,8 @@ impl World {
             cache,
         };
         let hub = Hub::start(store.clone(), ports, config).await.expect("a store in memory works");
-        Self { hub, store, clock }
+        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
+        Self { hub, communities, notifications, store, clock }
     }
 
     /// One of several nodes that share a store and a clock.
@@ -110,7 +114,8 @@ impl World {
             cache: Arc::new(NoCache),
         };
         let hub = Hub::start(store.clone(), ports, config).await.expect("a store in memory works");
-        Self { hub, store, clock }
+        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
+        Self { hub, communities, notifications, store, clock }
     }
 
     /// Moves the clock forward.
@@ -136,11 +141,11 @@ impl World {
     /// A public community of `owner` that `others` have joined, and its room `general`.
     pub(crate) async fn community(&self, owner: Caller, others: &[Caller]) -> (CommunityId, RoomId) {
         let request = rest::CreateCommunity { name: "lab".into(), description: String::new(), public: true };
-        let made = self.hub.communities().create(owner, request).await.expect("a community");
+        let made = self.communities.create(owner, request).await.expect("a community");
         for other in others {
-            self.hub.members().join(*other, made.id).await.expect("it is public");
+            self.communities.members().join(*other, made.id).await.expect("it is public");
         }
-        let rooms = self.hub.room_manager().rooms(owner, made.id).await.expect("its rooms");
+        let rooms = self.communities.room_manager().rooms(owner, made.id).await.expect("its rooms");
         assert_eq!(rooms.iter().map(|room| room.name.as_str()).collect::<Vec<_>>(), ["general"]);
         (made.id, rooms[0].id)
     }
@@ -154,7 +159,7 @@ impl World {
             private: true,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, request).await.expect("a room")
+        self.communities.room_manager().create_room(owner, community, request).await.expect("a room")
     }
 
     /// A room that every member of the community sees.
@@ -166,7 +171,7 @@ impl World {
             private: false,
             category: None,
         };
-        self.hub.room_manager().create_room(owner, community, request).await.expect("a room").id
+        self.communities.room_manager().create_room(owner, community, request).await.expect("a room").id
     }
 
     /// Waits for a condition.

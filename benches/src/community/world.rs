@@ -10,6 +10,7 @@ use std::{
 
 use anyhow::{Context as _, Result};
 use hubbub_actors::{Caller, Connection, Hub, HubConfig, Ports, session::SessionHandle, testing};
+use hubbub_communities::{Communities, Notifications};
 use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::CloseCode,
@@ -96,6 +97,8 @@ pub(super) fn name_of(member: usize) -> String {
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) hub: Hub,
+    pub(crate) communities: Communities,
+    pub(crate) notifications: Notifications,
     pub(crate) owner: Caller,
     pub(crate) community: CommunityId,
     pub(crate) room: RoomId,
@@ -115,10 +118,11 @@ impl World {
         let ports = Ports { clock: Arc::new(SystemClock), ..testing::ports(Arc::default()) };
         let hub =
             Hub::start(store, ports, HubConfig { actors_max: usize::MAX / 100, ..HubConfig::default() }).await?;
+        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
         let (owner, now) = (Caller::without_device(Self::user(members)), hub.now());
         hub.store().apply(&[Effect::PutUser(Box::new(User::new(owner.user, "owner", now)))]).await?;
         let request = CreateCommunity { name: "Sea".to_owned(), description: String::new(), public: true };
-        let community = hub.communities().create(owner, request).await?.id;
+        let community = communities.create(owner, request).await?.id;
         for first in (0..members).step_by(BATCH) {
             let of = |member| {
                 [
@@ -128,11 +132,12 @@ impl World {
             };
             hub.store().apply(&(first..members.min(first + BATCH)).flat_map(of).collect::<Vec<_>>()).await?;
         }
-        let room = hub.room_manager().rooms(owner, community).await?.first().context("a community has a room")?.id;
+        let room =
+            communities.room_manager().rooms(owner, community).await?.first().context("a community has a room")?.id;
         let mut runner = Runner::new(hub.jobs());
-        hub.register_jobs(&mut runner);
+        notifications.register_jobs(&mut runner);
         tokio::spawn(runner.run(CancellationToken::new()));
-        Ok(Self { hub, owner, community, room, members, _folder: folder })
+        Ok(Self { hub, communities, notifications, owner, community, room, members, _folder: folder })
     }
 
     /// Connects the first `count` members.

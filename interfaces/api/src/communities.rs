@@ -63,7 +63,7 @@ async fn create(
     SignedIn(caller): SignedIn,
     ApiJson(request): ApiJson<rest::CreateCommunity>,
 ) -> ApiResult<(StatusCode, Json<rest::Community>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create(caller, request).await?)))
+    Ok((StatusCode::CREATED, Json(app.communities.create(caller, request).await?)))
 }
 
 /// The caller's communities.
@@ -81,7 +81,7 @@ async fn mine(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<rest::Community>>> {
-    let mine = app.hub.communities().mine(caller).await?;
+    let mine = app.communities.mine(caller).await?;
     Ok(Json(paginate(mine, &query, |community| community.id)?))
 }
 
@@ -99,7 +99,7 @@ async fn get(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<rest::Community>> {
-    Ok(Json(app.hub.communities().get(caller, id).await?))
+    Ok(Json(app.communities.get(caller, id).await?))
 }
 
 /// Changes a community.
@@ -120,7 +120,7 @@ async fn update(
     ApiJson(mut change): ApiJson<rest::UpdateCommunity>,
 ) -> ApiResult<Json<rest::Community>> {
     app.files.reference(caller.user, "avatar", &mut change.avatar, id.raw()).await?;
-    Ok(Json(app.hub.communities().update(caller, id, change).await?))
+    Ok(Json(app.communities.update(caller, id, change).await?))
 }
 
 /// Deletes a community. Only its owner may.
@@ -138,7 +138,7 @@ async fn delete(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete(caller, id).await?;
+    app.communities.delete(caller, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -160,7 +160,7 @@ async fn hand_over(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(next): ApiJson<rest::HandOver>,
 ) -> ApiResult<Json<rest::Community>> {
-    Ok(Json(app.hub.communities().hand_over(caller, id, next.user).await?))
+    Ok(Json(app.communities.hand_over(caller, id, next.user).await?))
 }
 
 /// Joins a public community (`@me`).
@@ -181,7 +181,7 @@ async fn join_or_own(
     if user_of(&user, caller.user)? != caller.user {
         return Err(hubbub_protocol::error::Refusal::forbidden("make others members; send them an invite").into());
     }
-    Ok(Json(app.hub.members().join(caller, id).await?))
+    Ok(Json(app.communities.members().join(caller, id).await?))
 }
 
 /// The query of leaving a community.
@@ -214,9 +214,9 @@ async fn remove_member(
 ) -> ApiResult<StatusCode> {
     let (user, reason) = (user_of(&user, caller.user)?, ReasonQuery { reason }.checked()?);
     if let Some(next) = successor.filter(|next| user == caller.user && *next != user) {
-        app.hub.communities().hand_over(caller, id, next).await?;
+        app.communities.hand_over(caller, id, next).await?;
     }
-    app.hub.members().remove_member(caller, id, user, reason).await?;
+    app.communities.members().remove_member(caller, id, user, reason).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -61,7 +61,7 @@ async fn create(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(request): ApiJson<rest::CreateRoom>,
 ) -> ApiResult<(StatusCode, Json<Room>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.room_manager().create_room(caller, id, request).await?)))
+    Ok((StatusCode::CREATED, Json(app.communities.room_manager().create_room(caller, id, request).await?)))
 }
 
 /// The rooms of a community that the caller may see, excluding threads.
@@ -80,7 +80,7 @@ async fn list(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<Room>>> {
-    let rooms = app.hub.room_manager().rooms(caller, id).await?;
+    let rooms = app.communities.room_manager().rooms(caller, id).await?;
     Ok(Json(paginate(rooms, &query, |room| Cursor(room.position, room.id))?))
 }
 
@@ -118,7 +118,7 @@ async fn get(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<Json<Room>> {
-    Ok(Json(app.hub.room_manager().room(caller, room).await?))
+    Ok(Json(app.communities.room_manager().room(caller, room).await?))
 }
 
 /// Changes a room's settings.
@@ -139,7 +139,7 @@ async fn update(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(change): ApiJson<rest::UpdateRoom>,
 ) -> ApiResult<Json<Room>> {
-    Ok(Json(app.hub.room_manager().update_room(caller, room, change).await?))
+    Ok(Json(app.communities.room_manager().update_room(caller, room, change).await?))
 }
 
 /// Deletes a room and its threads.
@@ -157,7 +157,7 @@ async fn delete(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().delete_room(caller, room).await?;
+    app.communities.room_manager().delete_room(caller, room).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -178,7 +178,8 @@ async fn members(
 ) -> ApiResult<Json<rest::Page<rest::Member>>> {
     let limit = limit_of(query.limit)?;
     let after = query.after()?;
-    let members = app.hub.members().room_members(caller, room, after, limit + 1, query.q.as_deref()).await?;
+    let members =
+        app.communities.members().room_members(caller, room, after, limit + 1, query.q.as_deref()).await?;
     Ok(Json(page(members, limit, |member| member.user.id)))
 }
 
@@ -200,7 +201,7 @@ async fn add_member(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<StatusCode> {
     let user = user_of(&user, caller.user)?;
-    app.hub.members().add_room_member(caller, room, user).await?;
+    app.communities.members().add_room_member(caller, room, user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -221,7 +222,7 @@ async fn remove_member(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<StatusCode> {
     let user = user_of(&user, caller.user)?;
-    app.hub.members().remove_room_member(caller, room, user).await?;
+    app.communities.members().remove_room_member(caller, room, user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -241,7 +242,7 @@ async fn explain(
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
     let user: UserId = user_of(&user, caller.user)?;
-    Ok(Json(app.hub.roles().explain(caller, room, user).await?))
+    Ok(Json(app.communities.roles().explain(caller, room, user).await?))
 }
 
 /// Starts a conversation, or returns the existing one between two people.
@@ -260,7 +261,7 @@ async fn create_dm(
 ) -> ApiResult<(StatusCode, Json<Room>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.conversations().create_conversation(caller, request.users, request.name).await?),
+        Json(app.communities.conversations().create_conversation(caller, request.users, request.name).await?),
     ))
 }
 
@@ -278,5 +279,5 @@ async fn dms(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<rest::Page<Room>>> {
-    Ok(Json(paginate(app.hub.conversations().dms(caller).await?, &query, |room| room.id)?))
+    Ok(Json(paginate(app.communities.conversations().dms(caller).await?, &query, |room| room.id)?))
 }

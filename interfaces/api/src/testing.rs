@@ -37,6 +37,7 @@ use hubbub_base::{
     logs::Levels,
     outgoing::OutgoingClient,
 };
+use hubbub_communities::{Communities, Notifications, Personal};
 use hubbub_files::decoder::Decoder;
 use hubbub_identity::{
     auth::{Auth, AuthConfig, SignOut},
@@ -203,8 +204,10 @@ impl World {
         let community_quota = Some(node.files.community_quota.0);
         let hub = Hub::start(store.clone(), ports, HubConfig { community_quota, ..HubConfig::default() });
         let hub = hub.await.expect("actors start over a store in memory");
+        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
         let search = SearchService::new(
             &hub,
+            &communities,
             placement.clone(),
             Arc::new(NoPeers(NodeId(1))),
             rate_limits,
@@ -212,9 +215,10 @@ impl World {
         );
         // Tests run their own push services and receivers of webhooks.
         let loopback = Networks::read(&"127.0.0.1".into()).expect("an address");
-        let push = WebPush::new(hub.clone(), OutgoingClient::new(loopback.clone()));
+        let push = WebPush::new(hub.clone(), notifications.clone(), OutgoingClient::new(loopback.clone()));
         let files = Files::open(
             hub.clone(),
+            communities.clone(),
             placement.clone(),
             folder.path(),
             node.files.clone(),
@@ -223,12 +227,15 @@ impl World {
         );
         let (auth, files) =
             (auth.await.expect("a store in memory opens"), files.expect("the settings can be used"));
-        let mail = Mailer::new(&node.for_mail(), auth.clone(), hub.clone()).expect("the settings are complete");
+        let mail =
+            Mailer::new(&node.for_mail(), auth.clone(), hub.clone(), communities.clone(), notifications.clone())
+                .expect("the settings are complete");
         let app = Arc::new(AppState {
             oidc: Oidc::new(
                 &node.for_oidc(),
                 auth.clone(),
                 hub.clone(),
+                communities.clone(),
                 mail.clone(),
                 Arc::new(AvatarFiles(files.clone())),
             )
@@ -236,7 +243,12 @@ impl World {
             mail,
             link_previews: LinkPreviews::new(hub.clone(), files.clone(), &node.outgoing, node.edge.rate_limits),
             url: node.listen.public_url(),
-            webhooks: Webhooks::new(hub.clone(), placement.clone(), OutgoingClient::new(loopback)),
+            webhooks: Webhooks::new(
+                hub.clone(),
+                communities.integrations(),
+                placement.clone(),
+                OutgoingClient::new(loopback),
+            ),
             uploaded_export: UploadedExport::new(folder.path(), 0),
             personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
             push,
@@ -248,6 +260,9 @@ impl World {
             placement,
             levels: Levels::none(),
             routes: Routes::of(crate::operations(), hub.meters().clone()),
+            personal: Personal::new(hub.handles()),
+            communities,
+            notifications,
             hub,
             limits: Limits::new(rate_limits),
             settings,

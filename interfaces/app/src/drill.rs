@@ -17,7 +17,7 @@ use std::{
     time::Duration,
 };
 
-use hubbub_actors::secrets;
+use hubbub_communities::secrets;
 use hubbub_jobs::{JobError, Runner};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},

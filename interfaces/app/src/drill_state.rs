@@ -5,8 +5,8 @@ use std::sync::{
     atomic::{AtomicI64, Ordering},
 };
 
-use hubbub_actors::secrets;
 use hubbub_base::{config::NodeConfig, net::Tls};
+use hubbub_communities::secrets;
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

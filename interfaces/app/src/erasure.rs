@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use hubbub_actors::{Hub, communities::SignOutBot};
+use hubbub_actors::Hub;
+use hubbub_communities::{PersonalData, SignOutBot};
 use hubbub_identity::auth::Auth;
 use hubbub_jobs::{JobError, Payload, Queue, Runner};
 use hubbub_media::files::Files;
@@ -40,14 +41,15 @@ impl Payload for EraseAccount {
 pub struct Erasure {
     auth: Auth,
     hub: Hub,
+    personal_data: PersonalData,
     files: Arc<Files>,
 }
 
 impl Erasure {
     /// Erases the accounts of `auth`.
     #[must_use]
-    pub const fn new(auth: Auth, hub: Hub, files: Arc<Files>) -> Self {
-        Self { auth, hub, files }
+    pub const fn new(auth: Auth, hub: Hub, personal_data: PersonalData, files: Arc<Files>) -> Self {
+        Self { auth, hub, personal_data, files }
     }
 
     /// Registers the job that finishes interrupted erasures.
@@ -89,7 +91,7 @@ impl Erasure {
             return Err(Refusal::new(ErrorCode::Conflict, message));
         }
         self.auth.ensure_other_owner(user.id, None).await?;
-        self.hub.personal_data().check_owns_none(user.id).await?;
+        self.personal_data.check_owns_none(user.id).await?;
         let (this, jobs, job) = (self.clone(), self.hub.jobs(), EraseAccount { user: user.id, messages });
         let work = async move {
             let _turn = turn;
@@ -99,7 +101,7 @@ impl Erasure {
     }
 
     async fn carry_out(&self, EraseAccount { user, messages }: EraseAccount) -> Result<rest::Erased, JobError> {
-        let personal_data = self.hub.personal_data();
+        let personal_data = &self.personal_data;
         personal_data.check_owns_none(user).await?;
         // Sign out first, or concurrent writes by the account would survive.
         let account = self.auth.disable(user, None).await?;

@@ -25,6 +25,7 @@ use hubbub_archive::{
     source::{BATCH_LINES, Chunks, batches},
 };
 use hubbub_base::{config::units, disk};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::CommunityId,
@@ -245,6 +246,7 @@ impl UploadedExport {
         self: &Arc<Self>,
         request: ReadImport,
         hub: Hub,
+        communities: Communities,
         files: Arc<dyn ArchiveFiles>,
         turn: Arc<tokio::sync::Mutex<()>>,
     ) -> Result<ImportUpload, Refusal> {
@@ -264,7 +266,7 @@ impl UploadedExport {
                     .await?;
                 let Some(name) = request.community else { return Ok(ImportStep::Previewed) };
                 let _turn = turn.lock().await;
-                this.import(conversion, hub, files, &name)
+                this.import(conversion, hub, communities, files, &name)
                     .await
                     .map(|()| ImportStep::Done)
                     .map_err(|refusal| refusal.message)
@@ -303,6 +305,7 @@ impl UploadedExport {
         &self,
         conversion: Conversion,
         hub: Hub,
+        communities: Communities,
         files: Arc<dyn ArchiveFiles>,
         name: &str,
     ) -> Result<(), Refusal> {
@@ -310,8 +313,15 @@ impl UploadedExport {
         let (chunks, archive) = Chunks::channel();
         conversion.send(chunks);
         let report = |progress| self.update(|state| state.progress = Some(progress));
-        let progress =
-            Importer::import_with_files(hub.clone(), files, name, batches(archive, BATCH_LINES), report).await?;
+        let progress = Importer::import_with_files(
+            hub.clone(),
+            communities,
+            files,
+            name,
+            batches(archive, BATCH_LINES),
+            report,
+        )
+        .await?;
         let community = community::find(&**hub.store(), name).await?.map(|community| community.id);
         self.update(|state| (state.progress, state.community) = (Some(progress), community));
         Ok(())

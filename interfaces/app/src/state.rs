@@ -17,6 +17,7 @@ use hubbub_base::{
     logs::Levels,
     net::{Proxies, proxies::OverHttps},
 };
+use hubbub_communities::{Communities, Notifications, Personal};
 use hubbub_identity::{auth::Auth, mail::Mailer, oidc::Oidc};
 use hubbub_integrations::{push::WebPush, webhooks::Webhooks};
 use hubbub_jobs::Runner;
@@ -134,6 +135,11 @@ pub struct AppState {
     pub personal_data: Arc<Semaphore>,
     /// The actors.
     pub hub: Hub,
+    /// Communities, with their members, rooms, roles and moderation.
+    pub communities: Communities,
+    pub notifications: Notifications,
+    /// Favourites, drafts, and saved and scheduled messages.
+    pub personal: Personal,
 }
 
 /// Exports and erasures of personal data that a node runs at once.
@@ -152,14 +158,16 @@ impl AppState {
     /// Erases accounts.
     #[must_use]
     pub fn erasure(&self) -> Erasure {
-        Erasure::new(self.auth.clone(), self.hub.clone(), self.files.clone())
+        Erasure::new(self.auth.clone(), self.hub.clone(), self.communities.personal_data(), self.files.clone())
     }
 
     /// A runner with the background work of the services.
     #[must_use]
     pub fn runner(&self) -> Runner {
         let mut runner = Runner::new(self.hub.jobs());
-        self.hub.register_jobs(&mut runner);
+        self.notifications.register_jobs(&mut runner);
+        self.personal.register_jobs(&mut runner);
+        self.communities.register_jobs(&mut runner);
         self.auth.register_jobs(&mut runner);
         self.erasure().register_jobs(&mut runner);
         self.files.register_jobs(&mut runner);

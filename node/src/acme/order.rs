@@ -1,7 +1,7 @@
 //! Places an ACME order, and describes its failures.
 
-use hubbub_actors::secrets;
 use hubbub_base::config::AcmeSettings;
+use hubbub_communities::secrets;
 use hubbub_identity::credentials::{Credentials, Kind};
 use hubbub_storage::ErrorChain;
 use instant_acme::{

@@ -7,7 +7,7 @@ use axum::{
     http::{StatusCode, Uri, uri::PathAndQuery},
     response::{IntoResponse, Redirect, Response},
 };
-use hubbub_actors::secrets;
+use hubbub_communities::secrets;
 
 use super::{Acme, Challenge};
 

@@ -14,7 +14,7 @@
 //! * A room's lines are sent one at a time, each after the previous one is answered, so the room keeps the
 //!   archive's order. Rooms are independent.
 //! * The node records where each line went, so it is not sent again. An unrecorded line is recognised by its key,
-//!   which is derived from the community and the line's id ([`hubbub_actors::message_key`]). Starting a thread and
+//!   which is derived from the community and the line's id ([`hubbub_communities::message_key`]). Starting a thread and
 //!   reacting are idempotent too, so an interrupted replay can simply be run again.
 //! * Open connections never exceed the requested number.
 //!

@@ -47,7 +47,9 @@ async fn import(world: &World, archive: &[u8], lines: usize) -> Result<Progress,
             }
         }
     });
-    let done = Importer::import(world.hub.clone(), COMMUNITY, batches(chunks, lines), |_| ()).await;
+    let done =
+        Importer::import(world.hub.clone(), world.communities.clone(), COMMUNITY, batches(chunks, lines), |_| ())
+            .await;
     done.map_err(|refusal| refusal.message)
 }
 

@@ -2,8 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::secrets;
 use hubbub_base::{clock::millis, limits::Limit};
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ports::Clock,

@@ -28,6 +28,7 @@ use hubbub_base::{
     failure::Failure,
     limits::{KeyLimit, Limit},
 };
+use hubbub_communities::{Communities, Notifications};
 use hubbub_jobs::{JobError, Payload, Periodic, Runner};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -52,6 +53,8 @@ pub struct Mailer {
     smtp: Option<Smtp>,
     auth: Auth,
     hub: Hub,
+    communities: Communities,
+    notifications: Notifications,
     digest_after: Duration,
     to_address: KeyLimit<String>,
     by_user: KeyLimit<UserId>,
@@ -62,11 +65,19 @@ impl Mailer {
     ///
     /// # Errors
     /// The settings are incomplete.
-    pub fn new(config: &MailConfig, auth: Auth, hub: Hub) -> Result<Arc<Self>, Failure> {
+    pub fn new(
+        config: &MailConfig,
+        auth: Auth,
+        hub: Hub,
+        communities: Communities,
+        notifications: Notifications,
+    ) -> Result<Arc<Self>, Failure> {
         Ok(Arc::new(Self {
             smtp: Smtp::of(config).map_err(Failure::Usage)?,
             auth,
             hub,
+            communities,
+            notifications,
             digest_after: config.settings.digest_after,
             to_address: KeyLimit::new(RATE_PER_ADDRESS, config.rate_limits),
             by_user: KeyLimit::new(RATE_PER_SENDER, config.rate_limits),

@@ -34,6 +34,7 @@ use std::{sync::Arc, time::Duration};
 use async_trait::async_trait;
 use hubbub_actors::{Caller, Hub, bounded_cache::BoundedCache};
 use hubbub_base::{config::OidcConfig, failure::Failure, outgoing::OutgoingClient};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::Refusal,
     rest::{Secret, SignInProvider, SignedIn},
@@ -75,6 +76,7 @@ struct Parts {
     providers: Vec<Arc<Provider>>,
     auth: Auth,
     hub: Hub,
+    communities: Communities,
     mail: Arc<Mailer>,
     avatars: Arc<dyn Avatars>,
     /// The client for profile pictures, whose URLs are user-controlled.
@@ -132,6 +134,7 @@ impl Oidc {
         config: &OidcConfig,
         auth: Auth,
         hub: Hub,
+        communities: Communities,
         mail: Arc<Mailer>,
         avatars: Arc<dyn Avatars>,
     ) -> Result<Self, Failure> {
@@ -143,6 +146,7 @@ impl Oidc {
             providers,
             auth,
             hub,
+            communities,
             mail,
             avatars,
             outgoing: OutgoingClient::new(config.allowed_networks.clone()),

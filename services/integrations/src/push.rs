@@ -13,12 +13,12 @@ use std::{
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use futures_util::{StreamExt as _, future::join_all, stream};
-use hubbub_actors::{
-    Caller, Hub,
-    answer::unavailable,
+use hubbub_actors::{Caller, Hub, answer::unavailable};
+use hubbub_base::outgoing::{OutgoingClient, OutgoingError};
+use hubbub_communities::{
+    Notifications,
     notifications::pushes::{DuePush, LEASE_MS},
 };
-use hubbub_base::outgoing::{OutgoingClient, OutgoingError};
 use hubbub_jobs::Runner;
 use hubbub_protocol::{
     error::Refusal,
@@ -72,6 +72,7 @@ enum PushError {
 #[derive(Debug)]
 pub struct WebPush {
     hub: Hub,
+    notifications: Notifications,
     client: OutgoingClient,
     vapid: OnceCell<Vapid>,
 }
@@ -79,8 +80,8 @@ pub struct WebPush {
 impl WebPush {
     /// Sends through `client`.
     #[must_use]
-    pub fn new(hub: Hub, client: OutgoingClient) -> Arc<Self> {
-        Arc::new(Self { hub, client, vapid: OnceCell::new() })
+    pub fn new(hub: Hub, notifications: Notifications, client: OutgoingClient) -> Arc<Self> {
+        Arc::new(Self { hub, notifications, client, vapid: OnceCell::new() })
     }
 
     async fn vapid(&self) -> Result<&Vapid, Refusal> {
@@ -228,7 +229,7 @@ impl WebPush {
     /// # Errors
     /// `unavailable`; what was not recorded as sent is due again when its lease ends.
     pub async fn send_due(&self) -> Result<bool, Refusal> {
-        let (notifications, began) = (self.hub.notifications(), Instant::now());
+        let (notifications, began) = (&self.notifications, Instant::now());
         let (pushes, has_more) = notifications.lease_pushes().await?;
         if pushes.is_empty() {
             return Ok(has_more);

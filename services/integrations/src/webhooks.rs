@@ -26,8 +26,9 @@ pub(crate) mod signing;
 
 use std::{collections::HashMap, sync::Arc, time::Duration};
 
-use hubbub_actors::{Hub, communities::Action};
+use hubbub_actors::Hub;
 use hubbub_base::outgoing::OutgoingClient;
+use hubbub_communities::{Action, Integrations};
 use hubbub_jobs::{Feed, Runner};
 use hubbub_protocol::{
     error::Refusal,
@@ -51,6 +52,7 @@ const RETENTION: Duration = Duration::from_hours(7 * 24);
 #[derive(Debug)]
 pub struct Webhooks {
     hub: Hub,
+    integrations: Integrations,
     placement: Arc<dyn Placement>,
     client: OutgoingClient,
     feed: Feed,
@@ -68,10 +70,16 @@ fn is_allowed(asked: Result<bool, Refusal>) -> Result<bool, Refusal> {
 impl Webhooks {
     /// Sends through `client`.
     #[must_use]
-    pub fn new(hub: Hub, placement: Arc<dyn Placement>, client: OutgoingClient) -> Arc<Self> {
+    pub fn new(
+        hub: Hub,
+        integrations: Integrations,
+        placement: Arc<dyn Placement>,
+        client: OutgoingClient,
+    ) -> Arc<Self> {
         Arc::new(Self {
             feed: Feed::new(hub.jobs(), FOLLOWER),
             hub,
+            integrations,
             placement,
             client,
             waits: Mutex::default(),
@@ -102,7 +110,7 @@ impl Webhooks {
     /// Pauses a webhook in the name of its creator.
     async fn pause(&self, webhook: &Integration, why: &str) -> Result<(), Refusal> {
         let action = Action { by: webhook.by, community: webhook.community, reason: Some(why.to_owned()) };
-        self.hub.integrations().pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
+        self.integrations.pause_webhook(&action, webhook.id, Some(why)).await.map(drop)
     }
 
     /// Registers the jobs that follow the logs, send deliveries and prune old ones.

@@ -46,6 +46,7 @@ use std::{
 
 use hubbub_actors::Hub;
 use hubbub_base::{config::FileSettings, disk::free_bytes, failure::Failure};
+use hubbub_communities::Communities;
 use hubbub_files::{
     cloudfront::CloudFrontKey,
     decoder::Decoder,
@@ -91,6 +92,7 @@ pub struct FileCounts {
 #[derive(Debug)]
 pub struct Files {
     hub: Hub,
+    communities: Communities,
     placement: Arc<dyn Placement>,
     settings: FileSettings,
     /// Disk space reserved for the store.
@@ -120,6 +122,7 @@ impl Files {
     /// The settings cannot be used.
     pub fn open(
         hub: Hub,
+        communities: Communities,
         placement: Arc<dyn Placement>,
         data_dir: &Path,
         settings: FileSettings,
@@ -130,6 +133,7 @@ impl Files {
         Ok(Arc::new(Self {
             signer: Signer::new(hub.store().clone()),
             hub,
+            communities,
             placement,
             space_min_bytes,
             storage: opening::storage(data_dir, &settings)?,

@@ -80,7 +80,7 @@ impl SearchService {
         asked: &SearchQuestion,
     ) -> Result<SearchAnswer, Refusal> {
         let question = Question::read(asked, self.hub.now())?;
-        let reader = Reader::of(&self.hub, caller).await?;
+        let reader = Reader::of(&self.hub, &self.communities, caller).await?;
         let names = self.names(&reader, &question).await?;
         let search = match question.resolve(&names)? {
             Some(query) => reader.scope_of(&question, query).await?,

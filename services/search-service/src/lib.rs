@@ -48,6 +48,7 @@ use hubbub_base::{
     config::SearchSettings,
     limits::{Limit, UserLimit},
 };
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{NodeId, RoomId},
@@ -78,6 +79,7 @@ const RETRY_MS: u64 = 1_000;
 /// Searches the messages of this installation.
 pub struct SearchService {
     hub: Hub,
+    communities: Communities,
     placement: Arc<dyn Placement>,
     bus: Arc<dyn PeerBus>,
     limit: UserLimit,
@@ -111,6 +113,7 @@ impl SearchService {
     #[must_use]
     pub fn new(
         hub: &Hub,
+        communities: &Communities,
         placement: Arc<dyn Placement>,
         bus: Arc<dyn PeerBus>,
         limited: bool,
@@ -118,6 +121,7 @@ impl SearchService {
     ) -> Arc<Self> {
         let service = Arc::new(Self {
             hub: hub.clone(),
+            communities: communities.clone(),
             placement,
             bus,
             limit: UserLimit::new(BY_USER, limited),
@@ -186,7 +190,8 @@ impl SearchService {
         forum: RoomId,
         title: &str,
     ) -> Result<Vec<ListedThread>, Refusal> {
-        self.within_limits(caller, similar::find(&self.hub, &self.titles, caller, forum, title)).await
+        self.within_limits(caller, similar::find(&self.hub, &self.communities, &self.titles, caller, forum, title))
+            .await
     }
 
     async fn in_turn<T>(

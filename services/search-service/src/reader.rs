@@ -9,6 +9,7 @@ use std::{
 };
 
 use hubbub_actors::{Caller, Hub};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{RoomId, UserId},
@@ -37,6 +38,7 @@ const CANDIDATES_MAX: usize = 100;
 #[derive(Debug)]
 pub(super) struct Reader<'a> {
     hub: &'a Hub,
+    communities: &'a Communities,
     pub(super) caller: Caller,
     /// The rooms that they may read, excluding threads.
     rooms: Vec<Arc<Room>>,
@@ -52,14 +54,14 @@ pub(super) async fn may_read(hub: &Hub, user: UserId, room: RoomId) -> Result<bo
 }
 
 impl<'a> Reader<'a> {
-    pub(super) async fn of(hub: &'a Hub, caller: Caller) -> Result<Self, Refusal> {
+    pub(super) async fn of(hub: &'a Hub, communities: &'a Communities, caller: Caller) -> Result<Self, Refusal> {
         let mut rooms = Vec::new();
         for room in hub.metadata_cache().visible_rooms(caller.user).await? {
             if may_read(hub, caller.user, room.id).await? {
                 rooms.push(room);
             }
         }
-        Ok(Self { hub, caller, rooms })
+        Ok(Self { hub, communities, caller, rooms })
     }
 
     /// All that they may read.
@@ -85,7 +87,7 @@ impl<'a> Reader<'a> {
     ) -> Result<Option<(Query, Scope)>, Refusal> {
         if let Some(community) = question.community {
             // Refuses a community that is hidden from the reader.
-            self.hub.communities().get(self.caller, community).await?;
+            self.communities.get(self.caller, community).await?;
         }
         let in_community = |room: &&Arc<Room>| question.community.is_none_or(|id| room.community == Some(id));
         let mut rooms: Vec<RoomId> = self.rooms.iter().filter(in_community).map(|room| room.id).collect();
@@ -167,7 +169,7 @@ impl<'a> Reader<'a> {
         let communities = self.hub.metadata_cache().communities_of(self.caller.user).await?;
         let prefix = Some(beginning).filter(|text| !text.is_empty());
         for community in communities.iter().take(COMMUNITIES_MAX) {
-            let members = self.hub.members().members(self.caller, community.id, None, limit, prefix).await;
+            let members = self.communities.members().members(self.caller, community.id, None, limit, prefix).await;
             let members = match members {
                 Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
                 members => members.unwrap_or_default(),

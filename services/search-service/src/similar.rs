@@ -6,6 +6,7 @@
 use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{Caller, Hub, answer::OrUnavailable as _, bounded_cache::BoundedCache};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::RoomId,
@@ -53,6 +54,7 @@ impl Default for TitleCache {
 
 pub(super) async fn find(
     hub: &Hub,
+    communities: &Communities,
     TitleCache(cache): &TitleCache,
     caller: Caller,
     forum: RoomId,
@@ -84,7 +86,7 @@ pub(super) async fn find(
         let room = rooms.iter().find(|room| room.id == post.id && room.name == post.title);
         current.extend(room.map(|room| (room.clone(), post.active_at)));
     }
-    let mut listed = hub.room_manager().listed_threads(caller, &current).await?;
+    let mut listed = communities.room_manager().listed_threads(caller, &current).await?;
     listed.retain(|post| post.last_reply.is_some() || post.message.as_ref().is_some_and(|first| !first.deleted));
     listed.truncate(SUGGESTIONS_MAX);
     Ok(listed)

@@ -22,7 +22,7 @@ impl SearchService {
         let limit = limit_of(asked.limit)?;
         let cursor = asked.at.and_then(|at| usize::try_from(at).ok()).unwrap_or(usize::MAX);
         let typing = query::typing(text, cursor);
-        let reader = Reader::of(&self.hub, caller).await?;
+        let reader = Reader::of(&self.hub, &self.communities, caller).await?;
         let mut items = match typing.expected {
             Expected::Nothing => Vec::new(),
             Expected::Word(beginning) => {

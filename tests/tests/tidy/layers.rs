@@ -17,7 +17,7 @@ enum Reach {
 }
 
 /// `(crate, reach, what it may not know)`.
-const RULES: [(&str, Reach, &[&str]); 11] = [
+const RULES: [(&str, Reach, &[&str]); 12] = [
     ("hubbub-protocol", Reach::Anywhere, &["tokio", "sqlx", "quinn", "openraft", "ractor", "axum", "hyper"]),
     ("hubbub-storage", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
     ("hubbub-search", Reach::Anywhere, &["ractor", "axum", "hyper", "quinn", "openraft"]),
@@ -26,6 +26,7 @@ const RULES: [(&str, Reach, &[&str]); 11] = [
     ("hubbub-cluster", Reach::Anywhere, &["ractor", "axum", "sqlx"]),
     ("hubbub-actors", Reach::Direct, &["sqlx"]),
     ("hubbub-actors", Reach::Anywhere, &["axum", "hyper", "quinn", "openraft"]),
+    ("hubbub-communities", Reach::Direct, &["ractor", "sqlx", "axum"]),
     ("hubbub-client", Reach::Anywhere, &["ractor", "axum", "sqlx"]),
     ("hubbub-archive", Reach::Anywhere, &["axum", "clap", "quinn", "openraft"]),
     ("hubbub-node", Reach::Direct, &["ratatui", "indicatif", "hubbub-cli"]),
@@ -53,6 +54,7 @@ const OURS: [(&str, &[&str]); 13] = [
             "hubbub-storage",
             "hubbub-jobs",
             "hubbub-actors",
+            "hubbub-communities",
             "hubbub-client",
             "hubbub-textfile",
             "hubbub-markup",
@@ -61,9 +63,10 @@ const OURS: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates around the actors by layer, lowest first. Each knows only those of lower layers.
-const LAYERS: [&[&str]; 9] = [
+const LAYERS: [&[&str]; 10] = [
     &["hubbub-base"],
     &["hubbub-actors"],
+    &["hubbub-communities"],
     &[
         "hubbub-archive",
         "hubbub-backup",

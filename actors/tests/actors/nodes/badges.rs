@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hubbub_actors::{Caller, communities::Action, room::NewPost};
+use hubbub_actors::{Caller, room::NewPost};
+use hubbub_communities::Action;
 use hubbub_protocol::{
     ids::{CommunityId, MessageKey, RoleId, RoomId, Seq, UserId},
     op::{Mode, Op},
@@ -43,7 +44,8 @@ impl Stage {
         let people = vec![one.user("ada").await, one.user("bob").await, one.user("eve").await];
         let (community, general) = one.community(people[0], &people[1..]).await;
         let (bridge, role) = room_for_a_role(one, people[0], community).await;
-        let direct = one.hub.conversations().create_dm(people[1], vec![people[2].user]).await.expect("a room").id;
+        let direct =
+            one.communities.conversations().create_dm(people[1], vec![people[2].user]).await.expect("a room").id;
         let mut rooms = vec![general, one.public_room(people[0], community, "other").await, bridge, direct];
         for parent in [general, bridge] {
             let first = one.say(people[0], parent, "first").await;
@@ -91,11 +93,11 @@ impl Stage {
             (8, _) => {
                 let action = Action { by: people[0].user, community: self.community, reason: None };
                 let holds = dice.one_in(2);
-                drop(world.hub.roles().set_member_role(&action, person.user, self.role, holds).await);
+                drop(world.communities.roles().set_member_role(&action, person.user, self.role, holds).await);
             }
             (9, _) => {
                 let change = UpdateRoom { topic: Some(dice.throw().to_string()), ..UpdateRoom::default() };
-                drop(world.hub.room_manager().update_room(people[0], room, change).await);
+                drop(world.communities.room_manager().update_room(people[0], room, change).await);
             }
             (10, _) if dice.one_in(2) => nodes.hand_over(room, 1 + dice.below(3)).await,
             (10, _) => {

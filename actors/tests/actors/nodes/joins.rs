@@ -5,9 +5,9 @@ use std::{borrow::Cow, time::Duration};
 use futures_util::{FutureExt as _, future::join_all};
 use hubbub_actors::{
     Caller,
-    communities::Action,
     peers::wire::{BeganToRead, MetadataChanged, MovedMarkers},
 };
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::ErrorCode,
     ids::{CommunityId, RoomId, Seq},
@@ -49,7 +49,7 @@ impl Crowd {
     /// All join at once, spread over the nodes; with a code, by that invite.
     pub(super) async fn join(&self, code: Option<&str>) -> Vec<Result<rest::Joined, ErrorCode>> {
         let join = async |(at, caller): (usize, &Caller)| {
-            let members = self.nodes.node(1 + at % 3).hub.members();
+            let members = self.nodes.node(1 + at % 3).communities.members();
             let joined = match code {
                 Some(code) => members.accept_invite(*caller, code).await,
                 None => members.join(*caller, self.community).await,
@@ -65,7 +65,7 @@ impl Crowd {
 
     async fn invite(&self, max_uses: Option<u32>) {
         let request = rest::CreateInvite { max_uses, expires_in_s: None, roles: vec![] };
-        let members = self.nodes.node(1).hub.members();
+        let members = self.nodes.node(1).communities.members();
         members.create_invite(self.ada, self.community, request, "door".into()).await.expect("ada has permission");
     }
 
@@ -95,7 +95,7 @@ async fn concurrent_joins_share_reads_and_announcements() {
             assert_eq!([markers[general], markers[&thread]], [Seq(2), Seq(1)]);
         }
         for world in &nodes.worlds {
-            assert_eq!(world.hub.communities().get(*ada, *community).await.expect("hers").member_count, 601);
+            assert_eq!(world.communities.get(*ada, *community).await.expect("hers").member_count, 601);
         }
     }
 }
@@ -114,10 +114,11 @@ async fn invite_use_limit_holds_across_nodes() {
 async fn ban_during_concurrent_joins_rejects_only_banned_user() {
     for after_ms in 0..40 {
         let crowd = Crowd::of(9).await;
-        let (banned, hub) = (crowd.people[4], crowd.nodes.node(3).hub.clone());
+        let (banned, communities) = (crowd.people[4], crowd.nodes.node(3).communities.clone());
         let ban = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            hub.moderation()
+            communities
+                .moderation()
                 .ban(&crowd.action(), banned.user, &rest::CreateBan::default())
                 .await
                 .expect("ada has permission");
@@ -128,7 +129,7 @@ async fn ban_during_concurrent_joins_rejects_only_banned_user() {
         assert!(joined.iter().all(Result::is_ok), "after {after_ms} ms");
         let stored = crowd.nodes.store.member(crowd.community, banned.user).await.expect("a read");
         assert_eq!(stored, None, "after {after_ms} ms");
-        assert_eq!(hub.communities().get(crowd.ada, crowd.community).await.expect("hers").member_count, 9);
+        assert_eq!(communities.get(crowd.ada, crowd.community).await.expect("hers").member_count, 9);
     }
 }
 
@@ -138,9 +139,14 @@ async fn no_join_commits_after_invite_revocation() {
         let crowd = Crowd::of(9).await;
         crowd.invite(None).await;
         let hub = &crowd.nodes.node(2).hub;
+        let communities = &crowd.nodes.node(2).communities;
         let revoke = async {
             tokio::time::sleep(Duration::from_millis(after_ms)).await;
-            hub.members().revoke_invite(crowd.ada, crowd.community, "door").await.expect("ada has permission");
+            communities
+                .members()
+                .revoke_invite(crowd.ada, crowd.community, "door")
+                .await
+                .expect("ada has permission");
         };
         tokio::join!(crowd.join(Some("door")), revoke);
         let (events, _) = hub.rooms().events(crowd.ada, crowd.community.log(), Seq(0), 100).await.expect("hers");
@@ -179,10 +185,11 @@ async fn first_markers_fall_back_to_write_behind() {
 async fn membership_change_invalidates_only_own_access() {
     let crowd = Crowd::of(1).await;
     let (hub, ada, bob) = (&crowd.nodes.node(2).hub, crowd.ada, crowd.people[0]);
+    let communities = &crowd.nodes.node(2).communities;
     let of_ada = hub.metadata_cache().access(ada.user, crowd.general).await.expect("hers");
     crowd.join(None).await.remove(0).expect("it is open");
     assert!(matches!(hub.metadata_cache().current(&of_ada, ada.user), Some(Cow::Borrowed(_))));
     let of_bob = hub.metadata_cache().access(bob.user, crowd.general).await.expect("a member");
-    hub.members().remove_member(ada, crowd.community, bob.user, None).await.expect("ada owns it");
+    communities.members().remove_member(ada, crowd.community, bob.user, None).await.expect("ada owns it");
     assert!(hub.metadata_cache().current(&of_bob, bob.user).is_none());
 }

@@ -1,6 +1,6 @@
 //! Nicknames, warnings and raid mode reach the caches and devices of other nodes.
 
-use hubbub_actors::communities::Action;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     op::{Op, Page, WatchTarget},
     rest::StartRaidMode,
@@ -30,7 +30,7 @@ async fn nickname_propagates_without_extra_history_reads() {
     let (_, reads) = history().await;
 
     let own = Action { by: bob.user, community, reason: None };
-    here.hub.members().set_nickname(&own, bob.user, "Skipper").await.expect("members have permission");
+    here.communities.members().set_nickname(&own, bob.user, "Skipper").await.expect("members have permission");
     let nicknames = json!({community.to_string(): "Skipper"});
     assert_eq!(history().await.0, nicknames);
     of_bob.until("told", |frame| frame["ev"] == "user" && frame["nicknames"] == nicknames).await;
@@ -50,13 +50,17 @@ async fn raid_mode_notifies_moderators_and_warning_notifies_member() {
     let (ada, bob) = (here.user("ada").await, here.user("bob").await);
     let owner = Action { by: ada.user, community: here.community(ada, &[bob]).await.0, reason: None };
     let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
-    here.hub
+    here.communities
         .moderation()
         .set_raid_mode(&owner, Some(&StartRaidMode::default()))
         .await
         .expect("the owner has permission");
     of_ada.until("told", |frame| frame["raid_mode_changed"] == true).await;
-    here.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner has permission");
+    here.communities
+        .moderation()
+        .add_note(&owner, bob.user, "Calm down", true)
+        .await
+        .expect("the owner has permission");
     of_bob.until("told", |frame| frame["warnings_changed"] == true).await;
     assert!(of_bob.frames().iter().all(|frame| frame["raid_mode_changed"].is_null()));
 }

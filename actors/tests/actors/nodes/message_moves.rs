@@ -25,7 +25,7 @@ async fn concurrent_moves_copy_once_and_keep_acknowledged_reactions() {
     }
     let moves = [1, 2, 3].map(|node| {
         let (moves, request) =
-            (nodes.node(node).hub.moves(), MoveMessages { seqs: seqs.clone(), to, confirm: false });
+            (nodes.node(node).communities.moves(), MoveMessages { seqs: seqs.clone(), to, confirm: false });
         Box::pin(async move { moves.move_messages(ada, general, request).await.expect("a move") })
     });
     let react = async {

@@ -59,12 +59,12 @@ async fn here_mention_reaches_only_connected_users_on_any_owner() {
     let seq = nodes.node(1).say(ada, general, "@here lunch").await;
     nodes.hand_over(general, 2).await;
     for node in 1..=3 {
-        nodes.node(node).hub.notifications().catch_up().await.expect("the store answers");
+        nodes.node(node).notifications.catch_up().await.expect("the store answers");
     }
     of_bob.until("a notification", |frame| frame["ev"] == "notify" && frame["seq"] == seq.0).await;
     of_bob.until("a badge", |frame| frame["ev"] == "unread" && frame["mentions"] == 1).await;
     for (reader, expected) in [(bob, 1), (eve, 0)] {
-        let (items, _) = nodes.node(1).hub.notifications().inbox(reader, None, 9).await.expect("an inbox");
+        let (items, _) = nodes.node(1).notifications.inbox(reader, None, 9).await.expect("an inbox");
         assert_eq!(items.len(), expected);
     }
     let of_eve = nodes.node(2).connect(eve).await;

@@ -16,11 +16,11 @@ async fn opening_page_costs_two_reads() {
     let world = crowd.nodes.node(2);
     let open = async |caller: Caller| {
         world.connect(caller).await;
-        let hub = world.hub.clone();
-        assert_eq!(hub.communities().mine(caller).await.expect("a list")[0].member_count, 4);
-        hub.communities().get(caller, crowd.community).await.expect("a member");
-        assert_eq!(hub.room_manager().rooms(caller, crowd.community).await.expect("a member").len(), 1);
-        assert!(hub.conversations().dms(caller).await.expect("a list").is_empty());
+        let communities = world.communities.clone();
+        assert_eq!(communities.mine(caller).await.expect("a list")[0].member_count, 4);
+        communities.get(caller, crowd.community).await.expect("a member");
+        assert_eq!(communities.room_manager().rooms(caller, crowd.community).await.expect("a member").len(), 1);
+        assert!(communities.conversations().dms(caller).await.expect("a list").is_empty());
     };
     open(crowd.ada).await;
     // The node's own reads are periodic, and may coincide with one of them.
@@ -68,9 +68,10 @@ async fn participant_reads_are_batched_cached_and_invalidated() {
     let crowd = Crowd::of(3).await;
     crowd.join(None).await;
     let [ada, bob, eve, kim] = [crowd.ada, crowd.people[0], crowd.people[1], crowd.people[2]].map(|one| one.user);
-    let (hub, metadata_cache) = (crowd.nodes.node(1).hub.clone(), crowd.nodes.node(2).hub.metadata_cache());
-    let direct = hub.conversations().create_dm(crowd.ada, vec![kim]).await.expect("acquainted").id;
-    let group = hub.conversations().create_dm(crowd.ada, vec![eve, bob]).await.expect("acquainted").id;
+    let (communities, metadata_cache) =
+        (crowd.nodes.node(1).communities.clone(), crowd.nodes.node(2).hub.metadata_cache());
+    let direct = communities.conversations().create_dm(crowd.ada, vec![kim]).await.expect("acquainted").id;
+    let group = communities.conversations().create_dm(crowd.ada, vec![eve, bob]).await.expect("acquainted").id;
     let people = async || -> Vec<Vec<UserId>> {
         metadata_cache
             .people_of(&[group, direct])
@@ -84,7 +85,7 @@ async fn participant_reads_are_batched_cached_and_invalidated() {
     let before = crowd.reads();
     people().await;
     assert_eq!(crowd.reads(), before);
-    hub.members().add_room_member(crowd.ada, group, kim).await.expect("acquainted");
-    hub.members().remove_room_member(crowd.people[0], group, bob).await.expect("anyone may leave");
+    communities.members().add_room_member(crowd.ada, group, kim).await.expect("acquainted");
+    communities.members().remove_room_member(crowd.people[0], group, bob).await.expect("anyone may leave");
     assert_eq!(people().await[0], [ada, eve, kim]);
 }

@@ -308,7 +308,7 @@ async fn online_count_covers_all_nodes() {
     let eve = nodes.node(1).user("eve").await;
     let community =
         nodes.node(1).hub.metadata_cache().room(general).await.expect("a read").and_then(|room| room.community);
-    nodes.node(1).hub.members().join(eve, community.expect("of a community")).await.expect("it is public");
+    nodes.node(1).communities.members().join(eve, community.expect("of a community")).await.expect("it is public");
     let online = |answer: serde_json::Value| answer["ok"]["online"].as_u64().expect("a number");
     let (of_ada, of_bob) = (nodes.node(1).connect(ada).await, nodes.node(2).connect(bob).await);
     assert_eq!(online(of_ada.follow(2, general).await), 1);

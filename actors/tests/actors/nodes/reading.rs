@@ -143,7 +143,7 @@ async fn thread_titles_and_mentions_reach_every_node() {
     nodes.node(2).say(ada, thread, "@everyone").await;
     let push = laptop.until("told of the thread", |frame| frame["ev"] == "unread").await;
     assert_eq!(push, json!({"ev": "unread", "room": thread, "head": 1, "mentions": 1}));
-    let title = async || nodes.node(3).hub.room_manager().room(bob, thread).await.expect("the thread").name;
+    let title = async || nodes.node(3).communities.room_manager().room(bob, thread).await.expect("the thread").name;
     assert_eq!(title().await, "@bob, there?");
     rooms.edit(ada, room, Seq(1), format!("**<@{}>** is here", ada.user)).await.expect("an edit");
     assert_eq!(title().await, "@ada is here");

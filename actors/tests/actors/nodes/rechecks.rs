@@ -4,9 +4,9 @@ use std::{sync::Arc, time::Duration};
 
 use hubbub_actors::{
     Caller, Connection,
-    communities::Action,
     peers::wire::{GetConnectedUsers, Revoke},
 };
+use hubbub_communities::Action;
 use hubbub_protocol::{
     ids::RoomId,
     op::{Intents, Op, WatchTarget},
@@ -53,18 +53,22 @@ impl Stage {
 
     async fn inflict(&self, loss: Loss) {
         let Self { ada, bob, owner, room, .. } = self;
-        let (hub, everyone) = (self.nodes.node(1).hub.clone(), owner.community.everyone());
+        let (communities, everyone) = (self.nodes.node(1).communities.clone(), owner.community.everyone());
         let denial = SetOverwrite { deny: Permissions::VIEW, ..SetOverwrite::default() };
         let blind = UpdateRole { permissions: Some(Permissions::NONE), ..UpdateRole::default() };
         let private = UpdateRoom { private: Some(true), ..UpdateRoom::default() };
         let ban = CreateBan { purge_s: Some(3_600), ..CreateBan::default() };
         let done = match loss {
-            Loss::Ban => hub.moderation().ban(owner, bob.user, &ban).await.map(drop),
-            Loss::OwnOverwrite => hub.roles().set_overwrite(*ada, *room, bob.user.into(), denial, None).await,
-            Loss::EveryonesOverwrite => hub.roles().set_overwrite(*ada, *room, everyone.into(), denial, None).await,
-            Loss::EveryonesRole => hub.roles().update_role(owner, everyone, blind).await.map(drop),
-            Loss::MadePrivate => hub.room_manager().update_room(*ada, *room, private).await.map(drop),
-            Loss::TakenOffTheList => hub.members().remove_room_member(*ada, *room, bob.user).await,
+            Loss::Ban => communities.moderation().ban(owner, bob.user, &ban).await.map(drop),
+            Loss::OwnOverwrite => {
+                communities.roles().set_overwrite(*ada, *room, bob.user.into(), denial, None).await
+            }
+            Loss::EveryonesOverwrite => {
+                communities.roles().set_overwrite(*ada, *room, everyone.into(), denial, None).await
+            }
+            Loss::EveryonesRole => communities.roles().update_role(owner, everyone, blind).await.map(drop),
+            Loss::MadePrivate => communities.room_manager().update_room(*ada, *room, private).await.map(drop),
+            Loss::TakenOffTheList => communities.members().remove_room_member(*ada, *room, bob.user).await,
         };
         done.expect("she owns it");
     }
@@ -77,7 +81,7 @@ async fn a_lost_room_takes_its_threads_along(has_older_node: bool) {
         let (Stage { nodes, ada, bob, room, .. }, thread) = (&stage, stage.thread().await);
         if loss == TakenOffTheList {
             stage.inflict(MadePrivate).await;
-            nodes.node(1).hub.members().add_room_member(*ada, *room, bob.user).await.expect("she owns it");
+            nodes.node(1).communities.members().add_room_member(*ada, *room, bob.user).await.expect("she owns it");
         }
         let mut clients = Vec::new();
         for (node, user) in [(1, bob), (2, bob), (3, bob), (3, ada)] {
@@ -126,7 +130,7 @@ async fn revoking_room_ends_member_list_watch() {
     }
     stage.inflict(Loss::EveryonesOverwrite).await;
     let eve = nodes.node(1).user("eve").await;
-    nodes.node(1).hub.members().join(eve, owner.community).await.expect("it is public");
+    nodes.node(1).communities.members().join(eve, owner.community).await.expect("it is public");
     of_ada.until("told of eve", |frame| frame["ev"] == "members").await;
     assert!(of_bob.frames().iter().all(|frame| frame["ev"] != "members"));
 }
@@ -160,7 +164,7 @@ async fn only_users_without_sync_get_list_reload_push() {
         world.hub.sessions().identify(connection, 1, bob, "test".into(), intents).await.expect("a session");
     let of_ada = world.connect(ada).await;
     let renamed = UpdateRoom { name: Some("hall".into()), ..UpdateRoom::default() };
-    nodes.node(1).hub.room_manager().update_room(ada, room, renamed).await.expect("she owns it");
+    nodes.node(1).communities.room_manager().update_room(ada, room, renamed).await.expect("she owns it");
     of_ada.until("told", |frame| frame["ev"] == "community" && frame["name"] == "hall").await;
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert!(of_bob.frames().iter().all(|frame| frame["ev"] != "community"));

@@ -6,7 +6,8 @@ use std::{
 };
 
 use futures_util::{StreamExt as _, future::join_all, stream};
-use hubbub_actors::{Caller, communities::Action};
+use hubbub_actors::Caller;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     ids::{CommunityId, RoleId, RoomId, Seq},
     op::{Mode, Op},
@@ -38,7 +39,7 @@ impl Stage {
         let nodes = Nodes::new(3).await;
         let moderator = nodes.node(1).user("ada").await;
         let (community, room): (CommunityId, RoomId) = nodes.node(1).community(moderator, &[]).await;
-        let (roles, hidden) = (nodes.node(1).hub.roles(), UpdateRole::default());
+        let (roles, hidden) = (nodes.node(1).communities.roles(), UpdateRole::default());
         let owner = Action { by: moderator.user, community, reason: None };
         let hidden = UpdateRole { permissions: Some(Permissions::MEMBER.without(Permissions::VIEW)), ..hidden };
         roles.update_role(&owner, community.everyone(), hidden).await.expect("she owns it");
@@ -48,18 +49,18 @@ impl Stage {
 
     /// Makes a user a member who sees the room by a role of their own.
     async fn admit(&self, user: Caller, role: Option<RoleId>) -> RoleId {
-        let (hub, owner) = (self.nodes.node(1).hub.clone(), &self.owner);
+        let (communities, owner) = (self.nodes.node(1).communities.clone(), &self.owner);
         let request = CreateRole { name: user.user.to_string(), position: Some(1), ..CreateRole::default() };
         let role = match role {
             Some(role) => role,
-            None => hub.roles().create_role(owner, request).await.expect("a role").id,
+            None => communities.roles().create_role(owner, request).await.expect("a role").id,
         };
-        hub.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
-        hub.members().join(user, owner.community).await.expect("a member");
+        communities.moderation().lift(owner, SanctionKind::Ban, user.user).await.expect("no ban");
+        communities.members().join(user, owner.community).await.expect("a member");
         let view = UpdateRole { permissions: Some(Permissions::VIEW), ..UpdateRole::default() };
-        hub.roles().update_role(owner, role, view).await.expect("a role update");
-        hub.roles().set_member_role(owner, user.user, role, true).await.expect("a role");
-        let roles = hub.roles();
+        communities.roles().update_role(owner, role, view).await.expect("a role update");
+        communities.roles().set_member_role(owner, user.user, role, true).await.expect("a role");
+        let roles = communities.roles();
         let neutral =
             roles.set_overwrite(self.moderator, self.room, user.user.into(), SetOverwrite::default(), None);
         neutral.await.expect("no overwrite");
@@ -68,15 +69,15 @@ impl Stage {
 
     /// Takes the room from a user in one of five ways, through one of the nodes.
     async fn revoke(&self, user: Caller, role: RoleId, turn: usize) {
-        let (hub, owner) = (self.nodes.node(1 + turn % 3).hub.clone(), &self.owner);
+        let (communities, owner) = (self.nodes.node(1 + turn % 3).communities.clone(), &self.owner);
         let nothing = UpdateRole { permissions: Some(Permissions::NONE), ..UpdateRole::default() };
         let denial = SetOverwrite { deny: Permissions::VIEW, ..SetOverwrite::default() };
         let revoked = match turn % 5 {
-            0 => hub.roles().set_member_role(owner, user.user, role, false).await,
-            1 => hub.roles().update_role(owner, role, nothing).await.map(drop),
-            2 => hub.roles().set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
-            3 => hub.members().remove_member(self.moderator, owner.community, user.user, None).await,
-            _ => hub.moderation().ban(owner, user.user, &CreateBan::default()).await.map(drop),
+            0 => communities.roles().set_member_role(owner, user.user, role, false).await,
+            1 => communities.roles().update_role(owner, role, nothing).await.map(drop),
+            2 => communities.roles().set_overwrite(self.moderator, self.room, user.user.into(), denial, None).await,
+            3 => communities.members().remove_member(self.moderator, owner.community, user.user, None).await,
+            _ => communities.moderation().ban(owner, user.user, &CreateBan::default()).await.map(drop),
         };
         revoked.expect("she owns it");
         self.revoked.fetch_add(1, Ordering::SeqCst);
@@ -166,7 +167,12 @@ async fn s3_member_without_history_gets_no_earlier_messages() {
         (stage.nodes.node(3), SetOverwrite { deny: Permissions::HISTORY, ..SetOverwrite::default() });
     let bob = world.user("bob").await;
     let role = stage.admit(bob, None).await;
-    world.hub.roles().set_overwrite(stage.moderator, stage.room, role.into(), denial, None).await.expect("stored");
+    world
+        .communities
+        .roles()
+        .set_overwrite(stage.moderator, stage.room, role.into(), denial, None)
+        .await
+        .expect("stored");
     world.say(stage.moderator, stage.room, "before").await;
     let client = world.connect(bob).await;
     let subscribed = client.ask(2, Op::Subscribe { room: stage.room, after: Some(Seq(0)), mode: Mode::Live }).await;

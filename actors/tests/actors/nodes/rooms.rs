@@ -15,11 +15,11 @@ async fn room_names_are_unique_across_nodes() {
         // The community's log moves while rooms are made.
         nodes.give(RoomId::from_raw(community.raw()), owner as u64);
         let make = |node: usize| {
-            let rooms = nodes.node(node).hub.room_manager();
+            let rooms = nodes.node(node).communities.room_manager();
             let name = name.clone();
             Box::pin(async move { rooms.create_room(ada, community, called(&name)).await })
         };
-        let renames = nodes.node(owner).hub.room_manager();
+        let renames = nodes.node(owner).communities.room_manager();
         let rename = rest::UpdateRoom { name: Some(name.clone()), ..rest::UpdateRoom::default() };
         let made = futures_util::future::join_all([1, 2, 3, 1, 2, 3].map(make));
         let (made, renamed) = tokio::join!(made, renames.update_room(ada, general, rename));

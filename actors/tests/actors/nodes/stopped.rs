@@ -16,7 +16,7 @@ async fn removal_during_node_stall_applies_when_it_continues() {
     nodes.hold_up(2, true);
     nodes
         .node(1)
-        .hub
+        .communities
         .members()
         .remove_member(ada, community, bob.user, None)
         .await

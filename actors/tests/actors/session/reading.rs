@@ -72,8 +72,8 @@ async fn new_member_starts_with_rooms_read() {
     }
     let _of_bob = world.connect(bob).await;
     for whom in [bob, eve] {
-        world.hub.members().join(whom, community).await.expect("it is public");
-        world.hub.members().add_room_member(ada, private, whom.user).await.expect("ada owns it");
+        world.communities.members().join(whom, community).await.expect("it is public");
+        world.communities.members().add_room_member(ada, private, whom.user).await.expect("ada owns it");
         assert_eq!(told(&world, whom, room).await, [1, 1, 0]);
         let [head, read, mentions] = told(&world, whom, private).await;
         assert_eq!((read, mentions), (head, 0));
@@ -91,7 +91,7 @@ async fn newly_opened_private_room_starts_read() {
     let _of_bob = world.connect(bob).await;
     world.say(ada, private, "@everyone, between us").await;
     let open = UpdateRoom { private: Some(false), ..UpdateRoom::default() };
-    world.hub.room_manager().update_room(ada, private, open).await.expect("it is hers");
+    world.communities.room_manager().update_room(ada, private, open).await.expect("it is hers");
     for whom in [bob, eve] {
         let [head, read, mentions] = told(&world, whom, private).await;
         assert_eq!((read, mentions), (head, 0));
@@ -257,7 +257,7 @@ async fn recently_read_mentions_stay_read_after_later_events() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (community, room) = world.community(ada, &[]).await;
     let call = world.say(ada, room, "@everyone, it is long ago").await;
-    world.hub.members().join(bob, community).await.expect("it is public");
+    world.communities.members().join(bob, community).await.expect("it is public");
     world.hub.rooms().react(ada, room, call, thumb()).await.expect("a reaction");
     assert_eq!(told(&world, bob, room).await, [2, 2, 0]);
     world.say(ada, room, "@everyone, welcome").await;

@@ -69,9 +69,9 @@ async fn thread_mentions_before_join_do_not_count() {
     let (community, room) = world.community(ada, &[]).await;
     let private = world.private_room(ada, community).await.id;
     let thread = thread_with(&world, ada, room, "@everyone").await;
-    world.hub.members().join(bob, community).await.expect("it is public");
+    world.communities.members().join(bob, community).await.expect("it is public");
     thread_with(&world, ada, private, "@everyone").await;
-    world.hub.members().add_room_member(ada, private, bob.user).await.expect("ada owns it");
+    world.communities.members().add_room_member(ada, private, bob.user).await.expect("ada owns it");
     assert_eq!(threads_at_sign_in(&world, bob).await, json!([]));
     world.say(ada, thread, "@everyone, once more").await;
     assert_eq!(threads_at_sign_in(&world, bob).await[0]["mentions"], 1);

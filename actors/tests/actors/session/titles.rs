@@ -17,7 +17,10 @@ use crate::support::World;
 /// The title of the thread on message `seq`, which its room, history and the log have to agree on.
 async fn title(world: &World, reader: Caller, room: RoomId, seq: Seq) -> String {
     let thread = world.hub.rooms().message(reader, room, seq).await.expect("a message").thread.expect("a thread");
-    assert_eq!(world.hub.room_manager().room(reader, thread.room).await.expect("a room").name, thread.title);
+    assert_eq!(
+        world.communities.room_manager().room(reader, thread.room).await.expect("a room").name,
+        thread.title
+    );
     let late = world.connect(reader).await;
     late.ask(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
     let is_created = |frame: &Value| frame["type"] == "thread.created" && frame["data"]["target"] == seq.0;
@@ -70,7 +73,7 @@ async fn only_derived_title_follows_edits_and_deletion() {
     }
     assert_eq!(rooms.edits(bob, room, taken).await.expect("its texts")[0].text, text, "earlier texts are kept");
     rooms.delete(ada, room, taken, None).await.expect("her own");
-    assert_eq!(world.hub.room_manager().room(bob, thread).await.expect("a room").name, "thread");
+    assert_eq!(world.communities.room_manager().room(bob, thread).await.expect("a room").name, "thread");
 }
 
 #[tokio::test]
@@ -96,7 +99,7 @@ async fn community_log_omits_deleted_thread_text() {
     let ada = world.user("ada").await;
     let (community, room) = world.community(ada, &[]).await;
     let (_, thread) = start_thread(&world, ada, room, "my password is SWORDFISH", None).await;
-    world.hub.room_manager().delete_room(ada, thread).await.expect("ada owns it");
+    world.communities.room_manager().delete_room(ada, thread).await.expect("ada owns it");
     let log = world.store.events(community.log(), Seq(0), 100).await.expect("a read");
     let last = String::from_utf8_lossy(&log.last().expect("events").push).into_owned();
     assert!(last.contains("room.deleted") && !last.contains("SWORDFISH"), "{last}");

@@ -1,6 +1,6 @@
 //! The account, the personal lists and the followed threads that come with the answer to `sync`.
 
-use hubbub_actors::communities::Action;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     ids::{RoomId, Seq},
     op::Op,
@@ -26,8 +26,8 @@ async fn preferences_are_sent_unless_the_client_has_them() {
     assert_eq!((first.me.user.id, &first.blocks), (bob.user, &Some(Vec::new())));
     assert_eq!(since(&device, &first.cursor).await, SyncedPreferences::default());
 
-    world.hub.conversations().set_block(bob, ada.user, true).await.expect("no permission is needed");
-    world.hub.personal().set_favourite(bob.user, general, true).await.expect("members have permission");
+    world.communities.conversations().set_block(bob, ada.user, true).await.expect("no permission is needed");
+    world.personal.set_favourite(bob.user, general, true).await.expect("members have permission");
     let second = since(&device, &first.cursor).await.preferences.expect("they have changed");
     assert_eq!(second.blocks, Some(vec![ada.user]));
     assert!(matches!(second.room_preferences.as_deref(), Some([only]) if only.room == general && only.favourite));
@@ -53,7 +53,7 @@ async fn followed_thread_is_listed_while_unread_and_visible() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let root = world.say(ada, general, "a question").await;
     let thread = world.hub.rooms().thread(ada, general, root, None).await.expect("she has permission").room;
-    world.hub.room_manager().follow(bob, thread, true).await.expect("members have permission");
+    world.communities.room_manager().follow(bob, thread, true).await.expect("members have permission");
     let device = Device::open(&world, bob, false).await;
     let unread = async || -> Vec<(RoomId, Seq)> {
         since(&device, "").await.threads.iter().map(|thread| (thread.room, thread.head)).collect()
@@ -68,7 +68,7 @@ async fn followed_thread_is_listed_while_unread_and_visible() {
 
     world.say(ada, thread, "a secret").await;
     let closed = SetOverwrite { allow: Permissions::NONE, deny: Permissions::VIEW };
-    let set = world.hub.roles();
+    let set = world.communities.roles();
     set.set_overwrite(ada, general, community.everyone().into(), closed, None)
         .await
         .expect("the owner has permission");
@@ -81,10 +81,15 @@ async fn nickname_and_warning_change_preferences() {
     let (device, owner) =
         (Device::open(&world, bob, false).await, Action { by: ada.user, community, reason: None });
     let first = since(&device, "").await.preferences.expect("the client has none");
-    world.hub.members().set_nickname(&owner, bob.user, "Skipper").await.expect("the owner has permission");
+    world.communities.members().set_nickname(&owner, bob.user, "Skipper").await.expect("the owner has permission");
     let second = since(&device, &first.cursor).await.preferences.expect("they have changed");
     assert_eq!((second.me.user.nicknames[&community].as_str(), second.has_warnings), ("Skipper", false));
     assert_eq!(since(&device, &second.cursor).await.preferences, None);
-    world.hub.moderation().add_note(&owner, bob.user, "Calm down", true).await.expect("the owner has permission");
+    world
+        .communities
+        .moderation()
+        .add_note(&owner, bob.user, "Calm down", true)
+        .await
+        .expect("the owner has permission");
     assert!(since(&device, &second.cursor).await.preferences.expect("they have changed").has_warnings);
 }

@@ -91,7 +91,12 @@ async fn register(
     };
     let user = match app
         .auth
-        .admit(app.hub.members(), account, (app.settings.registration, body.invite), peer.is_local(&parts.headers))
+        .admit(
+            app.communities.members(),
+            account,
+            (app.settings.registration, body.invite),
+            peer.is_local(&parts.headers),
+        )
         .await
     {
         Ok(user) => user,

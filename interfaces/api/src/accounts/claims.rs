@@ -6,9 +6,9 @@ use axum::{
     http::{StatusCode, request::Parts},
     response::Response,
 };
-use hubbub_actors::communities::Action;
 use hubbub_app::state::App;
 use hubbub_archive::convert::links::imported_ids;
+use hubbub_communities::Action;
 use hubbub_identity::mail::Language;
 use hubbub_protocol::{
     error::Refusal,
@@ -69,7 +69,7 @@ impl PeopleQuery {
             optional_line("q", self.q.unwrap_or_default(), NAME_CHARS_MAX)?,
         );
         let people = app
-            .hub
+            .communities
             .imported_people()
             .imported_people(action, part.trim(), query.after()?, query.limit()? + 1)
             .await?;
@@ -87,8 +87,11 @@ pub(crate) async fn links(
     if language.is_some() {
         app.mail.check_claim_links(PAGE_MAX).await?;
     }
-    let mut links =
-        app.hub.imported_people().make_claim_links(action, request.person, after, language.is_some()).await?;
+    let mut links = app
+        .communities
+        .imported_people()
+        .make_claim_links(action, request.person, after, language.is_some())
+        .await?;
     if let Some(language) = language {
         app.mail.mail_claim_links(&mut links.items, language).await?;
     }
@@ -156,7 +159,7 @@ async fn assign_claim(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiJson(request): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<StatusCode> {
-    app.hub.imported_people().assign_claim(&who.in_community(id), user, request.user).await?;
+    app.communities.imported_people().assign_claim(&who.in_community(id), user, request.user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -175,7 +178,7 @@ async fn undo_claim(
     who: SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.imported_people().undo_claim(&who.in_community(id), user).await?;
+    app.communities.imported_people().undo_claim(&who.in_community(id), user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -199,7 +202,7 @@ async fn remove_person(
     ApiJson(what): ApiJson<rest::RemovePerson>,
 ) -> ApiResult<Json<rest::Erased>> {
     let _turn = personal_data::turn(&app)?;
-    Ok(Json(app.hub.personal_data().remove_person(&who.in_community(id), user, what).await?))
+    Ok(Json(app.communities.personal_data().remove_person(&who.in_community(id), user, what).await?))
 }
 
 /// Open requests for claims, oldest first: all for the owner, their own for a member.
@@ -219,7 +222,8 @@ async fn list_claim_requests(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ClaimRequest>>> {
-    let requests = app.hub.imported_people().claim_requests(caller, id, query.after()?, query.limit()? + 1).await?;
+    let requests =
+        app.communities.imported_people().claim_requests(caller, id, query.after()?, query.limit()? + 1).await?;
     Ok(Json(page(requests, query.limit()?, |request| request.id)))
 }
 
@@ -242,7 +246,7 @@ async fn request_claim(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(request): ApiJson<rest::NewClaimRequest>,
 ) -> ApiResult<(StatusCode, Json<rest::ClaimRequest>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.imported_people().request_claim(caller, id, request).await?)))
+    Ok((StatusCode::CREATED, Json(app.communities.imported_people().request_claim(caller, id, request).await?)))
 }
 
 /// The owner declines a request, or its author withdraws it.
@@ -260,7 +264,7 @@ async fn delete_claim_request(
     SignedIn(caller): SignedIn,
     ApiPath((id, request)): ApiPath<(CommunityId, EntryId)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.imported_people().delete_claim_request(caller, id, request).await?;
+    app.communities.imported_people().delete_claim_request(caller, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -282,7 +286,7 @@ async fn claim_offer(
     ApiJson(link): ApiJson<rest::ClaimToken>,
 ) -> ApiResult<Json<rest::ClaimOffer>> {
     record_limit(&parts, app.limits.page(peer.0, app.now()))?;
-    Ok(Json(app.hub.imported_people().claim_offer(&link.token).await?))
+    Ok(Json(app.communities.imported_people().claim_offer(&link.token).await?))
 }
 
 /// Claims the person of a personal link for the caller, who joins the community.
@@ -302,7 +306,7 @@ async fn claim_by_link(
     SignedIn(caller): SignedIn,
     ApiJson(link): ApiJson<rest::ClaimToken>,
 ) -> ApiResult<Json<rest::Joined>> {
-    Ok(Json(app.hub.imported_people().claim_by_link(caller, &link.token).await?))
+    Ok(Json(app.communities.imported_people().claim_by_link(caller, &link.token).await?))
 }
 
 /// Creates an account with the display name of a personal link's person, claims that person, and signs in. The link
@@ -326,7 +330,7 @@ async fn register_by_claim(
     ApiJson(body): ApiJson<rest::RegisterByClaim>,
 ) -> ApiResult<Response> {
     record_limit(&parts, app.limits.anonymous(peer.0, None, app.now()))?;
-    let user = app.auth.admit_by_claim(&app.hub.imported_people(), body).await?;
+    let user = app.auth.admit_by_claim(&app.communities.imported_people(), body).await?;
     let signed = app.auth.begin(&user, device(&parts.headers, peer)).await?;
     Ok(signed_in(&app, &parts, StatusCode::CREATED, signed))
 }

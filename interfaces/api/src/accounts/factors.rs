@@ -44,7 +44,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// Enforces a new factor. Returns recovery codes if it is the account's first.
 async fn added(app: &App, user: UserId, recovery_codes: Vec<rest::Secret>) -> Json<rest::RecoveryCodes> {
     let enforcing = async {
-        app.hub.roles().second_factor_changed(user).await?;
+        app.communities.roles().second_factor_changed(user).await?;
         app.oidc.end_token_sessions(user).await
     };
     // The factor is already enabled, so the recovery codes must be returned even if this fails.
@@ -72,7 +72,14 @@ async fn sign_in_methods(
         passkeys: app.auth.passkeys(user).await?,
         recovery_codes: app.auth.recovery_codes_left(user).await?.unwrap_or(0),
         identities: app.oidc.identities(user).await?,
-        required_by: app.hub.roles().requiring_roles(user).await?.into_iter().map(|(_, role)| role).collect(),
+        required_by: app
+            .communities
+            .roles()
+            .requiring_roles(user)
+            .await?
+            .into_iter()
+            .map(|(_, role)| role)
+            .collect(),
     }))
 }
 
@@ -162,7 +169,7 @@ async fn disable_totp(
         None => require_proof(&app, &parts, peer, caller, body.password.as_deref()).await?,
     }
     app.auth.disable_totp(caller.user).await?;
-    app.hub.roles().second_factor_changed(caller.user).await?;
+    app.communities.roles().second_factor_changed(caller.user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -245,7 +252,7 @@ async fn remove_passkey(
         );
     }
     app.auth.remove_passkey(user, &id).await?;
-    app.hub.roles().second_factor_changed(user).await?;
+    app.communities.roles().second_factor_changed(user).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

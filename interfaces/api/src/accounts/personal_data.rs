@@ -158,7 +158,7 @@ async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusa
     bundle.file("activity.jsonl", Vec::new()).await?;
     let (mut content, mut files) = (BTreeMap::new(), Vec::new());
     for person in claimed.into_iter().chain([user.id]) {
-        let mut written = app.hub.personal_data().written_by(person).await?;
+        let mut written = app.communities.personal_data().written_by(person).await?;
         while let Some(events) = written.next().await? {
             for event in &events {
                 let Some(line) = activity(app, event).await? else { continue };

@@ -85,7 +85,7 @@ async fn update_me(
     note(&parts, |notes| notes.action = action);
     let profile =
         Profile { bio: change.bio.take(), pronouns: change.pronouns.take(), time_zone: change.time_zone.take() };
-    let profile = app.hub.members().check_profile(caller.user, profile).await?;
+    let profile = app.communities.members().check_profile(caller.user, profile).await?;
     app.files.reference(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
     let stored = match profile {
@@ -123,7 +123,7 @@ async fn user(
     let shows_profile = user.profile != Profile::default()
         && (id == caller.user || app.store().acquainted(caller.user, id).await?);
     if shows_profile && id != caller.user {
-        user.profile = app.hub.members().screened_profile(caller.user, &user).await?;
+        user.profile = app.communities.members().screened_profile(caller.user, &user).await?;
     }
     Ok(Json(if shows_profile { with_profile(brief, &user) } else { brief }))
 }

@@ -127,6 +127,7 @@ async fn import(
         // The import continues even if the client stops reading its reports.
         let done = Importer::import_with_files(
             app.hub.clone(),
+            app.communities.clone(),
             archive_files::of(&app.files),
             &query.community,
             batches(archive, BATCH_LINES),
@@ -169,7 +170,7 @@ async fn names(
         return Err(Refusal::field("rooms", "the name of a room is empty, or holds a line break").into());
     }
     let _turn = app.importing.lock().await;
-    let mut importer = Importer::begin(app.hub.clone(), &query.community).await?;
+    let mut importer = Importer::begin(app.hub.clone(), app.communities.clone(), &query.community).await?;
     let (rooms, users) = importer.names(&names.rooms, &names.users).await?;
     Ok(Json(ArchiveIds { community: importer.community(), rooms, users, left_out: importer.left_out() }))
 }

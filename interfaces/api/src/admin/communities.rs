@@ -111,7 +111,7 @@ async fn hand_over(
         Operator::Owner(caller) => Some(caller.user),
         Operator::Socket => None,
     };
-    let community = app.hub.communities().hand_over_for(by, id, next.id).await?;
+    let community = app.communities.hand_over_for(by, id, next.id).await?;
     Ok(Json(OwnedCommunity { id, name: community.name, owner: user_brief(&next) }))
 }
 
@@ -130,5 +130,5 @@ async fn admin_explain(
     _: Operator,
     ApiPath((room, user)): ApiPath<(RoomId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
-    Ok(Json(app.hub.roles().explain_for_operator(room, account(&app, &user).await?.id).await?))
+    Ok(Json(app.communities.roles().explain_for_operator(room, account(&app, &user).await?.id).await?))
 }

@@ -1,8 +1,9 @@
 //! Operator routes for imported people, acting on behalf of the community's owner.
 
 use axum::{Json, extract::State};
-use hubbub_actors::{briefs::user_brief, communities::Action};
+use hubbub_actors::briefs::user_brief;
 use hubbub_app::state::App;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},
@@ -11,7 +12,7 @@ use hubbub_protocol::{
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
-    accounts::{claims, claims::PeopleQuery},
+    accounts::claims::{self, PeopleQuery},
     error::ApiResult,
     extract::{
         body::{ApiJson, MaybeJson},
@@ -100,7 +101,7 @@ async fn admin_assign_claim(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiJson(request): ApiJson<rest::AssignClaim>,
 ) -> ApiResult<Json<rest::User>> {
-    app.hub.imported_people().assign_claim(&as_owner(&app, id).await?, user, request.user).await?;
+    app.communities.imported_people().assign_claim(&as_owner(&app, id).await?, user, request.user).await?;
     person(&app, user).await
 }
 
@@ -119,7 +120,7 @@ async fn admin_undo_claim(
     _: Operator,
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
 ) -> ApiResult<Json<rest::User>> {
-    app.hub.imported_people().undo_claim(&as_owner(&app, id).await?, user).await?;
+    app.communities.imported_people().undo_claim(&as_owner(&app, id).await?, user).await?;
     person(&app, user).await
 }
 
@@ -142,5 +143,5 @@ async fn admin_remove_person(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiJson(what): ApiJson<rest::RemovePerson>,
 ) -> ApiResult<Json<rest::Erased>> {
-    Ok(Json(app.hub.personal_data().remove_person(&as_owner(&app, id).await?, user, what).await?))
+    Ok(Json(app.communities.personal_data().remove_person(&as_owner(&app, id).await?, user, what).await?))
 }

@@ -130,6 +130,6 @@ async fn reset_factors(
 ) -> ApiResult<Json<Account>> {
     let user = account(&app, &id).await?;
     app.auth.reset_factors(user.id).await?;
-    app.hub.roles().second_factor_changed(user.id).await?;
+    app.communities.roles().second_factor_changed(user.id).await?;
     Ok(Json((&user).into()))
 }

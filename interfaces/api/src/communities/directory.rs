@@ -47,7 +47,7 @@ async fn list_open_communities(
 ) -> ApiResult<Json<rest::Page<rest::OpenCommunity>>> {
     let page = PageQuery { limit, cursor };
     let (limit, after) = (page.limit()?, page.after()?);
-    Ok(Json(app.hub.communities().open_communities(caller, q.unwrap_or_default(), after, limit).await?))
+    Ok(Json(app.communities.open_communities(caller, q.unwrap_or_default(), after, limit).await?))
 }
 
 /// The open community that a link points to. No token is needed if registration is open.
@@ -69,5 +69,5 @@ async fn preview_open_community(
     if app.auth.config().registration != Registration::Open {
         signed_in?;
     }
-    Ok(Json(app.hub.communities().preview(id).await?))
+    Ok(Json(app.communities.preview(id).await?))
 }

@@ -40,7 +40,7 @@ async fn list_emoji(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::CustomEmoji>>> {
-    Ok(Json(paginate(app.hub.communities().emoji(caller, id).await?, &query, |emoji| emoji.name.clone())?))
+    Ok(Json(paginate(app.communities.emoji(caller, id).await?, &query, |emoji| emoji.name.clone())?))
 }
 
 /// Adds an emoji.
@@ -65,7 +65,7 @@ async fn create_emoji(
 ) -> ApiResult<(StatusCode, Json<rest::CustomEmoji>)> {
     request.image.take_if(|id| id.is_empty());
     app.files.reference(caller.user, "image", &mut request.image, id.raw()).await?;
-    Ok((StatusCode::CREATED, Json(app.hub.communities().create_emoji(&query.action(caller, id)?, request).await?)))
+    Ok((StatusCode::CREATED, Json(app.communities.create_emoji(&query.action(caller, id)?, request).await?)))
 }
 
 /// Deletes an emoji.
@@ -84,6 +84,6 @@ async fn delete_emoji(
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().delete_emoji(&query.action(caller, id)?, &name).await?;
+    app.communities.delete_emoji(&query.action(caller, id)?, &name).await?;
     Ok(StatusCode::NO_CONTENT)
 }

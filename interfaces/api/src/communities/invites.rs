@@ -40,7 +40,7 @@ async fn create(
     ApiPath(id): ApiPath<CommunityId>,
     MaybeJson(request): MaybeJson<rest::CreateInvite>,
 ) -> ApiResult<(StatusCode, Json<rest::Invite>)> {
-    let invite = app.hub.members().create_invite(caller, id, request, generate_invite()).await?;
+    let invite = app.communities.members().create_invite(caller, id, request, generate_invite()).await?;
     Ok((StatusCode::CREATED, Json(invite)))
 }
 
@@ -63,7 +63,7 @@ async fn list(
 ) -> ApiResult<Json<rest::Page<rest::Invite>>> {
     let (limit, after) = (query.limit()?, query.after::<Cursor>()?);
     let after = after.as_ref().map(|place| (place.0, place.1.as_str()));
-    let invites = app.hub.members().invites(caller, id, after, limit + 1).await?;
+    let invites = app.communities.members().invites(caller, id, after, limit + 1).await?;
     Ok(Json(page(invites, limit, |invite| Cursor(invite.created_at, invite.code.clone()))))
 }
 
@@ -101,7 +101,7 @@ async fn revoke(
     SignedIn(caller): SignedIn,
     ApiPath((id, code)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.members().revoke_invite(caller, id, &read_invite(&code)).await?;
+    app.communities.members().revoke_invite(caller, id, &read_invite(&code)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -114,7 +114,7 @@ async fn revoke(
     )
 )]
 async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiResult<Json<rest::InvitePreview>> {
-    Ok(Json(app.hub.members().preview_invite(&read_invite(&code)).await?))
+    Ok(Json(app.communities.members().preview_invite(&read_invite(&code)).await?))
 }
 
 /// Accepts an invite.
@@ -130,5 +130,5 @@ async fn accept(
     SignedIn(caller): SignedIn,
     ApiPath(code): ApiPath<String>,
 ) -> ApiResult<Json<rest::Joined>> {
-    Ok(Json(app.hub.members().accept_invite(caller, &read_invite(&code)).await?))
+    Ok(Json(app.communities.members().accept_invite(caller, &read_invite(&code)).await?))
 }

@@ -52,7 +52,7 @@ async fn member_window(
 ) -> ApiResult<Json<rest::MemberWindow>> {
     let from = query.from.unwrap_or_default();
     let range = from..from.saturating_add(rest::limit_of(query.limit)? as u64);
-    Ok(Json(app.hub.members().member_window(caller, room, range).await?))
+    Ok(Json(app.communities.members().member_window(caller, room, range).await?))
 }
 
 /// Up to 10 people and 10 roles whose name begins with `q`, and whom the caller can mention in a room.
@@ -73,5 +73,5 @@ async fn suggest_mentions(
     ApiQuery(query): ApiQuery<PrefixQuery>,
 ) -> ApiResult<Json<rest::MentionSuggestions>> {
     let prefix = optional_line("q", query.q.unwrap_or_default(), NAME_CHARS_MAX)?;
-    Ok(Json(app.hub.members().suggest_mentions(caller, room, &prefix).await?))
+    Ok(Json(app.communities.members().suggest_mentions(caller, room, &prefix).await?))
 }

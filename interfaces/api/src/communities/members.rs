@@ -117,7 +117,7 @@ async fn members(
     };
     let (prefix, timed_out_at) = (q.filter(|q| !q.is_empty()), (timed_out == Some(true)).then(|| app.now()));
     let filter = MemberFilter { sort, prefix, users, role, joined_after, timed_out_at, imported };
-    let (items, next) = app.hub.members().find_members(caller, id, filter, after.as_ref(), limit).await?;
+    let (items, next) = app.communities.members().find_members(caller, id, filter, after.as_ref(), limit).await?;
     let next = next.map(|next| if sort.is_some() { SortCursor(next).to_string() } else { next.user.to_string() });
     Ok(Json(rest::Page { items, next }))
 }
@@ -137,7 +137,7 @@ async fn member(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Member>> {
     let user = user_of(&user, caller.user)?;
-    Ok(Json(app.hub.members().member(caller, id, user).await?))
+    Ok(Json(app.communities.members().member(caller, id, user).await?))
 }
 
 /// Sets or removes a member's nickname.
@@ -163,7 +163,10 @@ async fn update_member(
 ) -> ApiResult<Json<rest::Member>> {
     let user = user_of(&user, caller.user)?;
     if let Some(nickname) = request.nickname {
-        app.hub.members().set_nickname(&query.action(caller, id)?, user, &nickname.unwrap_or_default()).await?;
+        app.communities
+            .members()
+            .set_nickname(&query.action(caller, id)?, user, &nickname.unwrap_or_default())
+            .await?;
     }
-    Ok(Json(app.hub.members().member(caller, id, user).await?))
+    Ok(Json(app.communities.members().member(caller, id, user).await?))
 }

@@ -1,6 +1,7 @@
 //! Parameters that several routes of a community share.
 
-use hubbub_actors::{Caller, communities::Action};
+use hubbub_actors::Caller;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},

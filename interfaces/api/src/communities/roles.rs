@@ -47,7 +47,7 @@ async fn list_roles(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Role>>> {
-    Ok(Json(paginate(app.hub.roles().roles(caller, id).await?, &query, |role| role.id)?))
+    Ok(Json(paginate(app.communities.roles().roles(caller, id).await?, &query, |role| role.id)?))
 }
 
 /// Creates a role.
@@ -70,7 +70,7 @@ async fn create_role(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::CreateRole>,
 ) -> ApiResult<(StatusCode, Json<Role>)> {
-    Ok((StatusCode::CREATED, Json(app.hub.roles().create_role(&query.action(caller, id)?, request).await?)))
+    Ok((StatusCode::CREATED, Json(app.communities.roles().create_role(&query.action(caller, id)?, request).await?)))
 }
 
 /// Changes a role.
@@ -93,7 +93,7 @@ async fn update_role(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(change): ApiJson<rest::UpdateRole>,
 ) -> ApiResult<Json<Role>> {
-    Ok(Json(app.hub.roles().update_role(&query.action(caller, id)?, role, change).await?))
+    Ok(Json(app.communities.roles().update_role(&query.action(caller, id)?, role, change).await?))
 }
 
 /// Deletes a role.
@@ -113,7 +113,7 @@ async fn delete_role(
     ApiPath((id, role)): ApiPath<(CommunityId, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().delete_role(&query.action(caller, id)?, role).await?;
+    app.communities.roles().delete_role(&query.action(caller, id)?, role).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -139,7 +139,10 @@ async fn add_member_role(
     ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true).await?;
+    app.communities
+        .roles()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, true)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -165,7 +168,10 @@ async fn remove_member_role(
     ApiPath((id, user, role)): ApiPath<(CommunityId, String, RoleId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false).await?;
+    app.communities
+        .roles()
+        .set_member_role(&query.action(caller, id)?, user_of(&user, caller.user)?, role, false)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -188,7 +194,7 @@ async fn set_personal_permissions(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::SetPersonalPermissions>,
 ) -> ApiResult<StatusCode> {
-    app.hub
+    app.communities
         .roles()
         .set_personal_permissions(&query.action(caller, id)?, user_of(&user, caller.user)?, request.permissions)
         .await?;
@@ -210,7 +216,7 @@ async fn explain_community(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Explained>> {
-    Ok(Json(app.hub.roles().explain_community(caller, id, user_of(&user, caller.user)?).await?))
+    Ok(Json(app.communities.roles().explain_community(caller, id, user_of(&user, caller.user)?).await?))
 }
 
 /// How many members each role has, by role id.
@@ -230,5 +236,5 @@ async fn role_counts(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::RoleCount>>> {
-    Ok(Json(paginate(app.hub.roles().role_counts(caller, id).await?, &query, |count| count.role)?))
+    Ok(Json(paginate(app.communities.roles().role_counts(caller, id).await?, &query, |count| count.role)?))
 }

@@ -29,7 +29,7 @@ async fn welcome(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<rest::WelcomePage>> {
-    Ok(Json(app.hub.communities().welcome(caller, id).await?))
+    Ok(Json(app.communities.welcome(caller, id).await?))
 }
 
 /// Replaces the welcome page. Members who joined while there were no rules need not accept new ones.
@@ -52,7 +52,7 @@ async fn set_welcome(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::Welcome>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().set_welcome(&query.action(caller, id)?, &request).await?;
+    app.communities.set_welcome(&query.action(caller, id)?, &request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -71,6 +71,6 @@ async fn accept_rules(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.communities().accept_rules(caller, id).await?;
+    app.communities.accept_rules(caller, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

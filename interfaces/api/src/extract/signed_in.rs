@@ -9,8 +9,9 @@ use axum::{
     extract::FromRequestParts,
     http::{HeaderMap, Method, header, request::Parts},
 };
-use hubbub_actors::{caller::Caller, communities::Action};
+use hubbub_actors::caller::Caller;
 use hubbub_app::state::App;
+use hubbub_communities::Action;
 use hubbub_identity::auth::VerifyError;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},

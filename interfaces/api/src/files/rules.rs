@@ -35,7 +35,7 @@ async fn file_rules(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<FileRules>> {
-    Ok(Json(app.hub.communities().file_rules(caller, id).await?))
+    Ok(Json(app.communities.file_rules(caller, id).await?))
 }
 
 /// Replaces the community's file rules. They apply only to new messages.
@@ -58,7 +58,7 @@ async fn set_file_rules(
     ApiJson(request): ApiJson<FileRules>,
 ) -> ApiResult<Json<FileRules>> {
     media_type::check_rules(&request.checked()?)?;
-    Ok(Json(app.hub.communities().set_file_rules(&query.action(caller, id)?, &request).await?))
+    Ok(Json(app.communities.set_file_rules(&query.action(caller, id)?, &request).await?))
 }
 
 /// The storage used by files in the community's messages.
@@ -76,7 +76,7 @@ async fn community_file_usage(
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<FileUsage>> {
     // Refuses outsiders as every other route of the community does.
-    app.hub.communities().file_rules(caller, id).await?;
+    app.communities.file_rules(caller, id).await?;
     if !app.hub.metadata_cache().permissions(caller.user, id).await?.has(Permissions::MANAGE_COMMUNITY) {
         return Err(Refusal::forbidden("change the community").into());
     }

@@ -56,7 +56,9 @@ async fn list_bots(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Bot>>> {
-    Ok(Json(paginate(app.hub.integrations().bots(&who.in_community(id)).await?, &query, |bot| bot.user.id)?))
+    Ok(Json(paginate(app.communities.integrations().bots(&who.in_community(id)).await?, &query, |bot| {
+        bot.user.id
+    })?))
 }
 
 /// Creates a bot, which is a member from then on.
@@ -79,7 +81,7 @@ async fn create_bot(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::CreateBot>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeBot>)> {
-    let made = app.hub.integrations().create_bot(&query.action(caller, id)?, request).await?;
+    let made = app.communities.integrations().create_bot(&query.action(caller, id)?, request).await?;
     Ok((StatusCode::CREATED, with_token(&app, made).await?))
 }
 
@@ -99,7 +101,7 @@ async fn reset_bot(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<Json<rest::MadeBot>> {
-    with_token(&app, app.hub.integrations().reset_bot(&query.action(caller, id)?, user).await?).await
+    with_token(&app, app.communities.integrations().reset_bot(&query.action(caller, id)?, user).await?).await
 }
 
 /// Deletes a bot, its commands and its token. Its messages stay.
@@ -118,7 +120,7 @@ async fn delete_bot(
     ApiPath((id, user)): ApiPath<(CommunityId, UserId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.integrations().delete_bot(&query.action(caller, id)?, user).await?;
+    app.communities.integrations().delete_bot(&query.action(caller, id)?, user).await?;
     app.auth.end_all(user, None, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -140,7 +142,9 @@ async fn list_commands(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Command>>> {
-    Ok(Json(paginate(app.hub.integrations().commands(caller, id).await?, &query, |command| command.name.clone())?))
+    Ok(Json(paginate(app.communities.integrations().commands(caller, id).await?, &query, |command| {
+        command.name.clone()
+    })?))
 }
 
 /// A bot creates or replaces one of its commands.
@@ -165,7 +169,7 @@ async fn put_command(
     if app.hub.metadata_cache().user(who.0.user).await?.is_some_and(|user| user.bot) {
         app.webhooks.check_url(request.url.as_deref()).await?;
     }
-    app.hub.integrations().set_command(&who.in_community(id), &name, Some(request)).await?;
+    app.communities.integrations().set_command(&who.in_community(id), &name, Some(request)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -185,7 +189,7 @@ async fn delete_command(
     who: SignedIn,
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.integrations().set_command(&who.in_community(id), &name, None).await?;
+    app.communities.integrations().set_command(&who.in_community(id), &name, None).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

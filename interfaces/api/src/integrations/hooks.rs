@@ -7,8 +7,8 @@ use axum::{
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse as _, Response},
 };
-use hubbub_actors::message_key;
 use hubbub_app::state::App;
+use hubbub_communities::message_key;
 use hubbub_integrations::webhooks::posted::Posted;
 use hubbub_protocol::{
     error::Refusal,

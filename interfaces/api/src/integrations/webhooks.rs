@@ -44,7 +44,9 @@ async fn list_webhooks(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Webhook>>> {
-    Ok(Json(paginate(app.hub.integrations().webhooks(&who.in_community(id)).await?, &query, |webhook| webhook.id)?))
+    Ok(Json(paginate(app.communities.integrations().webhooks(&who.in_community(id)).await?, &query, |webhook| {
+        webhook.id
+    })?))
 }
 
 /// Creates an incoming webhook for a `room`, or an outgoing one to a `url`.
@@ -67,7 +69,7 @@ async fn create_webhook(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::CreateWebhook>,
 ) -> ApiResult<(StatusCode, Json<rest::MadeWebhook>)> {
-    let (integrations, action) = (app.hub.integrations(), query.action(caller, id)?);
+    let (integrations, action) = (app.communities.integrations(), query.action(caller, id)?);
     // Check the permission before triggering a DNS lookup.
     integrations.webhooks(&action).await?;
     app.webhooks.check_url(request.url.as_deref()).await?;
@@ -93,7 +95,9 @@ async fn update_webhook(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(change): ApiJson<rest::UpdateWebhook>,
 ) -> ApiResult<Json<rest::UpdatedWebhook>> {
-    Ok(Json(app.hub.integrations().update_webhook(&query.action(caller, id)?, webhook, change.paused).await?))
+    Ok(Json(
+        app.communities.integrations().update_webhook(&query.action(caller, id)?, webhook, change.paused).await?,
+    ))
 }
 
 /// Deletes a webhook. The messages of an incoming one stay.
@@ -112,7 +116,7 @@ async fn delete_webhook(
     ApiPath((id, webhook)): ApiPath<(CommunityId, EntryId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.integrations().delete_webhook(&query.action(caller, id)?, webhook).await?;
+    app.communities.integrations().delete_webhook(&query.action(caller, id)?, webhook).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -35,7 +35,7 @@ async fn move_messages(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(request): ApiJson<rest::MoveMessages>,
 ) -> ApiResult<Json<rest::Moves>> {
-    Ok(Json(app.hub.moves().move_messages(caller, room, request).await?))
+    Ok(Json(app.communities.moves().move_messages(caller, room, request).await?))
 }
 
 /// Deletes several messages. It is safe to retry.

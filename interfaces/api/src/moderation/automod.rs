@@ -44,7 +44,7 @@ async fn list_automod_rules(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<AutomodRule>>> {
-    Ok(Json(paginate(app.hub.moderation().automod_rules(caller, id).await?, &query, |rule| rule.id)?))
+    Ok(Json(paginate(app.communities.moderation().automod_rules(caller, id).await?, &query, |rule| rule.id)?))
 }
 
 /// Creates a rule.
@@ -69,7 +69,7 @@ async fn create_automod_rule(
 ) -> ApiResult<(StatusCode, Json<AutomodRule>)> {
     Ok((
         StatusCode::CREATED,
-        Json(app.hub.moderation().put_automod_rule(&query.action(caller, id)?, None, settings).await?),
+        Json(app.communities.moderation().put_automod_rule(&query.action(caller, id)?, None, settings).await?),
     ))
 }
 
@@ -93,7 +93,9 @@ async fn replace_automod_rule(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(settings): ApiJson<AutomodSettings>,
 ) -> ApiResult<Json<AutomodRule>> {
-    Ok(Json(app.hub.moderation().put_automod_rule(&query.action(caller, id)?, Some(entry), settings).await?))
+    Ok(Json(
+        app.communities.moderation().put_automod_rule(&query.action(caller, id)?, Some(entry), settings).await?,
+    ))
 }
 
 /// Deletes a rule.
@@ -112,7 +114,7 @@ async fn delete_automod_rule(
     ApiPath((id, entry)): ApiPath<(CommunityId, EntryId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().delete_automod_rule(&query.action(caller, id)?, entry).await?;
+    app.communities.moderation().delete_automod_rule(&query.action(caller, id)?, entry).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -134,5 +136,5 @@ async fn try_automod_rule(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(settings): ApiJson<AutomodSettings>,
 ) -> ApiResult<Json<rest::AutomodTrial>> {
-    Ok(Json(app.hub.moderation().try_automod_rule(caller, id, settings).await?))
+    Ok(Json(app.communities.moderation().try_automod_rule(caller, id, settings).await?))
 }

@@ -47,7 +47,7 @@ async fn member_history(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::MemberRecord>>> {
     let (user, limit) = (user_of(&user, caller.user)?, query.limit()?);
-    let found = app.hub.moderation().member_history(caller, id, user, query.after()?, limit + 1).await?;
+    let found = app.communities.moderation().member_history(caller, id, user, query.after()?, limit + 1).await?;
     Ok(Json(page(found, limit, |record| record.id)))
 }
 
@@ -71,7 +71,10 @@ async fn add_note(
     ApiJson(request): ApiJson<rest::CreateNote>,
 ) -> ApiResult<(StatusCode, Json<rest::MemberRecord>)> {
     let (action, user) = (ReasonQuery::default().action(caller, id)?, user_of(&user, caller.user)?);
-    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &request.text, false).await?)))
+    Ok((
+        StatusCode::CREATED,
+        Json(app.communities.moderation().add_note(&action, user, &request.text, false).await?),
+    ))
 }
 
 /// Warns a member without revealing the moderator.
@@ -94,7 +97,10 @@ async fn warn_member(
     ApiJson(request): ApiJson<rest::CreateNote>,
 ) -> ApiResult<(StatusCode, Json<rest::MemberRecord>)> {
     let (action, user) = (ReasonQuery::default().action(caller, id)?, user_of(&user, caller.user)?);
-    Ok((StatusCode::CREATED, Json(app.hub.moderation().add_note(&action, user, &request.text, true).await?)))
+    Ok((
+        StatusCode::CREATED,
+        Json(app.communities.moderation().add_note(&action, user, &request.text, true).await?),
+    ))
 }
 
 /// Deletes a note or a warning.
@@ -119,7 +125,10 @@ async fn delete_note(
     ApiPath((id, user, note)): ApiPath<(CommunityId, String, EntryId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().delete_note(&query.action(caller, id)?, user_of(&user, caller.user)?, note).await?;
+    app.communities
+        .moderation()
+        .delete_note(&query.action(caller, id)?, user_of(&user, caller.user)?, note)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -138,7 +147,7 @@ async fn list_warnings(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Warning>>> {
     let limit = query.limit()?;
-    let found = app.hub.moderation().warnings(caller, query.after()?, limit + 1).await?;
+    let found = app.communities.moderation().warnings(caller, query.after()?, limit + 1).await?;
     Ok(Json(page(found, limit, |warning| warning.id)))
 }
 
@@ -156,6 +165,6 @@ async fn acknowledge_warning(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<EntryId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().acknowledge_warning(caller, id).await?;
+    app.communities.moderation().acknowledge_warning(caller, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -64,7 +64,7 @@ async fn create_report(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(request): ApiJson<rest::CreateReport>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().report(caller, id, request).await?;
+    app.communities.moderation().report(caller, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -86,9 +86,11 @@ async fn list_reports(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ModerationReport>>> {
     let limit = query.limit()?;
-    Ok(Json(page(app.hub.moderation().reports(caller, id, query.after()?, limit + 1).await?, limit, |report| {
-        report.id
-    })))
+    Ok(Json(page(
+        app.communities.moderation().reports(caller, id, query.after()?, limit + 1).await?,
+        limit,
+        |report| report.id,
+    )))
 }
 
 /// Takes a report off the queue and records the verdict.
@@ -110,7 +112,7 @@ async fn resolve_report(
     ApiJson(verdict): ApiJson<rest::ResolveReport>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: verdict.reason }.action(caller, id)?;
-    app.hub.moderation().resolve_report(&action, entry, &verdict.also, verdict.outcome).await?;
+    app.communities.moderation().resolve_report(&action, entry, &verdict.also, verdict.outcome).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -135,7 +137,7 @@ async fn audit_log(
     let given = |text: Option<String>| text.filter(|text| !text.is_empty());
     let (filter, limit) = (AuditFilter { by, action: given(action), target: given(target) }, paging.limit()?);
     Ok(Json(page(
-        app.hub.moderation().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?,
+        app.communities.moderation().audit_log(caller, id, &filter, paging.after()?, limit + 1).await?,
         limit,
         |entry| entry.id,
     )))

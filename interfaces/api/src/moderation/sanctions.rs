@@ -49,7 +49,7 @@ async fn ban(
     MaybeJson(request): MaybeJson<rest::CreateBan>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
-    for bot in app.hub.moderation().ban(&action, user_of(&user, caller.user)?, &request).await? {
+    for bot in app.communities.moderation().ban(&action, user_of(&user, caller.user)?, &request).await? {
         app.erasure().sign_out_bot(bot).await?;
     }
     Ok(StatusCode::NO_CONTENT)
@@ -73,7 +73,8 @@ async fn list_bans(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Sanction>>> {
     let limit = query.limit()?;
-    let found = app.hub.moderation().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
+    let found =
+        app.communities.moderation().sanctions(caller, id, SanctionKind::Ban, query.after()?, limit + 1).await?;
     Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
@@ -92,7 +93,9 @@ async fn get_ban(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Sanction>> {
-    Ok(Json(app.hub.moderation().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?))
+    Ok(Json(
+        app.communities.moderation().sanction(caller, id, SanctionKind::Ban, user_of(&user, caller.user)?).await?,
+    ))
 }
 
 /// Lifts a ban.
@@ -111,7 +114,10 @@ async fn lift_ban(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?).await?;
+    app.communities
+        .moderation()
+        .lift(&query.action(caller, id)?, SanctionKind::Ban, user_of(&user, caller.user)?)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -134,7 +140,7 @@ async fn time_out(
     ApiJson(request): ApiJson<rest::CreateTimeout>,
 ) -> ApiResult<StatusCode> {
     let action = ReasonQuery { reason: request.reason }.action(caller, id)?;
-    app.hub.moderation().time_out(&action, user_of(&user, caller.user)?, request.for_s).await?;
+    app.communities.moderation().time_out(&action, user_of(&user, caller.user)?, request.for_s).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -156,8 +162,11 @@ async fn list_timeouts(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::Sanction>>> {
     let limit = query.limit()?;
-    let found =
-        app.hub.moderation().sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1).await?;
+    let found = app
+        .communities
+        .moderation()
+        .sanctions(caller, id, SanctionKind::Timeout, query.after()?, limit + 1)
+        .await?;
     Ok(Json(page(found, limit, |sanction| sanction.user.id)))
 }
 
@@ -176,7 +185,12 @@ async fn get_timeout(
     SignedIn(caller): SignedIn,
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
 ) -> ApiResult<Json<rest::Sanction>> {
-    Ok(Json(app.hub.moderation().sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?).await?))
+    Ok(Json(
+        app.communities
+            .moderation()
+            .sanction(caller, id, SanctionKind::Timeout, user_of(&user, caller.user)?)
+            .await?,
+    ))
 }
 
 /// Lifts a timeout.
@@ -195,7 +209,7 @@ async fn lift_timeout(
     ApiPath((id, user)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub
+    app.communities
         .moderation()
         .lift(&query.action(caller, id)?, SanctionKind::Timeout, user_of(&user, caller.user)?)
         .await?;
@@ -217,7 +231,7 @@ async fn get_raid_mode(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<Json<rest::RaidMode>> {
-    Ok(Json(app.hub.moderation().raid_mode(caller, id).await?))
+    Ok(Json(app.communities.moderation().raid_mode(caller, id).await?))
 }
 
 /// Starts or prolongs raid mode.
@@ -240,7 +254,7 @@ async fn start_raid_mode(
     MaybeJson(request): MaybeJson<rest::StartRaidMode>,
 ) -> ApiResult<Json<rest::RaidMode>> {
     let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
-    Ok(Json(app.hub.moderation().set_raid_mode(&action, Some(&request)).await?))
+    Ok(Json(app.communities.moderation().set_raid_mode(&action, Some(&request)).await?))
 }
 
 /// Ends raid mode.
@@ -259,7 +273,7 @@ async fn end_raid_mode(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.moderation().set_raid_mode(&query.action(caller, id)?, None).await?;
+    app.communities.moderation().set_raid_mode(&query.action(caller, id)?, None).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -282,5 +296,5 @@ async fn act_on_members(
     ApiJson(request): ApiJson<rest::MemberActions>,
 ) -> ApiResult<Json<rest::MemberActionResults>> {
     let action = ReasonQuery { reason: request.reason.clone() }.action(caller, id)?;
-    Ok(Json(app.hub.moderation().act_on_members(&action, &request).await?))
+    Ok(Json(app.communities.moderation().act_on_members(&action, &request).await?))
 }

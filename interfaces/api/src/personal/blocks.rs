@@ -34,7 +34,11 @@ async fn list_blocks(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::User>>> {
     let limit = query.limit()?;
-    Ok(Json(page(app.hub.conversations().blocks(caller, query.after()?, limit + 1).await?, limit, |user| user.id)))
+    Ok(Json(page(
+        app.communities.conversations().blocks(caller, query.after()?, limit + 1).await?,
+        limit,
+        |user| user.id,
+    )))
 }
 
 /// Blocks a user.
@@ -53,7 +57,7 @@ async fn block(
     SignedIn(caller): SignedIn,
     ApiPath(user): ApiPath<String>,
 ) -> ApiResult<StatusCode> {
-    app.hub.conversations().set_block(caller, user_of(&user, caller.user)?, true).await?;
+    app.communities.conversations().set_block(caller, user_of(&user, caller.user)?, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -72,6 +76,6 @@ async fn unblock(
     SignedIn(caller): SignedIn,
     ApiPath(user): ApiPath<String>,
 ) -> ApiResult<StatusCode> {
-    app.hub.conversations().set_block(caller, user_of(&user, caller.user)?, false).await?;
+    app.communities.conversations().set_block(caller, user_of(&user, caller.user)?, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -43,7 +43,7 @@ async fn drafts(
     ApiQuery(query): ApiQuery<PageQuery>,
     ApiQuery(DraftQuery { with_removed }): ApiQuery<DraftQuery>,
 ) -> ApiResult<Json<rest::Page<rest::Draft>>> {
-    let drafts = app.hub.personal().drafts(caller.user, with_removed == Some(true)).await?;
+    let drafts = app.personal.drafts(caller.user, with_removed == Some(true)).await?;
     Ok(Json(paginate(drafts, &query, |draft| draft.room)?))
 }
 
@@ -67,7 +67,7 @@ async fn save_draft(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(request): ApiJson<rest::SaveDraft>,
 ) -> ApiResult<Json<rest::Draft>> {
-    Ok(Json(app.hub.personal().save_draft(caller.user, room, request.text).await?))
+    Ok(Json(app.personal.save_draft(caller.user, room, request.text).await?))
 }
 
 /// Removes a draft, if there is one.
@@ -84,6 +84,6 @@ async fn delete_draft(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().delete_draft(caller.user, room).await?;
+    app.personal.delete_draft(caller.user, room).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -33,7 +33,7 @@ async fn mentions(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::InboxItem>>> {
     let before = query.after()?.map(|TimeCursor(at, room, seq)| (at, room, seq));
-    let (items, next) = app.hub.notifications().inbox(caller, before, query.limit()?).await?;
+    let (items, next) = app.notifications.inbox(caller, before, query.limit()?).await?;
     Ok(Json(Page { items, next: next.map(|(at, room, seq)| TimeCursor(at, room, seq).to_string()) }))
 }
 
@@ -48,7 +48,7 @@ async fn notification_settings(
     State(app): State<App>,
     SignedIn(caller): SignedIn,
 ) -> ApiResult<Json<rest::NotificationSettings>> {
-    Ok(Json(app.hub.notifications().settings(caller.user).await?))
+    Ok(Json(app.notifications.settings(caller.user).await?))
 }
 
 /// Replaces the keywords and quiet hours.
@@ -65,6 +65,6 @@ async fn set_notification_settings(
     SignedIn(caller): SignedIn,
     ApiJson(request): ApiJson<rest::NotificationSettings>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().set_settings(caller.user, &request).await?;
+    app.notifications.set_settings(caller.user, &request).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -40,7 +40,7 @@ async fn notification_levels(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::RoomNotificationLevel>>> {
     let limit = query.limit()?;
-    let levels = app.hub.notifications().levels(caller.user, query.after()?, limit + 1).await?;
+    let levels = app.notifications.levels(caller.user, query.after()?, limit + 1).await?;
     Ok(Json(page(levels, limit, |level| level.room)))
 }
 
@@ -62,7 +62,7 @@ async fn set_notification_level(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(body): ApiJson<rest::SetNotificationLevel>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().set_room_level(caller.user, room, body).await?;
+    app.notifications.set_room_level(caller.user, room, body).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -80,7 +80,7 @@ async fn reset_notification_level(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().reset_level(caller.user, room).await?;
+    app.notifications.reset_level(caller.user, room).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -102,7 +102,7 @@ async fn set_community_level(
     ApiPath(id): ApiPath<CommunityId>,
     ApiJson(request): ApiJson<rest::SetNotificationLevel>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().set_community_level(caller.user, id, request).await?;
+    app.notifications.set_community_level(caller.user, id, request).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -120,6 +120,6 @@ async fn reset_community_level(
     SignedIn(caller): SignedIn,
     ApiPath(id): ApiPath<CommunityId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.notifications().reset_level(caller.user, id.log()).await?;
+    app.notifications.reset_level(caller.user, id.log()).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -40,7 +40,7 @@ async fn room_preferences(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::RoomPreference>>> {
     let limit = query.limit()?;
-    let all = app.hub.personal().room_preferences(caller.user, query.after()?, limit + 1).await?;
+    let all = app.personal.room_preferences(caller.user, query.after()?, limit + 1).await?;
     Ok(Json(page(all, limit, |preference| preference.room)))
 }
 
@@ -59,7 +59,7 @@ async fn add_favourite(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().set_favourite(caller.user, room, true).await?;
+    app.personal.set_favourite(caller.user, room, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -77,7 +77,7 @@ async fn remove_favourite(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().set_favourite(caller.user, room, false).await?;
+    app.personal.set_favourite(caller.user, room, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -99,7 +99,7 @@ async fn mark_unread(
     ApiPath(room): ApiPath<RoomId>,
     ApiJson(request): ApiJson<rest::MarkUnread>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().set_unread_from(caller.user, room, Some(request.seq)).await?;
+    app.personal.set_unread_from(caller.user, room, Some(request.seq)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -117,6 +117,6 @@ async fn unmark_unread(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().set_unread_from(caller.user, room, None).await?;
+    app.personal.set_unread_from(caller.user, room, None).await?;
     Ok(StatusCode::NO_CONTENT)
 }

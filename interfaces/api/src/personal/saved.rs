@@ -37,7 +37,7 @@ async fn saved_messages(
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::SavedMessage>>> {
     let (limit, before) = (query.limit()?, query.after()?.map(|TimeCursor(at, room, seq)| (at, room, seq)));
-    let all = app.hub.personal().saved(caller, before, limit + 1).await?;
+    let all = app.personal.saved(caller, before, limit + 1).await?;
     Ok(Json(page(all, limit, |saved| TimeCursor(saved.saved_at, saved.room, saved.seq))))
 }
 
@@ -60,7 +60,7 @@ async fn save_message(
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
     MaybeJson(request): MaybeJson<rest::SaveMessage>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().save(caller, room, Seq(seq), request.remind_at).await?;
+    app.personal.save(caller, room, Seq(seq), request.remind_at).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -78,6 +78,6 @@ async fn unsave_message(
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().unsave(caller.user, room, Seq(seq)).await?;
+    app.personal.unsave(caller.user, room, Seq(seq)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

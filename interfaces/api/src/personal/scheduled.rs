@@ -37,7 +37,7 @@ async fn scheduled_messages(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ScheduledMessage>>> {
-    let all = app.hub.personal().scheduled(caller.user).await?;
+    let all = app.personal.scheduled(caller.user).await?;
     Ok(Json(paginate(all, &query, |message| format!("{}.{}", message.send_at, message.key.0))?))
 }
 
@@ -61,7 +61,7 @@ async fn schedule_message(
     ApiPath(key): ApiPath<Uuid>,
     ApiJson(request): ApiJson<rest::ScheduleMessage>,
 ) -> ApiResult<Json<rest::ScheduledMessage>> {
-    Ok(Json(app.hub.personal().schedule(caller.user, MessageKey(key), request).await?))
+    Ok(Json(app.personal.schedule(caller.user, MessageKey(key), request).await?))
 }
 
 /// Deletes a scheduled message.
@@ -79,6 +79,6 @@ async fn unschedule_message(
     SignedIn(caller): SignedIn,
     ApiPath(key): ApiPath<Uuid>,
 ) -> ApiResult<StatusCode> {
-    app.hub.personal().unschedule(caller.user, MessageKey(key)).await?;
+    app.personal.unschedule(caller.user, MessageKey(key)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -48,7 +48,7 @@ async fn list_overwrites(
     ApiPath(room): ApiPath<RoomId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Overwrite>>> {
-    Ok(Json(paginate(app.hub.roles().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
+    Ok(Json(paginate(app.communities.roles().overwrites(caller, room).await?, &query, |overwrite| overwrite.id)?))
 }
 
 /// The overwrite of a role or member in a room.
@@ -67,7 +67,7 @@ async fn get_overwrite(
     SignedIn(caller): SignedIn,
     ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
 ) -> ApiResult<Json<Overwrite>> {
-    let overwrites = app.hub.roles().overwrites(caller, room).await?;
+    let overwrites = app.communities.roles().overwrites(caller, room).await?;
     Ok(Json(*Overwrite::find(&overwrites, subject).ok_or_else(|| Refusal::not_found("overwrite"))?))
 }
 
@@ -91,7 +91,7 @@ async fn set_overwrite(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().set_overwrite(caller, room, subject, request, query.checked()?).await?;
+    app.communities.roles().set_overwrite(caller, room, subject, request, query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -112,7 +112,10 @@ async fn delete_overwrite(
     ApiPath((room, subject)): ApiPath<(RoomId, SubjectId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?).await?;
+    app.communities
+        .roles()
+        .set_overwrite(caller, room, subject, rest::SetOverwrite::default(), query.checked()?)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -134,7 +137,7 @@ async fn copy_overwrites(
     ApiPath(room): ApiPath<RoomId>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.roles().copy_overwrites(caller, room, query.checked()?).await?;
+    app.communities.roles().copy_overwrites(caller, room, query.checked()?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -155,7 +158,7 @@ async fn list_categories(
     ApiPath(id): ApiPath<CommunityId>,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<Category>>> {
-    Ok(Json(paginate(app.hub.room_manager().categories(caller, id).await?, &query, |category| {
+    Ok(Json(paginate(app.communities.room_manager().categories(caller, id).await?, &query, |category| {
         category.name.clone()
     })?))
 }
@@ -183,7 +186,7 @@ async fn create_category(
     Ok((
         StatusCode::CREATED,
         Json(
-            app.hub
+            app.communities
                 .room_manager()
                 .create_category(&query.action(caller, id)?, request.name, request.visible_to.as_deref())
                 .await?,
@@ -208,7 +211,7 @@ async fn delete_category(
     ApiPath((id, name)): ApiPath<(CommunityId, String)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().delete_category(&query.action(caller, id)?, &name).await?;
+    app.communities.room_manager().delete_category(&query.action(caller, id)?, &name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -232,7 +235,10 @@ async fn set_category_overwrite(
     ApiQuery(query): ApiQuery<ReasonQuery>,
     ApiJson(request): ApiJson<rest::SetOverwrite>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().set_category_overwrite(&query.action(caller, id)?, &name, subject, request).await?;
+    app.communities
+        .room_manager()
+        .set_category_overwrite(&query.action(caller, id)?, &name, subject, request)
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -252,7 +258,7 @@ async fn delete_category_overwrite(
     ApiPath((id, name, subject)): ApiPath<(CommunityId, String, SubjectId)>,
     ApiQuery(query): ApiQuery<ReasonQuery>,
 ) -> ApiResult<StatusCode> {
-    app.hub
+    app.communities
         .room_manager()
         .set_category_overwrite(&query.action(caller, id)?, &name, subject, rest::SetOverwrite::default())
         .await?;

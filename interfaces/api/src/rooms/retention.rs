@@ -37,7 +37,7 @@ async fn preview_room_retention(
     ApiPath(room): ApiPath<RoomId>,
     ApiQuery(RetentionQuery { days }): ApiQuery<RetentionQuery>,
 ) -> ApiResult<Json<RetentionPreview>> {
-    Ok(Json(app.hub.retention().preview_room(caller, room, days).await?))
+    Ok(Json(app.communities.retention().preview_room(caller, room, days).await?))
 }
 
 /// What `retention_days` would remove now from the community's rooms that have none of their own. Nothing is changed.
@@ -51,5 +51,5 @@ async fn preview_community_retention(
     ApiPath(community): ApiPath<CommunityId>,
     ApiQuery(RetentionQuery { days }): ApiQuery<RetentionQuery>,
 ) -> ApiResult<Json<RetentionPreview>> {
-    Ok(Json(app.hub.retention().preview_community(caller, community, days).await?))
+    Ok(Json(app.communities.retention().preview_community(caller, community, days).await?))
 }

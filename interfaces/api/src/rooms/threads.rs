@@ -5,8 +5,8 @@ use axum::{
     extract::State,
     http::{HeaderMap, StatusCode},
 };
-use hubbub_actors::communities::rooms::threads::ThreadPage;
 use hubbub_app::state::App;
+use hubbub_communities::rooms::threads::ThreadPage;
 use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, Seq},
@@ -82,7 +82,9 @@ async fn list_threads(
         solved,
         ..ThreadFilter::default()
     };
-    Ok(shown(app.hub.room_manager().threads(caller, room, filter, cursor_of(&query)?, query.limit()?).await?))
+    Ok(shown(
+        app.communities.room_manager().threads(caller, room, filter, cursor_of(&query)?, query.limit()?).await?,
+    ))
 }
 
 /// The threads that the caller follows, the one with the latest message first.
@@ -99,7 +101,7 @@ async fn followed_threads(
     SignedIn(caller): SignedIn,
     ApiQuery(query): ApiQuery<PageQuery>,
 ) -> ApiResult<Json<Page<rest::ListedThread>>> {
-    Ok(shown(app.hub.room_manager().followed_threads(caller, cursor_of(&query)?, query.limit()?).await?))
+    Ok(shown(app.communities.room_manager().followed_threads(caller, cursor_of(&query)?, query.limit()?).await?))
 }
 
 /// Whether the caller follows a thread.
@@ -118,7 +120,7 @@ async fn is_following(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<Json<rest::Following>> {
-    Ok(Json(rest::Following { following: app.hub.room_manager().is_following(caller, room).await? }))
+    Ok(Json(rest::Following { following: app.communities.room_manager().is_following(caller, room).await? }))
 }
 
 /// Follows a thread.
@@ -137,7 +139,7 @@ async fn follow_thread(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().follow(caller, room, true).await?;
+    app.communities.room_manager().follow(caller, room, true).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -157,7 +159,7 @@ async fn unfollow_thread(
     SignedIn(caller): SignedIn,
     ApiPath(room): ApiPath<RoomId>,
 ) -> ApiResult<StatusCode> {
-    app.hub.room_manager().follow(caller, room, false).await?;
+    app.communities.room_manager().follow(caller, room, false).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -187,7 +189,8 @@ async fn create_post(
     headers: HeaderMap,
     ApiJson(request): ApiJson<rest::CreatePost>,
 ) -> ApiResult<(StatusCode, Json<rest::Thread>)> {
-    let post = app.hub.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, request).await?;
+    let post =
+        app.communities.room_manager().create_post(caller, room, key_of(&headers, app.now())?.0, request).await?;
     Ok((if post.created { StatusCode::CREATED } else { StatusCode::OK }, Json(post)))
 }
 

@@ -124,7 +124,7 @@ async fn notification_processing_resumes_after_failure_and_restart() {
     lab.done(&lab.bob, SETTINGS, json!({"keywords": ["tide"]})).await;
     lab.message(&lab.ada, &lab.general, json!("tide")).await;
     lab.world.store.faults().fail_writes(true);
-    assert!(lab.world.app.hub.notifications().catch_up().await.is_err());
+    assert!(lab.world.app.notifications.catch_up().await.is_err());
     lab.world.store.faults().fail_writes(false);
     assert_eq!(seen(&lab, &lab.bob).await.1, 1);
     lab.message(&lab.ada, &lab.general, json!("tide")).await;

@@ -72,7 +72,7 @@ async fn mention(lab: &Lab, word: &str) {
 /// The mails of the next round of digests. With `is_notified`, all mentions have reached the inbox before it.
 async fn digests(lab: &Lab, mailbox: &Mailbox, is_notified: bool) -> Vec<String> {
     if is_notified {
-        lab.world.app.hub.notifications().catch_up().await.expect("the store answers");
+        lab.world.app.notifications.catch_up().await.expect("the store answers");
     }
     lab.world.clock.advance(Duration::from_secs(11));
     lab.world.app.mail.clone().find_digests().await.expect("the store answers");
@@ -83,7 +83,7 @@ async fn digests(lab: &Lab, mailbox: &Mailbox, is_notified: bool) -> Vec<String>
 async fn late_mention_appears_only_in_next_digest() {
     let (lab, mailbox) = lab().await;
     mention(&lab, "anchor").await;
-    lab.world.app.hub.notifications().catch_up().await.expect("the store answers");
+    lab.world.app.notifications.catch_up().await.expect("the store answers");
     mention(&lab, "buoy").await;
     for (is_notified, expected) in [(false, vec![(true, false)]), (true, vec![(false, true)]), (true, vec![])] {
         let mails = digests(&lab, &mailbox, is_notified).await;

@@ -69,7 +69,7 @@ impl Lab {
 
     /// The items of a list, as `by` sees it once all notifications are decided.
     pub(super) async fn list(&self, by: &Value, path: &str) -> Vec<Value> {
-        self.world.app.hub.notifications().catch_up().await.expect("the store answers");
+        self.world.app.notifications.catch_up().await.expect("the store answers");
         let page = self.done(by, &format!("GET {path}"), Value::Null).await;
         page.get("items").unwrap_or(&page["messages"]).as_array().expect("a list").clone()
     }

@@ -170,7 +170,7 @@ async fn ownerless_import_goes_to_first_installation_owner() {
         ..NewAccount::default()
     };
     let world = World::new().await;
-    community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
+    community::find_or_make(&world.app.hub, &world.app.communities, "Archive").await.expect("a community");
     let body = json!({"name": "stranger", "password": PASSWORD});
     let stranger = world.request("POST", "/v1/auth/register").at("192.0.2.7").json(&body).await;
     assert_ne!(whose(&world).await, id_of(&stranger.body), "a stranger could register before the importer");
@@ -184,7 +184,7 @@ async fn ownerless_import_goes_to_first_installation_owner() {
     // With a password or, for `hubbub token`, without one.
     for first in [account("ada"), NewAccount { password: None, ..account("ada") }] {
         let world = World::new().await;
-        community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
+        community::find_or_make(&world.app.hub, &world.app.communities, "Archive").await.expect("a community");
         let first = world.app.auth.create(first).await.expect("a free name");
         assert_eq!(whose(&world).await, first.id.to_string());
     }
@@ -196,7 +196,7 @@ async fn ownerless_import_goes_to_first_installation_owner() {
 async fn ownerless_import_goes_to_first_local_registration() {
     for (forwarded_for, belongs) in [(None, true), (Some("192.0.2.7"), false)] {
         let world = World::new().await;
-        community::find_or_make(&world.app.hub, "Archive").await.expect("a community");
+        community::find_or_make(&world.app.hub, &world.app.communities, "Archive").await.expect("a community");
         let mut request = world.request("POST", "/v1/auth/register").at("127.0.0.1");
         if let Some(client) = forwarded_for {
             request = request.header("x-forwarded-for", client);
@@ -211,8 +211,10 @@ async fn ownerless_import_goes_to_first_local_registration() {
 #[tokio::test]
 async fn setup_owner_inherits_earlier_import() {
     let world = World::new().await;
-    Importer::begin(world.app.hub.clone(), "Archive").await.expect("a community");
-    let importer = Importer::begin(world.app.hub.clone(), "Another").await.expect("a community");
+    Importer::begin(world.app.hub.clone(), world.app.communities.clone(), "Archive").await.expect("a community");
+    let importer = Importer::begin(world.app.hub.clone(), world.app.communities.clone(), "Another")
+        .await
+        .expect("a community");
     let boss = world.owner("boss").await;
     let mine = world.request("GET", "/v1/communities").by(&boss).send().await.body;
     let names: Vec<_> = mine["items"].as_array().expect("a list").iter().map(|it| it["name"].clone()).collect();

@@ -11,8 +11,8 @@ const KEY: &str = "0192f3a0-7c1e-4d2a-9b1e-3f5a6c7d8e9f";
 
 async fn wait(lab: &Lab, seconds: u64) {
     lab.world.clock.advance(Duration::from_secs(seconds));
-    lab.world.app.hub.personal().remind().await.expect("the store answers");
-    lab.world.app.hub.personal().send_scheduled().await.expect("the store answers");
+    lab.world.app.personal.remind().await.expect("the store answers");
+    lab.world.app.personal.send_scheduled().await.expect("the store answers");
 }
 
 #[tokio::test]

@@ -64,9 +64,9 @@ async fn subscribed() -> (Lab, Arc<Service>, String) {
 /// The number of pushes that arrive within the next `seconds`.
 async fn pushed(lab: &Lab, service: &Service, seconds: u64) -> usize {
     let app = &lab.world.app;
-    app.hub.notifications().catch_up().await.expect("the store answers");
+    app.notifications.catch_up().await.expect("the store answers");
     lab.world.clock.advance(Duration::from_secs(seconds));
-    app.hub.personal().remind().await.expect("the store answers");
+    app.personal.remind().await.expect("the store answers");
     app.push.send_due().await.expect("the store answers");
     std::mem::take(&mut *service.requests.lock()).len()
 }
@@ -154,7 +154,7 @@ async fn push_has_plain_text_and_retries_while_service_is_busy() {
     service.status.store(503, Ordering::Relaxed);
     assert_eq!([pushed(&lab, &service, 5).await, pushed(&lab, &service, 29).await], [1, 0]);
     lab.world.clock.advance(Duration::from_secs(1));
-    let (due, _) = lab.world.app.hub.notifications().lease_pushes().await.expect("the store answers");
+    let (due, _) = lab.world.app.notifications.lease_pushes().await.expect("the store answers");
     let content = json!({"reason": "mention", "room": lab.general, "seq": 1, "room_name": "general", "author": "ada", "text": "@bob high (spoiler)"});
     assert_eq!(json!(due[0].content), content);
     service.status.store(201, Ordering::Relaxed);

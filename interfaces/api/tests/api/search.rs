@@ -278,7 +278,7 @@ async fn disabled_search_indexes_nothing_and_returns_error() {
     let (world, folder) = (World::with(Registration::Open, false).await, TempDir::new().expect("a folder"));
     let (app, nobody) = (&world.app, Arc::new(NoPeers(NodeId(1))));
     let off = SearchSettings { enabled: false };
-    let service = SearchService::new(&app.hub, app.placement.clone(), nobody, false, &off);
+    let service = SearchService::new(&app.hub, &app.communities, app.placement.clone(), nobody, false, &off);
     let index = folder.path().join("search");
     Indexing::register(&service, index.clone(), &mut app.runner()).round().await.expect("a round");
     assert!(!index.exists() && !service.rebuild());

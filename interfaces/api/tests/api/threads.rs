@@ -85,7 +85,7 @@ async fn reply_copied_to_room_follows_edit_and_deletion() {
     lab.done(&lab.bob, &format!("PATCH {reply}"), json!({"text": "at one"})).await;
     assert_eq!(lab.column(&lab.ada, &messages, "/text").await, json!(["tides", "at one"]));
     // This node has stored no position since, so it processes the edit again.
-    lab.world.restarted().await.app.hub.notifications().catch_up().await.expect("the store answers");
+    lab.world.restarted().await.app.notifications.catch_up().await.expect("the store answers");
     assert_eq!(lab.list(&lab.ada, &lab.room("/events")).await.len(), 4);
 }
 

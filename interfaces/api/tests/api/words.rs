@@ -45,6 +45,6 @@ async fn sent_scheduled_message_is_not_saved_again() {
     let at = |seconds| json!({"room": lab.general, "text": "hi", "send_at": lab.in_seconds(seconds)});
     lab.done(&lab.bob, put, at(10)).await;
     lab.world.clock.advance(Duration::from_secs(11));
-    assert_eq!(lab.world.app.hub.personal().send_scheduled().await, Ok(1));
+    assert_eq!(lab.world.app.personal.send_scheduled().await, Ok(1));
     assert_eq!(lab.code(&lab.bob, put, at(60)).await, "conflict");
 }

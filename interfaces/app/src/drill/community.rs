@@ -96,7 +96,7 @@ pub(super) async fn remove(app: &App, running: &Running) -> Result<(), Refusal> 
         }
         // A placeholder device: this request does not come from a session.
         let caller = Caller { user: community.owner, device: DeviceId::from_raw(0) };
-        app.hub.communities().delete(caller, community.id).await?;
+        app.communities.delete(caller, community.id).await?;
     }
     logs.push(running.community.log());
     let heads = store.heads(&logs).await.or_unavailable()?;

@@ -16,7 +16,8 @@ impl Sea {
         let ada =
             Caller::without_device(self.ada["user"]["id"].as_str().and_then(|id| id.parse().ok()).expect("an id"));
         let request = MoveMessages { seqs: vec![Seq(seq)], to: to.parse().expect("an id"), confirm: true };
-        let moves = self.world.app.hub.moves().move_messages(ada, from.parse().expect("an id"), request).await;
+        let moves =
+            self.world.app.communities.moves().move_messages(ada, from.parse().expect("an id"), request).await;
         moves.expect("a move").moved[0].seq.0
     }
 }

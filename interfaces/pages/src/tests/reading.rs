@@ -22,9 +22,15 @@ impl Sea {
         let (sender, chunks) = Chunks::channel();
         sender.send(Ok(Bytes::from(messages.iter().map(line).collect::<String>()))).await.expect("a reader");
         drop(sender);
-        Importer::import(self.world.app.hub.clone(), "Sea & Sky", batches(chunks, 100), |_| ())
-            .await
-            .expect("an import");
+        Importer::import(
+            self.world.app.hub.clone(),
+            self.world.app.communities.clone(),
+            "Sea & Sky",
+            batches(chunks, 100),
+            |_| (),
+        )
+        .await
+        .expect("an import");
     }
 }
 

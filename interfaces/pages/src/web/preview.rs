@@ -55,11 +55,11 @@ async fn community(app: &App, path: &str) -> Option<Preview> {
     let (place, name) = (parts.next()?, parts.next()?);
     let id: CommunityId = match place {
         "invite" => {
-            let found = app.hub.members().preview_invite(name).await.ok()?.community;
+            let found = app.communities.members().preview_invite(name).await.ok()?.community;
             return Some(Preview::of(found.name, found.description));
         }
         "communities" => name.parse().ok()?,
-        "rooms" => app.hub.communities().preview(name.parse::<RoomId>().ok()?).await.ok()?.id,
+        "rooms" => app.communities.preview(name.parse::<RoomId>().ok()?).await.ok()?.id,
         _ => return None,
     };
     // With open registration, anyone could create an account, join and see it anyway.

@@ -234,7 +234,7 @@ impl Importer {
         });
         let _: Vec<()> = stream::iter(stored).buffer_unordered(ROOMS_AT_ONCE).try_collect().await?;
         if !renamed.is_empty() {
-            hub.changed(renamed).await;
+            self.communities.changed(renamed).await;
         }
         self.known.learn_threads(started);
         Ok(())

@@ -1,6 +1,7 @@
 //! The community that an archive is imported into.
 
 use hubbub_actors::{Caller, Hub};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},
@@ -20,14 +21,18 @@ const READ_AT_ONCE: usize = 1_000;
 ///
 /// # Errors
 /// `bad_request` for an invalid name, `unavailable`.
-pub async fn find_or_make(hub: &Hub, name: &str) -> Result<metadata::Community, Refusal> {
+pub async fn find_or_make(
+    hub: &Hub,
+    communities: &Communities,
+    name: &str,
+) -> Result<metadata::Community, Refusal> {
     if let Some(there) = find(&**hub.store(), name).await? {
         return Ok(there);
     }
     let owner = owner(hub).await?;
     let caller = Caller { user: owner, device: DeviceId::from_raw(0) };
     let request = CreateCommunity { name: name.to_owned(), description: String::new(), public: false };
-    let made = hub.communities().create(caller, request).await?;
+    let made = communities.create(caller, request).await?;
     let read = hub.store().community(made.id).await.map_err(|error| store_refusal(&error))?;
     read.ok_or_else(|| Refusal::not_found("community"))
 }

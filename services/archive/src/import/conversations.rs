@@ -18,7 +18,7 @@ impl Importer {
             let metadata = Room { private: true, ..Room::new(room, None, kind, "", self.hub.now()) };
             let record = import_record(&self.community, ImportKind::Conversation, line.room.clone(), room.raw());
             or_unavailable(store.apply(&[Effect::PutRoom(Box::new(metadata)), record]).await)?;
-            self.hub.changed(vec![MetadataChange::Room { room, community: None }]).await;
+            self.communities.changed(vec![MetadataChange::Room { room, community: None }]).await;
             self.progress.rooms += 1;
         }
         self.known.learn_room(line.room.clone(), room);

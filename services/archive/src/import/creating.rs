@@ -102,7 +102,7 @@ impl Importer {
         let new = rooms.iter().map(|(_, room)| room.id).chain([community.id.log()]);
         let new = new.map(|room| MetadataChange::Room { room, community: Some(community.id) });
         let came = made.iter().map(|(_, user)| MetadataChange::Member { community: community.id, user: *user });
-        hub.changed(new.chain(came).collect()).await;
+        self.communities.changed(new.chain(came).collect()).await;
         self.progress.rooms += rooms.len() as u64;
         self.progress.users += made.len() as u64;
         self.known.learn(rooms, made);

@@ -17,6 +17,7 @@ use std::{
 };
 
 use hubbub_actors::{Hub, answer::unavailable};
+use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, RoomId, Seq, UserId},
@@ -61,6 +62,7 @@ pub(super) struct ClassifiedLines {
 #[derive(Debug)]
 pub struct Importer {
     pub(super) hub: Hub,
+    pub(super) communities: Communities,
     pub(super) community: Community,
     pub(super) known: NameCache,
     pub(super) progress: Progress,
@@ -100,12 +102,13 @@ impl Importer {
     ///
     /// # Errors
     /// `bad_request` for an invalid name, `unavailable`.
-    pub async fn begin(hub: Hub, community: &str) -> Result<Self, Refusal> {
-        let community = community::find_or_make(&hub, community).await?;
+    pub async fn begin(hub: Hub, communities: Communities, community: &str) -> Result<Self, Refusal> {
+        let community = community::find_or_make(&hub, &communities, community).await?;
         let known = NameCache::of(&**hub.store(), community.id).await?;
         let (progress, left_out) = (Progress::default(), SkipReasons::default());
         let mut importer = Self {
             hub,
+            communities,
             community,
             known,
             progress,
@@ -163,11 +166,12 @@ impl Importer {
     /// The same as [`Importer::begin`]; `bad_request` naming the line that cannot be read; `busy`.
     pub async fn import(
         hub: Hub,
+        communities: Communities,
         community: &str,
         batches: mpsc::Receiver<Result<Batch, SourceError>>,
         mut report: impl FnMut(Progress) + Send,
     ) -> Result<Progress, Refusal> {
-        Self::import_batches(hub, None, community, batches, &mut report).await
+        Self::import_batches(hub, communities, None, community, batches, &mut report).await
     }
 
     /// Like [`Importer::import`], but also imports the archive's files.
@@ -176,16 +180,18 @@ impl Importer {
     /// As [`Importer::import`].
     pub async fn import_with_files(
         hub: Hub,
+        communities: Communities,
         files: Arc<dyn ArchiveFiles>,
         community: &str,
         batches: mpsc::Receiver<Result<Batch, SourceError>>,
         mut report: impl FnMut(Progress) + Send,
     ) -> Result<Progress, Refusal> {
-        Self::import_batches(hub, Some(files), community, batches, &mut report).await
+        Self::import_batches(hub, communities, Some(files), community, batches, &mut report).await
     }
 
     async fn import_batches(
         hub: Hub,
+        communities: Communities,
         files: Option<Arc<dyn ArchiveFiles>>,
         community: &str,
         batches: mpsc::Receiver<Result<Batch, SourceError>>,
@@ -198,7 +204,7 @@ impl Importer {
                 tokio::select! {
                     biased;
                     () = reports.closed() => Err(unavailable()),
-                    done = Box::pin(Self::run(hub, files, &community, batches, &reports)) => done,
+                    done = Box::pin(Self::run(hub, communities, files, &community, batches, &reports)) => done,
                 }
             })
         });
@@ -211,6 +217,7 @@ impl Importer {
 
     async fn run(
         hub: Hub,
+        communities: Communities,
         files: Option<Arc<dyn ArchiveFiles>>,
         community: &str,
         mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
@@ -218,7 +225,8 @@ impl Importer {
     ) -> Result<Progress, Refusal> {
         let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
         let mut next = batches.recv().await.transpose().map_err(unread)?;
-        let mut importer = Self { files: ImportedFiles::new(files), ..Self::begin(hub, community).await? };
+        let mut importer =
+            Self { files: ImportedFiles::new(files), ..Self::begin(hub, communities, community).await? };
         while let Some(batch) = next {
             importer.import_batch(batch).await?;
             reports.send(importer.progress.clone()).await.map_err(|_| unavailable())?;

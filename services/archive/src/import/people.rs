@@ -5,7 +5,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use hubbub_actors::{peers::MetadataChange, secrets};
+use hubbub_actors::peers::MetadataChange;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::Refusal,
     ids::{Seq, UserId},
@@ -161,7 +162,7 @@ impl Importer {
         }
         if !effects.is_empty() {
             or_unavailable(store.apply(&effects).await)?;
-            self.hub.changed(changes).await;
+            self.communities.changed(changes).await;
         }
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! Imports custom emoji, and the community's description and picture. Existing ones are kept.
 
-use hubbub_actors::{Caller, communities::Action};
+use hubbub_actors::Caller;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::Refusal,
     rest::{CreateEmoji, UpdateCommunity},
@@ -39,9 +40,9 @@ impl Importer {
         }
         let action = Action { by: owner, community: id, reason: Some("imported".to_owned()) };
         if known.is_some() {
-            self.hub.communities().delete_emoji(&action, &line.emoji).await?;
+            self.communities.delete_emoji(&action, &line.emoji).await?;
         }
-        match self.hub.communities().create_emoji(&action, CreateEmoji { name: line.emoji.clone(), image }).await {
+        match self.communities.create_emoji(&action, CreateEmoji { name: line.emoji.clone(), image }).await {
             Ok(_) => or_unavailable(store.apply(&[import_notes::state(id, note, id.log())]).await),
             Err(refusal) if refusal.retryable => Err(refusal),
             Err(_) => {
@@ -57,6 +58,6 @@ impl Importer {
         let avatar = self.files.picture(picture, owner, id.raw(), &**self.hub.store()).await?;
         let description = Some(line.description).filter(|text| description.is_empty() && !text.is_empty());
         let change = UpdateCommunity { name: None, description, public: None, avatar, retention_days: None };
-        self.hub.communities().update(Caller::without_device(owner), id, change).await.map(drop)
+        self.communities.update(Caller::without_device(owner), id, change).await.map(drop)
     }
 }

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use hubbub_actors::message_key;
+use hubbub_communities::message_key;
 use hubbub_protocol::ids::{CommunityId, MessageKey, RoomId, Seq, UserId};
 use hubbub_storage::metadata::Room;
 

@@ -5,7 +5,8 @@
 //! * They are applied only while nobody but the owner can sign in, so an import changes no member's access.
 //! * A restricted room arrives as a private one, and stops being private only once its overwrites restrict it.
 
-use hubbub_actors::{Caller, communities::Action, peers::MetadataChange, permissions::is_open};
+use hubbub_actors::{Caller, peers::MetadataChange, permissions::is_open};
+use hubbub_communities::Action;
 use hubbub_protocol::{
     automod::AutomodSettings,
     error::Refusal,
@@ -70,7 +71,7 @@ impl Importer {
             }
         }
         or_unavailable(store.apply(&effects).await)?;
-        self.hub.changed(members).await;
+        self.communities.changed(members).await;
         Ok(())
     }
 
@@ -147,13 +148,13 @@ impl Importer {
 
     /// Each step is idempotent, because it is recorded as applied only afterwards.
     async fn apply_setting(&mut self, line: PolicyLine) -> Result<(), Refusal> {
-        let (hub, action) = (self.hub.clone(), self.action());
+        let (communities, action) = (self.communities.clone(), self.action());
         let owner = Caller::without_device(action.by);
         match line {
             PolicyLine::Member { .. } => Ok(()),
             PolicyLine::Everyone { permissions } => {
                 let change = UpdateRole { permissions: Some(permissions), ..UpdateRole::default() };
-                hub.roles().update_role(&action, action.community.everyone(), change).await.map(drop)
+                communities.roles().update_role(&action, action.community.everyone(), change).await.map(drop)
             }
             PolicyLine::Role {
                 name,
@@ -189,7 +190,7 @@ impl Importer {
                     auto_archive_s,
                     ..UpdateRoom::default()
                 };
-                hub.room_manager().update_room(owner, room, change).await.map(drop)
+                communities.room_manager().update_room(owner, room, change).await.map(drop)
             }
             PolicyLine::Thread { room, thread, tags, locked, solved, answer } => {
                 let thread = self.thread_named(&room, &thread).await?;
@@ -205,7 +206,7 @@ impl Importer {
                     answer,
                     ..UpdateRoom::default()
                 };
-                hub.room_manager().update_room(owner, thread, change).await.map(drop)
+                communities.room_manager().update_room(owner, thread, change).await.map(drop)
             }
             PolicyLine::Automod { rule, exempt_roles: roles, exempt_rooms: rooms } => {
                 let mut exempt_roles = Vec::new();
@@ -216,19 +217,19 @@ impl Importer {
                 if self.policy().await?.automod.iter().any(|known| known.settings == rule) {
                     return Ok(());
                 }
-                hub.moderation().put_automod_rule(&action, None, rule).await.map(drop)
+                communities.moderation().put_automod_rule(&action, None, rule).await.map(drop)
             }
             PolicyLine::Welcome { text, rules, rooms } => {
                 let welcome = Welcome { text, rules, rooms: self.rooms_named(&rooms).await? };
-                hub.communities().set_welcome(&action, &welcome).await
+                communities.set_welcome(&action, &welcome).await
             }
             PolicyLine::Note { note } => self.add_note(note).await,
-            PolicyLine::Files { rules } => hub.communities().set_file_rules(&action, &rules).await.map(drop),
+            PolicyLine::Files { rules } => communities.set_file_rules(&action, &rules).await.map(drop),
         }
     }
 
     async fn put_role(&self, name: String, change: UpdateRole) -> Result<(), Refusal> {
-        let (roles, action) = (self.hub.roles(), self.action());
+        let (roles, action) = (self.communities.roles(), self.action());
         let id = if let Some(known) = self.policy().await?.roles.iter().find(|role| role.name == name) {
             known.id
         } else {
@@ -241,16 +242,19 @@ impl Importer {
     }
 
     async fn put_category(&mut self, name: &str, overwrites: Vec<LineOverwrite>) -> Result<(), Refusal> {
-        let (hub, action) = (self.hub.clone(), self.action());
+        let (communities, action) = (self.communities.clone(), self.action());
         // It is refused if rooms are in it already.
-        if let Err(refusal) = hub.room_manager().create_category(&action, name.to_owned(), None).await
+        if let Err(refusal) = communities.room_manager().create_category(&action, name.to_owned(), None).await
             && refusal.retryable
         {
             return Err(refusal);
         }
         for LineOverwrite { of, allow, deny } in overwrites {
             let subject = self.subject(of).await?;
-            hub.room_manager().set_category_overwrite(&action, name, subject, SetOverwrite { allow, deny }).await?;
+            communities
+                .room_manager()
+                .set_category_overwrite(&action, name, subject, SetOverwrite { allow, deny })
+                .await?;
         }
         Ok(())
     }
@@ -258,6 +262,7 @@ impl Importer {
     /// Gives a room exactly these overwrites; returns whether they restrict it without its being private.
     async fn put_overwrites(&mut self, room: RoomId, overwrites: Vec<LineOverwrite>) -> Result<bool, Refusal> {
         let (hub, action) = (self.hub.clone(), self.action());
+        let communities = self.communities.clone();
         let mut wanted = Vec::new();
         for LineOverwrite { of, allow, deny } in overwrites {
             wanted.push((self.subject(of).await?, SetOverwrite { allow, deny }));
@@ -265,7 +270,8 @@ impl Importer {
         let mut others = name_cache::room(&**hub.store(), room).await?.overwrites;
         others.retain(|other| wanted.iter().all(|(subject, _)| *subject != other.id));
         for (subject, set) in others.iter().map(|other| (other.id, SetOverwrite::default())).chain(wanted) {
-            hub.roles()
+            communities
+                .roles()
                 .set_overwrite(Caller::without_device(action.by), room, subject, set, action.reason.clone())
                 .await?;
         }

@@ -1,6 +1,6 @@
 //! Nicknames and profiles of imported people. Overlong values are truncated, and invalid ones dropped.
 
-use hubbub_actors::profiles::{checked_nickname, checked_profile};
+use hubbub_communities::profiles::{checked_nickname, checked_profile};
 use hubbub_protocol::{
     limits::{BIO_CHARS_MAX, PRONOUNS_CHARS_MAX},
     names::beginning_of,

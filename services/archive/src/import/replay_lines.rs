@@ -168,7 +168,7 @@ impl Importer {
         let effects: Vec<Effect> = put.collect();
         self.hub.store().apply(&effects).await.map_err(|error| store_refusal(&error))?;
         let facts = members.into_iter().map(|(room, user)| MetadataChange::RoomMember { room, user });
-        self.hub.changed(facts.collect()).await;
+        self.communities.changed(facts.collect()).await;
         Ok(())
     }
 

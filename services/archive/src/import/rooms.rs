@@ -242,7 +242,7 @@ impl Importer {
             return Ok(());
         }
         let mut wanted: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
-        self.hub.imported_people().move_claimants(room, &wanted, &mut self.claims).await?;
+        self.communities.imported_people().move_claimants(room, &wanted, &mut self.claims).await?;
         self.claims.iter().for_each(|claim| _ = wanted.remove(&claim.person.user));
         let store = self.hub.store();
         let (mut members, mut after) = (Vec::new(), None);
@@ -266,7 +266,7 @@ impl Importer {
         or_unavailable(store.apply(&effects).await)?;
         let changed =
             wanted.symmetric_difference(&current).map(|user| MetadataChange::RoomMember { room, user: *user });
-        self.hub.changed(changed.collect()).await;
+        self.communities.changed(changed.collect()).await;
         Ok(())
     }
 
@@ -282,7 +282,7 @@ impl Importer {
         let Change { room, change, line, records } = change;
         if let Some(change) = change {
             let is_renamed = change.name.is_some();
-            match self.hub.room_manager().update_room(self.owner(), room, change).await {
+            match self.communities.room_manager().update_room(self.owner(), room, change).await {
                 Ok(_) => self.progress.changed += 1,
                 Err(refusal) if refusal.retryable => return Err(refusal),
                 Err(refusal) if is_renamed && refusal.code == ErrorCode::Conflict => {

@@ -1,6 +1,6 @@
 //! Converts an archive line to what a client may send. Pure.
 
-use hubbub_actors::message_key;
+use hubbub_communities::message_key;
 use hubbub_protocol::{
     emoji::Emoji,
     ids::{CommunityId, MessageKey},

@@ -207,7 +207,7 @@ async fn skipped_changes_are_reported_with_line_and_reason() {
     for ((lines, why), (line, wanted)) in reasons.iter().zip(wanted) {
         assert!(*lines == [line] && why.contains(wanted), "{reasons:?}");
     }
-    world.hub.room_manager().delete_room(caller, room).await.expect("the owner may");
+    world.communities.room_manager().delete_room(caller, room).await.expect("the owner may");
     let gone = import_lines(&world, &before).await;
     assert_eq!(gone.messages, 0);
     assert!(gone.left_out.iter().any(|reason| reason.count == 5 && reason.why.contains("its room was deleted")));
@@ -224,7 +224,7 @@ async fn import_never_opens_private_room() {
     let room = rooms.iter().find(|room| room.name == "a").expect("a room").id;
     let caller = Caller { user: community.owner, device: DeviceId::from_raw(1) };
     let close = UpdateRoom { private: Some(true), ..UpdateRoom::default() };
-    world.hub.room_manager().update_room(caller, room, close).await.expect("the owner may");
+    world.communities.room_manager().update_room(caller, room, close).await.expect("the owner may");
     let progress = import_lines(&world, &[room_with("later"), message("2", "a", "ada", 1, "\"y\"")]).await;
     assert_eq!((progress.messages, progress.changed), (1, 1));
     let reasons = reasons(&progress.left_out);
@@ -241,10 +241,11 @@ async fn community_is_found_by_name_or_id() {
     let mut ids = Vec::new();
     for _ in 0..2 {
         let wanted = CreateCommunity { name: "Twin".to_owned(), description: String::new(), public: true };
-        ids.push(world.hub.communities().create(caller, wanted).await.expect("a community").id);
+        ids.push(world.communities.create(caller, wanted).await.expect("a community").id);
     }
     for (text, id) in [("Twin", ids[0]), (&ids[0].to_string(), ids[0]), (&ids[1].to_string(), ids[1])] {
-        let importer = Importer::begin(world.hub.clone(), text).await.expect("it is there");
+        let importer =
+            Importer::begin(world.hub.clone(), world.communities.clone(), text).await.expect("it is there");
         assert_eq!(importer.community(), id, "{text}");
     }
 }

@@ -29,7 +29,12 @@ async fn set_up(world: &World) -> (Caller, RoomId, RoomId) {
 async fn move_text(world: &World, by: Caller, text: &str, from: RoomId, to: RoomId) {
     let all = world.store.messages(from, Window::Newest, 9).await.expect("a store").messages;
     let seqs: Vec<Seq> = all.iter().filter(|message| message.text == text).map(|message| message.seq).collect();
-    world.hub.moves().move_messages(by, from, MoveMessages { seqs, to, confirm: true }).await.expect("a move");
+    world
+        .communities
+        .moves()
+        .move_messages(by, from, MoveMessages { seqs, to, confirm: true })
+        .await
+        .expect("a move");
 }
 
 async fn columns(world: &World, fields: &[&str]) -> Value {

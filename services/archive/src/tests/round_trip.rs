@@ -33,11 +33,11 @@ impl Play {
             people.push(world.user(name).await);
         }
         let request = CreateCommunity { name: "Play".to_owned(), description: String::new(), public: true };
-        let community = world.hub.communities().create(people[0], request).await.expect("a community").id;
+        let community = world.communities.create(people[0], request).await.expect("a community").id;
         for caller in &people[1..] {
-            world.hub.members().join(*caller, community).await.expect("a public community");
+            world.communities.members().join(*caller, community).await.expect("a public community");
         }
-        let general = world.hub.room_manager().rooms(people[0], community).await.expect("rooms")[0].id;
+        let general = world.communities.room_manager().rooms(people[0], community).await.expect("rooms")[0].id;
         let rng = StdRng::seed_from_u64(seed);
         Self { world, rng, community, people, rooms: vec![(general, Vec::new())] }
     }
@@ -46,6 +46,7 @@ impl Play {
     async fn step(&mut self, number: usize) {
         self.world.clock.advance(std::time::Duration::from_millis(self.rng.random_range(0..50)));
         let (hub, owner) = (self.world.hub.clone(), self.people[0]);
+        let communities = self.world.communities.clone();
         let (hub, rooms) = (hub.clone(), hub.rooms());
         let caller = *self.people.choose(&mut self.rng).expect("people");
         let at = self.rng.random_range(0..self.rooms.len());
@@ -56,14 +57,14 @@ impl Play {
                 let (name, private) = (format!("room {number}"), self.rng.random_bool(0.5));
                 let topic = if private { text } else { String::new() };
                 let request = CreateRoom { name, kind: None, topic, private, category: None };
-                if let Ok(made) = hub.room_manager().create_room(owner, self.community, request).await {
+                if let Ok(made) = communities.room_manager().create_room(owner, self.community, request).await {
                     self.rooms.push((made.id, Vec::new()));
                 }
             }
-            (1, _) => _ = hub.members().add_room_member(owner, room, caller.user).await,
+            (1, _) => _ = communities.members().add_room_member(owner, room, caller.user).await,
             (2, _) => {
                 let archived = Some(self.rng.random_bool(0.3));
-                let _ = hub
+                let _ = communities
                     .room_manager()
                     .update_room(owner, room, UpdateRoom { archived, ..UpdateRoom::default() })
                     .await;
@@ -175,7 +176,9 @@ async fn replay_keeps_existing_room_members() {
     let Ok(Entry::Room(room)) = Entry::read(line.as_bytes()) else { panic!("a room: {line}") };
     for _ in 0..2 {
         for asked in [ReplayLine::Room(1, room.clone()), ReplayLine::RoomAtTheEnd(1, room.clone())] {
-            let importer = Importer::begin(world.hub.clone(), COMMUNITY).await.expect("a community");
+            let importer = Importer::begin(world.hub.clone(), world.communities.clone(), COMMUNITY)
+                .await
+                .expect("a community");
             importer.check_lines(vec![asked]).await.expect("an answer");
         }
         assert_same(&exported(&world, COMMUNITY, true).await, format!("{line}\n").as_bytes(), "the room");
@@ -187,7 +190,7 @@ async fn duplicate_and_multiline_room_names_are_normalised() {
     let world = World::new().await;
     let caller = world.user("ada").await;
     let request = CreateCommunity { name: "Old".to_owned(), description: String::new(), public: true };
-    let community = world.hub.communities().create(caller, request).await.expect("a community").id;
+    let community = world.communities.create(caller, request).await.expect("a community").id;
     let rooms = world.store.rooms_of(community, false).await.expect("a store");
     let general = rooms.iter().find(|room| room.kind == RoomKind::Text).expect("the first room").clone();
     // Older releases created such rooms.

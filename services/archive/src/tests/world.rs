@@ -6,11 +6,13 @@ use hubbub_actors::{
     Caller, Hub, HubConfig,
     testing::{ManualClock, ports},
 };
+use hubbub_communities::Communities;
 use hubbub_protocol::ids::{DeviceId, UserId};
 use hubbub_storage::{MemStore, Store, metadata::User};
 
 pub(super) struct World {
     pub(super) hub: Hub,
+    pub(super) communities: Communities,
     pub(super) store: Arc<dyn Store>,
     pub(super) memory: Arc<MemStore>,
     pub(super) clock: Arc<ManualClock>,
@@ -20,7 +22,8 @@ impl World {
     pub(super) async fn new() -> Self {
         let (memory, clock) = (Arc::new(MemStore::new()), Arc::<ManualClock>::default());
         let hub = Hub::start(memory.clone(), ports(clock.clone()), HubConfig::default()).await;
-        Self { hub: hub.expect("actors start over a store in memory"), store: memory.clone(), memory, clock }
+        let hub = hub.expect("actors start over a store in memory");
+        Self { communities: Communities::new(hub.handles()), hub, store: memory.clone(), memory, clock }
     }
 
     /// Creates an ordinary account.

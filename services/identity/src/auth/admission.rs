@@ -2,12 +2,9 @@
 //!
 //! It is independent of any route, so that every sign-up method can share it.
 
-use hubbub_actors::{
-    Caller,
-    answer::unavailable,
-    communities::{ImportedPeople, Members},
-};
+use hubbub_actors::{Caller, answer::unavailable};
 use hubbub_base::config::values::Registration;
+use hubbub_communities::{ImportedPeople, Members};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::DeviceId,

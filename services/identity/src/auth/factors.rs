@@ -7,8 +7,9 @@
 //! * A code is accepted only once across all nodes.
 //! * A factor and the [`SecondFactor`] change in one transaction, under a lock on the account's factors.
 
-use hubbub_actors::{Caller, secrets};
+use hubbub_actors::Caller;
 use hubbub_base::limits::Limit;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use hubbub_actors::{Caller, secrets};
+use hubbub_actors::Caller;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::UserId,

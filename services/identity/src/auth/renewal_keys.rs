@@ -3,7 +3,7 @@
 //! A used refresh token is otherwise accepted for only 30 seconds. A client may send a random key with it, which it
 //! keeps until the answer arrives. Somebody who has stolen only the token does not have that key.
 
-use hubbub_actors::secrets;
+use hubbub_communities::secrets;
 use hubbub_protocol::error::Refusal;
 use hubbub_storage::metadata::Session;
 use serde::{Deserialize, Serialize};

@@ -160,7 +160,7 @@ impl Mailer {
                 }
             }
         }
-        let (inbox, _) = self.hub.notifications().inbox(Caller::without_device(user), None, 50).await?;
+        let (inbox, _) = self.notifications.inbox(Caller::without_device(user), None, 50).await?;
         for InboxItem { room_name, message, ts, unread, .. } in inbox {
             let quoted = (ts, message.room, message.seq);
             if unread && is_due(quoted) && quotes.len() < QUOTES_MAX && !conversations.contains(&message.room) {

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::{communities::Action, secrets};
+use hubbub_communities::{Action, secrets};
 use hubbub_jobs::JobError;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -127,7 +127,7 @@ impl Mailer {
             self.hub.metadata_cache().context(by, id).await?.ok_or_else(|| Refusal::not_found("community"))?;
         context.require(Permissions::INVITE, "make invites")?;
         let code = read_invite(code);
-        if self.hub.members().preview_invite(&code).await?.community.id != id {
+        if self.communities.members().preview_invite(&code).await?.community.id != id {
             return Err(Refusal::not_found("invite"));
         }
         self.server("copy the invite's link and pass it on")?;
@@ -143,7 +143,7 @@ impl Mailer {
         language: Language,
     ) -> Result<(String, Letter), Refusal> {
         let (Smtp { site, origin, .. }, name) = (self.smtp()?, self.account(by).await?.name);
-        let community = self.hub.members().preview_invite(code).await?.community;
+        let community = self.communities.members().preview_invite(code).await?.community;
         Ok((to, language.invite(site, &name, &community.name, format!("{origin}/invite/{code}"))))
     }
 
@@ -198,7 +198,8 @@ impl Mailer {
         let person = self.account(self.auth.redeem(CLAIM, ticket).ok_or_else(link_is_over)?).await?;
         let community = self.claimable_in(&person).await?.ok_or_else(link_is_over)?;
         let action = Action { by: community.owner, community: community.id, reason: None };
-        let mut links = self.hub.imported_people().make_claim_links(&action, Some(person.id), None, true).await?;
+        let mut links =
+            self.communities.imported_people().make_claim_links(&action, Some(person.id), None, true).await?;
         links.items.pop().map(|link| link.path).ok_or_else(link_is_over)
     }
 }

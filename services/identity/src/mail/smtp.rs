@@ -2,8 +2,8 @@
 
 use std::{net::IpAddr, time::Duration};
 
-use hubbub_actors::secrets;
 use hubbub_base::config::{MailConfig, urls::is_domain};
+use hubbub_communities::secrets;
 use hubbub_textfile as textfile;
 use lettre::{
     Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor,

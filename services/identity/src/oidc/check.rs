@@ -1,7 +1,7 @@
 //! Diagnoses a provider by making the requests of a sign-in, for `hubbub config check`.
 
-use hubbub_actors::secrets;
 use hubbub_base::config::OidcConfig;
+use hubbub_communities::secrets;
 use hubbub_protocol::time::Timestamp;
 use reqwest::{Method, StatusCode};
 use serde_json::json;

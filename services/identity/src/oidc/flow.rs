@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::secrets;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},

@@ -2,8 +2,9 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::{Caller, answer::unavailable, look_alike::look_alike, peers::MetadataChange, secrets};
+use hubbub_actors::{Caller, answer::unavailable, peers::MetadataChange};
 use hubbub_base::config::values::Registration;
+use hubbub_communities::{look_alike::look_alike, secrets};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},
@@ -185,7 +186,7 @@ impl Oidc {
     }
 
     async fn make_account(&self, subject: &Subject, invite: Option<String>) -> Result<(), Refusal> {
-        let Parts { auth, hub, .. } = &*self.0;
+        let Parts { auth, hub, communities, .. } = &*self.0;
         if self.identity_of(subject).await?.is_some() {
             return Ok(());
         }
@@ -213,7 +214,9 @@ impl Oidc {
             .await,
         );
         match invite {
-            Some(invite) => hub.members().admit_by(Caller::without_device(user.id), &invite).await.map(drop),
+            Some(invite) => {
+                communities.members().admit_by(Caller::without_device(user.id), &invite).await.map(drop)
+            }
             None => Ok(()),
         }
     }

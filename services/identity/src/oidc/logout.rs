@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use hubbub_actors::secrets;
 use hubbub_base::webhook_signature::signature;
+use hubbub_communities::secrets;
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use serde_json::Value;
 

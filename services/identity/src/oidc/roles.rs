@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use hubbub_actors::secrets;
 use hubbub_base::config::providers::role_rule;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},
@@ -65,7 +65,7 @@ impl Oidc {
         }
         for ((community, role), holds) in wanted {
             let place = format!("{community}/{}", role.unwrap_or_default());
-            match Box::pin(self.0.hub.roles().provide_role(community, user, role, holds)).await {
+            match Box::pin(self.0.communities.roles().provide_role(community, user, role, holds)).await {
                 Ok(true) => {
                     let action = if holds { "role.provided" } else { "role.withdrawn" };
                     log.record(log.event(action, Some(user), &place)).await;

@@ -2,7 +2,8 @@
 
 use std::{sync::Arc, time::Duration};
 
-use hubbub_actors::{Caller, secrets};
+use hubbub_actors::Caller;
+use hubbub_communities::secrets;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, UserId},

@@ -9,7 +9,7 @@ use std::{
 };
 
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
-use hubbub_actors::communities::Action;
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{EntryId, Seq},
@@ -207,7 +207,7 @@ impl Webhooks {
         before: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<WebhookDelivery>, Refusal> {
-        self.hub.integrations().webhook(action, id).await?;
+        self.integrations.webhook(action, id).await?;
         Ok(self
             .hub
             .store()
@@ -229,7 +229,7 @@ impl Webhooks {
         id: EntryId,
         delivery: EntryId,
     ) -> Result<WebhookDelivery, Refusal> {
-        let (webhook, store) = (self.hub.integrations().webhook(action, id).await?, self.hub.store());
+        let (webhook, store) = (self.integrations.webhook(action, id).await?, self.hub.store());
         let found = store
             .deliveries(id, Some(EntryId::from_raw(delivery.raw().saturating_add(1))), 1)
             .await

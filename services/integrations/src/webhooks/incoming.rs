@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use hubbub_actors::{Caller, claims::Claims, message_key, room::NewPost, secrets};
+use hubbub_actors::{Caller, claims::Claims, room::NewPost};
+use hubbub_communities::{message_key, secrets};
 use hubbub_markup::parts::parts_within;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},

@@ -1,6 +1,7 @@
 //! Detaches a removed picture from the account, community or emoji that uses it.
 
-use hubbub_actors::{Caller, answer::busy, communities::Action, peers::MetadataChange};
+use hubbub_actors::{Caller, answer::busy, peers::MetadataChange};
+use hubbub_communities::Action;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, UserId},
@@ -23,7 +24,7 @@ impl Files {
             return self.release_avatar(UserId::from_raw(holder), &id).await;
         };
         // The uploader may have left, and an operator is no member, so this is done in the owner's name.
-        let (communities, by) = (self.hub.communities(), community.owner);
+        let (communities, by) = (&self.communities, community.owner);
         if community.avatar == id {
             let change = UpdateCommunity { avatar: Some(String::new()), ..UpdateCommunity::default() };
             communities.update(Caller::without_device(by), community.id, change).await?;

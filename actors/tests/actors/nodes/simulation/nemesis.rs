@@ -149,7 +149,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         let (clean, changes) = (trial.is_quiet(), trial.changes());
         trial.bar(true);
         let world = trial.node(trial.any_node(&mut dice));
-        let members = world.hub.members();
+        let members = world.communities.members();
         let removed = members.remove_member(ada, community, victim.user, None);
         let removed = timeout(MEMBERSHIP_TIMEOUT, removed).await.is_ok_and(|removed| removed.is_ok());
         if removed {
@@ -162,7 +162,7 @@ pub(super) async fn kick(trial: Arc<Trial>, mut dice: Dice) {
         }
         loop {
             let world = trial.node(trial.any_node(&mut dice));
-            let joined = timeout(MEMBERSHIP_TIMEOUT, world.hub.members().join(victim, community)).await;
+            let joined = timeout(MEMBERSHIP_TIMEOUT, world.communities.members().join(victim, community)).await;
             if joined.is_ok_and(|joined| joined.is_ok()) {
                 break;
             }

@@ -126,6 +126,7 @@ async fn read_import_upload(
     Ok(Json(app.uploaded_export.read(
         request,
         app.hub.clone(),
+        app.communities.clone(),
         archive_files::of(&app.files),
         app.importing.clone(),
     )?))

@@ -59,7 +59,7 @@ async fn known(
 ) -> ApiResult<Json<ReplayAnswer>> {
     let asked: Vec<ReplayLine> = lines(body).await?;
     let _turn = Arc::clone(&app.importing).lock_owned().await;
-    let importer = Importer::begin(app.hub.clone(), &query.community).await?;
+    let importer = Importer::begin(app.hub.clone(), app.communities.clone(), &query.community).await?;
     Ok(Json(importer.check_lines(asked).await?))
 }
 
@@ -81,7 +81,7 @@ async fn sent(
 ) -> ApiResult<StatusCode> {
     let sent: Vec<SentLine> = lines(body).await?;
     let _turn = Arc::clone(&app.importing).lock_owned().await;
-    let importer = Importer::begin(app.hub.clone(), &query.community).await?;
+    let importer = Importer::begin(app.hub.clone(), app.communities.clone(), &query.community).await?;
     importer.record_sent(sent).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -110,7 +110,7 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
         let Some(first) = theirs.first().filter(|first| Some(first.id) != last) else { return Ok(()) };
         last = Some(first.id);
         for community in &theirs {
-            app.hub.communities().hand_over_for(None, community.id, to).await?;
+            app.communities.hand_over_for(None, community.id, to).await?;
         }
     }
 }

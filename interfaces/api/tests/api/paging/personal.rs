@@ -53,7 +53,7 @@ impl ListUnderTest<'_> {
             }
             _ => (message["key"].clone(), format!("{messages}/{}", message["seq"])),
         };
-        app.hub.notifications().catch_up().await.expect("the store answers");
+        app.notifications.catch_up().await.expect("the store answers");
         self.removals.lock().insert(key.as_str().expect("a key").to_owned(), removal);
         key
     }

@@ -61,7 +61,15 @@ async fn imported_message_uses_original_time() {
     let (sender, chunks) = Chunks::channel();
     sender.send(Ok(line.to_string().into())).await.expect("it is read");
     drop(sender);
-    Importer::import(scene.world.app.hub.clone(), "Lab", batches(chunks, 1), |_| ()).await.expect("an import");
+    Importer::import(
+        scene.world.app.hub.clone(),
+        scene.world.app.communities.clone(),
+        "Lab",
+        batches(chunks, 1),
+        |_| (),
+    )
+    .await
+    .expect("an import");
     let newest = scene.search(&ada, &SearchQuestion { sort: Some("newest".into()), ..typed("tide") }).await;
     assert_eq!(texts(&newest), ["tide of today", "old tide"]);
     assert_eq!(newest.body["items"][1]["ts"], "2020-03-30T23:30:00.000Z");

@@ -145,6 +145,7 @@ async fn search_survives_lost_node_and_reports_missing_shards() {
         let one = Arc::new(OneOf { me: node, wires: wires.clone() });
         services.push(SearchService::new(
             &scene.world.app.hub,
+            &scene.world.app.communities,
             one.clone(),
             one,
             false,
