@@ -119,10 +119,7 @@ pub struct Place {
 /// Lists the nodes with the status that each reports. A node with its own store is the only node.
 #[utoipa::path(
     get, path = "/v1/admin/nodes", tag = "admin",
-    responses(
-        (status = 200, description = "The nodes", body = Nodes),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The nodes", body = Nodes))
 )]
 async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
     let this = app.placement.this_node();
@@ -145,11 +142,7 @@ async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
 /// The shards by number.
 #[utoipa::path(
     get, path = "/v1/admin/shards", tag = "admin", params(PageQuery),
-    responses(
-        (status = 200, description = "Shards", body = Page<Shard>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Shards", body = Page<Shard>))
 )]
 async fn shards(
     State(app): State<App>,
@@ -173,11 +166,7 @@ async fn shards(
 /// Locates a room or a community's log.
 #[utoipa::path(
     get, path = "/v1/admin/rooms/{r}/where", tag = "admin", params(("r" = RoomId, Path)),
-    responses(
-        (status = 200, description = "Its place", body = Place),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "Its place", body = Place))
 )]
 async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomId>) -> ApiResult<Json<Place>> {
     let exists =
@@ -192,10 +181,7 @@ async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomI
 /// The settings of the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/settings", tag = "admin",
-    responses(
-        (status = 200, description = "Settings", body = Settings),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Settings", body = Settings))
 )]
 async fn settings(State(app): State<App>, _: Operator) -> Json<Settings> {
     Json(app.settings.clone())

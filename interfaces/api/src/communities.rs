@@ -53,10 +53,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     post, path = "/v1/communities", tag = "communities", request_body = rest::CreateCommunity,
     operation_id = "create_community",
-    responses(
-        (status = 201, description = "The community", body = rest::Community),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 201, description = "The community", body = rest::Community))
 )]
 async fn create(
     State(app): State<App>,
@@ -73,7 +70,6 @@ async fn create(
     params(PageQuery),
     responses(
         (status = 200, description = "A page of the communities one is a member of", body = rest::Page<rest::Community>),
-        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn mine(
@@ -89,10 +85,7 @@ async fn mine(
 #[utoipa::path(
     get, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "get_community",
-    responses(
-        (status = 200, description = "The community", body = rest::Community),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The community", body = rest::Community))
 )]
 async fn get(
     State(app): State<App>,
@@ -107,11 +100,7 @@ async fn get(
     patch, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "update_community",
     request_body = rest::UpdateCommunity,
-    responses(
-        (status = 200, description = "The community", body = rest::Community),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The community", body = rest::Community))
 )]
 async fn update(
     State(app): State<App>,
@@ -127,11 +116,7 @@ async fn update(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "delete_community",
-    responses(
-        (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted"))
 )]
 async fn delete(
     State(app): State<App>,
@@ -150,7 +135,6 @@ async fn delete(
     responses(
         (status = 200, description = "The community", body = rest::Community),
         (status = 403, description = "`forbidden`: only its owner does"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: no member, or nobody who can sign in"),
     )
 )]
@@ -201,8 +185,6 @@ pub struct LeaveQuery {
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), LeaveQuery),
     responses(
         (status = 204, description = "No member any more"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the owner has to name a member as `successor`"),
     )
 )]
@@ -227,7 +209,6 @@ async fn remove_member(
     responses(
         (status = 200, description = "Events as pushes, in seq order", body = EventPage),
         (status = 403, description = "`forbidden`: without the right to view it; `not_member`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn log(

@@ -50,7 +50,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     post, path = "/v1/files", tag = "files", request_body = rest::CreateFile,
     responses(
         (status = 201, description = "The slot", body = rest::UploadSlot),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`, `not_member`"),
         (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the cluster has no place for files"),
@@ -84,7 +83,6 @@ struct UploadQuery {
         (status = 200, description = "They are on disk"),
         (status = 400, description = "`bad_request`: fewer bytes than announced"),
         (status = 403, description = "`forbidden`: the signature is wrong or has expired"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the upload is over"),
         (status = 413, description = "`too_large`: more bytes than announced"),
         (status = 503, description = "`busy`, `unavailable`, `file_storage_failed`"),
@@ -109,7 +107,6 @@ async fn upload_part(
     get, path = "/v1/files/{id}/upload", tag = "files", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "The slot", body = rest::UploadSlot),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the upload is over"),
         (status = 503, description = "`unavailable`, `file_storage_failed`: why the file storage takes no uploads"),
     )
@@ -128,7 +125,6 @@ async fn resume_upload(
     responses(
         (status = 200, description = "It is ready", body = rest::File),
         (status = 202, description = "The node goes on with it; unless it is `checking`, it can be sent", body = rest::File),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: bytes are missing"),
         (status = 422, description = "`file_rejected`"),
         (status = 503, description = "`unavailable`, `file_storage_failed`"),
@@ -146,10 +142,7 @@ async fn complete_upload(
 /// A file's name, type and state.
 #[utoipa::path(
     get, path = "/v1/files/{id}/info", tag = "files", params(("id" = FileId, Path)),
-    responses(
-        (status = 200, description = "The file", body = rest::File),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The file", body = rest::File))
 )]
 async fn file_info(
     State(app): State<App>,
@@ -162,11 +155,7 @@ async fn file_info(
 /// Describes one of the caller's files. Messages that have been sent keep the description that they were sent with.
 #[utoipa::path(
     patch, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)), request_body = rest::UpdateFile,
-    responses(
-        (status = 200, description = "The file", body = rest::File),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The file", body = rest::File))
 )]
 async fn describe_file(
     State(app): State<App>,
@@ -180,7 +169,7 @@ async fn describe_file(
 /// Cancels an upload, or deletes one of the caller's files and removes it from all messages.
 #[utoipa::path(
     delete, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
-    responses((status = 204, description = "It is deleted"), (status = 404, description = "`not_found`"))
+    responses((status = 204, description = "It is deleted"))
 )]
 async fn delete_file(
     State(app): State<App>,
@@ -194,10 +183,7 @@ async fn delete_file(
 /// The caller's ready files, oldest first.
 #[utoipa::path(
     get, path = "/v1/users/@me/files", tag = "files", params(PageQuery),
-    responses(
-        (status = 200, description = "A page of files", body = Page<rest::File>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of files", body = Page<rest::File>))
 )]
 async fn own_files(
     State(app): State<App>,

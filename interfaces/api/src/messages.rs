@@ -85,9 +85,7 @@ fn page_of(query: &HistoryQuery) -> Result<Page, Refusal> {
     get, path = "/v1/rooms/{r}/messages", tag = "messages", params(("r" = RoomId, Path), HistoryQuery),
     responses(
         (status = 200, description = "Messages in seq order", body = rest::History),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn history(
@@ -108,9 +106,7 @@ async fn history(
     responses(
         (status = 201, description = "Stored", body = Message),
         (status = 200, description = "It was stored before", body = Message),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`archived`, `file_not_ready`"),
         (status = 413, description = "`quota_exceeded`"),
         (status = 422, description = "`empty`, `too_long`, `file_rejected`"),
@@ -136,10 +132,7 @@ async fn post(
 /// One message.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
-    responses(
-        (status = 200, description = "The message as it stands", body = Message),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The message as it stands", body = Message))
 )]
 async fn message(
     State(app): State<App>,
@@ -156,7 +149,6 @@ async fn message(
     responses(
         (status = 200, description = "The message as it stands", body = Message),
         (status = 403, description = "`not_author`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 422, description = "`empty`, `too_long`"),
     )
 )]
@@ -174,11 +166,7 @@ async fn edit(
     delete, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
     operation_id = "delete_message",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Deleted; its place stays"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted; its place stays"))
 )]
 async fn delete(
     State(app): State<App>,
@@ -194,11 +182,7 @@ async fn delete(
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/messages/{seq}/edits", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of texts; 100 are told", body = rest::Page<rest::Edit>),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of texts; 100 are told", body = rest::Page<rest::Edit>))
 )]
 async fn edits(
     State(app): State<App>,
@@ -215,7 +199,6 @@ async fn edits(
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
     responses(
         (status = 204, description = "Reacted"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`too_many_reactions`"),
         (status = 422, description = "`blocked_by_automod`"),
     )
@@ -233,10 +216,7 @@ async fn react(
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
-    responses(
-        (status = 204, description = "Taken back"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Taken back"))
 )]
 async fn unreact(
     State(app): State<App>,
@@ -253,11 +233,7 @@ async fn unreact(
     params(
         ("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`"), PageQuery
     ),
-    responses(
-        (status = 200, description = "A page of users", body = rest::Page<rest::User>),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of users", body = rest::Page<rest::User>))
 )]
 async fn reactors(
     State(app): State<App>,
@@ -274,11 +250,7 @@ async fn reactors(
 /// The pinned messages of a room, oldest pin first.
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/pins", tag = "messages", params(("r" = RoomId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of pinned messages", body = rest::Page<Message>),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of pinned messages", body = rest::Page<Message>))
 )]
 async fn pins(
     State(app): State<App>,
@@ -294,8 +266,6 @@ async fn pins(
     put, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
         (status = 204, description = "Pinned"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`too_many_pins`"),
     )
 )]
@@ -311,11 +281,7 @@ async fn pin(
 /// Unpins a message.
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
-    responses(
-        (status = 204, description = "Unpinned"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Unpinned"))
 )]
 async fn unpin(
     State(app): State<App>,
@@ -333,8 +299,6 @@ async fn unpin(
     responses(
         (status = 201, description = "Begun", body = rest::Thread),
         (status = 200, description = "It was there", body = rest::Thread),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 422, description = "`blocked_by_automod`"),
     )
 )]

@@ -49,9 +49,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     request_body = rest::CreateRoom,
     responses(
         (status = 201, description = "The room", body = Room),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -68,11 +65,7 @@ async fn create(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_rooms",
-    responses(
-        (status = 200, description = "A page of rooms, by position", body = rest::Page<Room>),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of rooms, by position", body = rest::Page<Room>))
 )]
 async fn list(
     State(app): State<App>,
@@ -110,7 +103,6 @@ impl FromStr for Cursor {
     responses(
         (status = 200, description = "The room", body = Room),
         (status = 403, description = "`not_member`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn get(
@@ -127,9 +119,6 @@ async fn get(
     operation_id = "update_room",
     responses(
         (status = 200, description = "The room", body = Room),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -146,11 +135,7 @@ async fn update(
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
     operation_id = "delete_room",
-    responses(
-        (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted"))
 )]
 async fn delete(
     State(app): State<App>,
@@ -165,10 +150,7 @@ async fn delete(
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/members", tag = "rooms", params(("r" = RoomId, Path), MemberQuery),
     operation_id = "list_room_members",
-    responses(
-        (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of members", body = rest::Page<rest::Member>))
 )]
 async fn members(
     State(app): State<App>,
@@ -190,8 +172,6 @@ async fn members(
     responses(
         (status = 204, description = "A member now"),
         (status = 400, description = "`bad_request`: the room has no members of its own"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -210,11 +190,7 @@ async fn add_member(
     delete, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
     operation_id = "remove_room_member",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 204, description = "No member any more"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "No member any more"))
 )]
 async fn remove_member(
     State(app): State<App>,
@@ -230,11 +206,7 @@ async fn remove_member(
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/permissions/{user}/explain", tag = "rooms",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))
 )]
 async fn explain(
     State(app): State<App>,
@@ -250,7 +222,6 @@ async fn explain(
     post, path = "/v1/dms", tag = "rooms", request_body = rest::CreateDm,
     responses(
         (status = 201, description = "The conversation", body = Room),
-        (status = 400, description = "`bad_request`"),
         (status = 404, description = "`not_found`: one shares nothing with one of them"),
     )
 )]
@@ -269,10 +240,7 @@ async fn create_dm(
 #[utoipa::path(
     get, path = "/v1/dms", tag = "rooms",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of conversations", body = rest::Page<Room>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of conversations", body = rest::Page<Room>))
 )]
 async fn dms(
     State(app): State<App>,

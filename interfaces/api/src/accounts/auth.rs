@@ -68,10 +68,8 @@ async fn repeat_registration(
     post, path = "/v1/auth/register", tag = "auth", security(()), request_body = rest::Register,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`registration_closed`"),
         (status = 409, description = "`conflict`: the name is taken"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn register(
@@ -112,10 +110,8 @@ async fn register(
     post, path = "/v1/auth/login", tag = "auth", security(()), request_body = rest::Login,
     responses(
         (status = 200, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 401, description = "`unauthorized`, whatever was wrong"),
         (status = 403, description = "`password_change_required`: the password is good once"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn login(
@@ -140,7 +136,6 @@ async fn login(
         (status = 200, description = "Signed in", body = rest::SignedIn),
         (status = 400, description = "`bad_request`: the new password will not do"),
         (status = 401, description = "`unauthorized`, whatever was wrong"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn replace_password(
@@ -164,7 +159,6 @@ async fn replace_password(
     post, path = "/v1/auth/refresh", tag = "auth", security(()), request_body = rest::Refresh,
     responses(
         (status = 200, description = "Refreshed", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`forbidden`: a cookie without `X-CSRF`"),
     )
@@ -209,10 +203,7 @@ async fn has_cookie(headers: HeaderMap) -> Json<bool> {
 /// Ends the caller's session.
 #[utoipa::path(
     post, path = "/v1/auth/logout", tag = "auth",
-    responses(
-        (status = 204, description = "Signed out"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 204, description = "Signed out"))
 )]
 async fn logout(State(app): State<App>, SignedIn(caller): SignedIn, headers: HeaderMap) -> ApiResult<Response> {
     app.auth.end(caller.device).await?;
@@ -246,11 +237,7 @@ impl FromStr for Cursor {
 /// `limit` is given.
 #[utoipa::path(
     get, path = "/v1/auth/sessions", tag = "auth", params(PageQuery),
-    responses(
-        (status = 200, description = "One's sessions", body = Page<rest::Session>),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 200, description = "One's sessions", body = Page<rest::Session>))
 )]
 async fn sessions(
     State(app): State<App>,
@@ -279,10 +266,7 @@ async fn sessions(
 /// tokens remain valid and must be revoked individually.
 #[utoipa::path(
     delete, path = "/v1/auth/sessions", tag = "auth",
-    responses(
-        (status = 204, description = "Signed out everywhere else"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 204, description = "Signed out everywhere else"))
 )]
 async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<StatusCode> {
     app.auth.end_all(caller.user, Some(caller.device), false).await?;
@@ -292,11 +276,7 @@ async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiRe
 /// Signs out one of the caller's devices: its tokens are refused and its sockets closed.
 #[utoipa::path(
     delete, path = "/v1/auth/sessions/{id}", tag = "auth", params(("id" = DeviceId, Path)),
-    responses(
-        (status = 204, description = "Signed out"),
-        (status = 401, description = "`unauthorized`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Signed out"))
 )]
 async fn end_session(
     State(app): State<App>,
@@ -315,10 +295,8 @@ async fn end_session(
     post, path = "/v1/setup", tag = "auth", security(()), request_body = rest::Setup,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 401, description = "`unauthorized`: a wrong or used token"),
         (status = 409, description = "`conflict`: the name is taken"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn set_up(

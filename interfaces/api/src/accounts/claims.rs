@@ -102,12 +102,7 @@ pub(crate) async fn links(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/people", tag = "claims",
     params(("c" = CommunityId, Path), PeopleQuery),
-    responses(
-        (status = 200, description = "A page of people", body = Page<rest::ImportedPerson>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of people", body = Page<rest::ImportedPerson>))
 )]
 async fn list_people(
     State(app): State<App>,
@@ -125,9 +120,6 @@ async fn list_people(
     request_body = rest::NewClaimLinks,
     responses(
         (status = 200, description = "A page of links", body = Page<rest::ClaimLink>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -147,9 +139,6 @@ async fn make_claim_links(
     request_body = rest::AssignClaim,
     responses(
         (status = 204, description = "It is claimed"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -167,11 +156,7 @@ async fn assign_claim(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/people/{u}/claim", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
-    responses(
-        (status = 204, description = "It is undone"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is undone"))
 )]
 async fn undo_claim(
     State(app): State<App>,
@@ -189,9 +174,6 @@ async fn undo_claim(
     request_body = rest::RemovePerson,
     responses(
         (status = 200, description = "It is removed", body = rest::Erased),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -209,12 +191,7 @@ async fn remove_person(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/claim-requests", tag = "claims",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of requests", body = Page<rest::ClaimRequest>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of requests", body = Page<rest::ClaimRequest>))
 )]
 async fn list_claim_requests(
     State(app): State<App>,
@@ -234,9 +211,6 @@ async fn list_claim_requests(
     request_body = rest::NewClaimRequest,
     responses(
         (status = 201, description = "The request", body = rest::ClaimRequest),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -253,11 +227,7 @@ async fn request_claim(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/claim-requests/{id}", tag = "claims",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path)),
-    responses(
-        (status = 204, description = "It is gone"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is gone"))
 )]
 async fn delete_claim_request(
     State(app): State<App>,
@@ -274,9 +244,7 @@ async fn delete_claim_request(
     request_body = rest::ClaimToken,
     responses(
         (status = 200, description = "The community and the person", body = rest::ClaimOffer),
-        (status = 400, description = "`bad_request`"),
         (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn claim_offer(
@@ -295,8 +263,6 @@ async fn claim_offer(
     request_body = rest::ClaimToken,
     responses(
         (status = 200, description = "The community", body = rest::Joined),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
@@ -316,11 +282,9 @@ async fn claim_by_link(
     request_body = rest::RegisterByClaim,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn register_by_claim(
@@ -347,11 +311,7 @@ struct MovedQuery {
 #[utoipa::path(
     get, path = "/v1/moved", tag = "claims",
     params(MovedQuery),
-    responses(
-        (status = 200, description = "The message", body = rest::MovedMessage),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The message", body = rest::MovedMessage))
 )]
 async fn moved_message(
     State(app): State<App>,

@@ -57,9 +57,7 @@ async fn added(app: &App, user: UserId, recovery_codes: Vec<rest::Secret>) -> Js
 /// How the caller can sign in.
 #[utoipa::path(
     get, path = "/v1/auth/methods", tag = "auth",
-    responses(
-        (status = 200, description = "The methods", body = rest::SignInMethods),
-    )
+    responses((status = 200, description = "The methods", body = rest::SignInMethods))
 )]
 async fn sign_in_methods(
     State(app): State<App>,
@@ -87,10 +85,7 @@ async fn sign_in_methods(
 #[utoipa::path(
     post, path = "/v1/auth/confirm", tag = "auth",
     request_body = rest::ConfirmPassword,
-    responses(
-        (status = 204, description = "It is confirmed"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 204, description = "It is confirmed"))
 )]
 async fn confirm_password(
     State(app): State<App>,
@@ -234,7 +229,6 @@ async fn add_passkey(
     responses(
         (status = 204, description = "It is removed"),
         (status = 403, description = "`confirmation_required`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

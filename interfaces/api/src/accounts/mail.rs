@@ -42,9 +42,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// Whether the caller's address is confirmed, and gets digests.
 #[utoipa::path(
     get, path = "/v1/users/@me/mail", tag = "mail",
-    responses(
-        (status = 200, description = "The settings", body = rest::MailSettings),
-    )
+    responses((status = 200, description = "The settings", body = rest::MailSettings))
 )]
 async fn mail_settings(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::MailSettings>> {
     Ok(Json(app.mail.settings(caller.user).await?))
@@ -114,10 +112,7 @@ async fn confirm_address(
 #[utoipa::path(
     post, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
-    responses(
-        (status = 204, description = "They are stopped"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "They are stopped"))
 )]
 async fn stop_digests(State(app): State<App>, ApiPath(token): ApiPath<String>) -> ApiResult<StatusCode> {
     app.mail.stop_digests(&token).await?;
@@ -128,9 +123,7 @@ async fn stop_digests(State(app): State<App>, ApiPath(token): ApiPath<String>) -
 #[utoipa::path(
     get, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
-    responses(
-        (status = 303, description = "To the page"),
-    )
+    responses((status = 303, description = "To the page"))
 )]
 async fn open_stop_page(ApiPath(token): ApiPath<String>) -> Redirect {
     Redirect::to(&format!("/mail#stop.{}", form_urlencoded::byte_serialize(token.as_bytes()).collect::<String>()))
@@ -191,8 +184,6 @@ async fn reset_by_mail(
     request_body = rest::SendMail,
     responses(
         (status = 202, description = "It will be sent"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

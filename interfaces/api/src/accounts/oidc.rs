@@ -111,9 +111,7 @@ fn failed(parts: &Parts, error: ApiError) -> Response {
 /// What the sign-in page offers.
 #[utoipa::path(
     get, path = "/v1/auth/options", tag = "auth", security(()),
-    responses(
-        (status = 200, description = "The options", body = rest::SignInOptions),
-    )
+    responses((status = 200, description = "The options", body = rest::SignInOptions))
 )]
 async fn sign_in_options(State(app): State<App>) -> Json<rest::SignInOptions> {
     Json(rest::SignInOptions { providers: app.oidc.offered(), mail: app.mail.is_on() })
@@ -126,8 +124,6 @@ async fn sign_in_options(State(app): State<App>) -> Json<rest::SignInOptions> {
     responses(
         (status = 303, description = "To a page that explains an error"),
         (status = 302, description = "To the provider"),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn start_sign_in(
@@ -164,10 +160,8 @@ async fn start_sign_in(
     params(("provider" = String, Path), CallbackQuery),
     responses(
         (status = 303, description = "To `/signed-in`"),
-        (status = 400, description = "`bad_request`"),
         (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`registration_closed`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -242,9 +236,7 @@ async fn finish_sign_in(
     params(("provider" = String, Path)),
     responses(
         (status = 200, description = "Where to go", body = rest::ProviderLink),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`confirmation_required`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn link_identity(
@@ -267,7 +259,6 @@ async fn link_identity(
     responses(
         (status = 204, description = "It is unlinked"),
         (status = 403, description = "`confirmation_required`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -286,10 +277,7 @@ async fn unlink_identity(
     post, path = "/v1/auth/oidc/{provider}/logout", tag = "auth", security(()),
     params(("provider" = String, Path)),
     request_body(content = LogoutForm, content_type = "application/x-www-form-urlencoded"),
-    responses(
-        (status = 200, description = "They have ended"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "They have ended"))
 )]
 async fn provider_logout(
     State(app): State<App>,
@@ -310,7 +298,6 @@ async fn provider_logout(
     responses(
         (status = 204, description = "It is carried out, or of no concern"),
         (status = 401, description = "`unauthorized`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn provider_event(

@@ -214,10 +214,7 @@ async fn export_my_data(State(app): State<App>, SignedIn(caller): SignedIn) -> A
     request_body = rest::EraseAccount,
     responses(
         (status = 200, description = "It is erased", body = rest::Erased),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn erase_my_account(
@@ -243,8 +240,6 @@ async fn erase_my_account(
     params(("id" = String, Path)),
     responses(
         (status = 200, description = "A zip file; cut off when the node cannot go on", body = String, content_type = "application/zip"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn admin_export_user(
@@ -271,8 +266,6 @@ pub struct EraseUser {
     request_body = EraseUser,
     responses(
         (status = 200, description = "It is erased", body = rest::Erased),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

@@ -64,11 +64,7 @@ async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiRe
 #[utoipa::path(
     get, path = "/v1/auth/tokens", tag = "auth", params(PageQuery),
     operation_id = "list_tokens",
-    responses(
-        (status = 200, description = "One's tokens, without what opens anything", body = Page<rest::Token>),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 200, description = "One's tokens, without what opens anything", body = Page<rest::Token>))
 )]
 async fn mine(
     State(app): State<App>,
@@ -84,7 +80,6 @@ async fn mine(
     responses(
         (status = 201, description = "The token, told once", body = rest::MadeToken),
         (status = 400, description = "`bad_request`: no name, or an end that has passed"),
-        (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`forbidden`: a token makes no other"),
         (status = 409, description = "`conflict`: there are very many"),
     )
@@ -115,7 +110,6 @@ async fn make(
     delete, path = "/v1/auth/tokens/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
         (status = 204, description = "Revoked"),
-        (status = 401, description = "`unauthorized`"),
         (status = 404, description = "`not_found`: none, or revoked already"),
     )
 )]
@@ -145,8 +139,6 @@ struct TokensQuery {
     get, path = "/v1/admin/tokens", tag = "admin", params(TokensQuery),
     responses(
         (status = 200, description = "Tokens, without what opens anything", body = Page<rest::Token>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no such account"),
     )
 )]
@@ -168,7 +160,6 @@ async fn all(
     operation_id = "admin_revoke_token",
     responses(
         (status = 200, description = "The token as it was", body = rest::Token),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: none, or revoked already"),
     )
 )]

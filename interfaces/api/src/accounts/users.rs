@@ -46,10 +46,7 @@ async fn own(app: &App, id: UserId) -> ApiResult<rest::Me> {
 /// The caller's account.
 #[utoipa::path(
     get, path = "/v1/users/@me", tag = "users",
-    responses(
-        (status = 200, description = "One's own account", body = rest::Me),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 200, description = "One's own account", body = rest::Me))
 )]
 async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::Me>> {
     Ok(Json(own(&app, caller.user).await?))
@@ -61,8 +58,6 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
     patch, path = "/v1/users/@me", tag = "users", request_body = rest::UpdateMe,
     responses(
         (status = 200, description = "One's own account", body = rest::Me),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`forbidden`: the password so far is another"),
         (status = 404, description = "`not_found`: there is no such picture"),
         (status = 409, description = "`conflict`, `file_not_ready`"),
@@ -107,11 +102,7 @@ async fn update_me(
 /// The public part of an account, with its profile if the caller shares a community or conversation with it.
 #[utoipa::path(
     get, path = "/v1/users/{id}", tag = "users", params(("id" = UserId, Path)),
-    responses(
-        (status = 200, description = "The account", body = rest::User),
-        (status = 401, description = "`unauthorized`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The account", body = rest::User))
 )]
 async fn user(
     State(app): State<App>,
@@ -139,11 +130,7 @@ pub struct UsersQuery {
 /// The public parts of several accounts, in any order. Unknown ids are omitted.
 #[utoipa::path(
     get, path = "/v1/users", tag = "users", params(UsersQuery),
-    responses(
-        (status = 200, description = "The accounts, on one page", body = rest::Page<rest::User>),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 200, description = "The accounts, on one page", body = rest::Page<rest::User>))
 )]
 async fn users(
     State(app): State<App>,

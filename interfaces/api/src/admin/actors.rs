@@ -164,10 +164,7 @@ fn session_view(session: SessionStatus) -> SessionActor {
 /// The faults known to the supervisors on the responding node.
 #[utoipa::path(
     get, path = "/v1/admin/supervisors", tag = "admin",
-    responses(
-        (status = 200, description = "Faults", body = Supervisors),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Faults", body = Supervisors))
 )]
 async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
     let observed = app.hub.observe_supervisors().await;
@@ -196,7 +193,6 @@ async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
     get, path = "/v1/admin/rooms/{r}/actors", tag = "admin", params(("r" = RoomId, Path)),
     responses(
         (status = 200, description = "The room and its relay", body = RoomActors),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no id"),
     )
 )]
@@ -211,7 +207,6 @@ async fn of_room(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<Roo
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The user and the user's sessions", body = UserActors),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no id, and nobody's name"),
     )
 )]

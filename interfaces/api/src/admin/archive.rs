@@ -98,8 +98,6 @@ pub struct ExportQuery {
     request_body(content = String, content_type = "application/x-ndjson", description = "An archive, plain or gzip"),
     responses(
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = Report, content_type = "application/x-ndjson"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -149,11 +147,7 @@ async fn import(
 /// send an archive's messages as clients.
 #[utoipa::path(
     post, path = "/v1/admin/import/names", tag = "admin", params(ImportQuery), request_body = ArchiveNames,
-    responses(
-        (status = 200, description = "What the names stand for", body = ArchiveIds),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "What the names stand for", body = ArchiveIds))
 )]
 async fn names(
     State(app): State<App>,
@@ -180,9 +174,6 @@ async fn names(
     get, path = "/v1/admin/export", tag = "admin", params(ExportQuery),
     responses(
         (status = 200, description = "The archive; cut off when the node cannot go on", body = String, content_type = "application/x-ndjson"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn export(

@@ -145,7 +145,6 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
     operation_id = "list_join_tokens",
     responses(
         (status = 200, description = "Tokens", body = Page<JoinTokenFacts>),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
@@ -162,8 +161,6 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
     operation_id = "create_join_token",
     responses(
         (status = 201, description = "The token; it is not told again", body = MadeJoinToken),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )
@@ -194,8 +191,6 @@ async fn create(
     post, path = "/v1/admin/join-tokens/{id}/drop", tag = "admin", params(("id" = String, Path)),
     responses(
         (status = 200, description = "The token as it was", body = JoinTokenFacts),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the node is not part of a cluster"),
         (status = 503, description = "`unavailable`: the cluster has no leader"),
     )

@@ -63,11 +63,7 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
 #[utoipa::path(
     get, path = "/v1/admin/communities", tag = "admin", params(CommunitiesQuery),
     operation_id = "admin_list_communities",
-    responses(
-        (status = 200, description = "Communities", body = Page<OwnedCommunity>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Communities", body = Page<OwnedCommunity>))
 )]
 async fn list(
     State(app): State<App>,
@@ -95,8 +91,6 @@ pub struct NextOwner {
     request_body = NextOwner,
     responses(
         (status = 200, description = "The community", body = OwnedCommunity),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: nobody signs in to that account"),
     )
 )]
@@ -119,11 +113,7 @@ async fn hand_over(
 #[utoipa::path(
     get, path = "/v1/admin/rooms/{r}/permissions/{user}", tag = "admin",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id or name")),
-    responses(
-        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))
 )]
 async fn admin_explain(
     State(app): State<App>,

@@ -16,10 +16,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// Checks this node and its cluster. Takes a few seconds if the store does not respond or shards are moving.
 #[utoipa::path(
     get, path = "/v1/admin/doctor", tag = "admin",
-    responses(
-        (status = 200, description = "What was found", body = Report),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "What was found", body = Report))
 )]
 async fn doctor(State(app): State<App>, _: Operator) -> Json<Report> {
     Json(Report::of(&collect::running(&app).await))

@@ -65,8 +65,6 @@ fn needs_operator() -> ApiError {
     post, path = "/v1/admin/drills", tag = "admin", request_body = BeginDrill,
     responses(
         (status = 201, description = "The drill; its tokens are not told again", body = Drill),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: another drill is running"),
     )
 )]
@@ -87,8 +85,6 @@ async fn begin_drill(
     request_body = DrillStep,
     responses(
         (status = 200, description = "Done", body = DrillCluster),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: the drill has ended"),
         (status = 409, description = "`conflict`"),
         (status = 503, description = "`unavailable`: not done yet; repeat the request"),

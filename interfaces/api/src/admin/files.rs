@@ -52,8 +52,6 @@ struct FilesQuery {
     get, path = "/v1/admin/files", tag = "admin", params(FilesQuery, PageQuery),
     responses(
         (status = 200, description = "A page of files", body = Page<rest::File>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 503, description = "`unavailable`, `file_storage_failed`"),
     )
 )]
@@ -77,8 +75,6 @@ async fn all_files(
     post, path = "/v1/admin/files/remove-unused", tag = "admin", request_body = RemoveUnused,
     responses(
         (status = 200, description = "What was removed", body = RemovedFiles),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 503, description = "`unavailable`, `file_storage_failed`"),
     )
 )]
@@ -102,8 +98,6 @@ pub struct ScannedFile {
     post, path = "/v1/admin/files/{id}/scan", tag = "admin", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "The outcome", body = ScannedFile),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: there is no scanner; `file_not_ready`"),
         (status = 503, description = "`unavailable`, `file_storage_failed`"),
     )
@@ -119,11 +113,7 @@ async fn scan_file(
 /// Deletes a file and removes it from all messages.
 #[utoipa::path(
     post, path = "/v1/admin/files/{id}/remove", tag = "admin", params(("id" = FileId, Path)),
-    responses(
-        (status = 200, description = "The file, which is `rejected` now", body = rest::File),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The file, which is `rejected` now", body = rest::File))
 )]
 async fn remove_file(
     State(app): State<App>,

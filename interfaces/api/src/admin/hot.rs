@@ -198,11 +198,7 @@ pub fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(Ro
 /// The rooms that have cost most recently, by busy time, deliveries or bytes.
 #[utoipa::path(
     get, path = "/v1/admin/rooms/hot", tag = "admin", params(HotQuery),
-    responses(
-        (status = 200, description = "The rooms, the dearest first", body = HotRooms),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The rooms, the dearest first", body = HotRooms))
 )]
 async fn hot(
     State(app): State<App>,

@@ -34,10 +34,7 @@ pub struct JobKinds {
 /// The backlog and failures of each kind of background work.
 #[utoipa::path(
     get, path = "/v1/admin/job-kinds", tag = "admin",
-    responses(
-        (status = 200, description = "The kinds", body = JobKinds),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The kinds", body = JobKinds))
 )]
 async fn job_kinds(State(app): State<App>, _: Operator) -> ApiResult<Json<JobKinds>> {
     Ok(Json(JobKinds { kinds: app.hub.jobs().read_status().await? }))
@@ -54,11 +51,7 @@ struct JobsQuery {
 /// The stored jobs, oldest first. A job that is done is deleted.
 #[utoipa::path(
     get, path = "/v1/admin/jobs", tag = "admin", params(JobsQuery, PageQuery),
-    responses(
-        (status = 200, description = "A page of jobs", body = Page<JobInfo>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "A page of jobs", body = Page<JobInfo>))
 )]
 async fn list_jobs(
     State(app): State<App>,
@@ -73,11 +66,7 @@ async fn list_jobs(
 /// Makes a job due now, even if it has run out of attempts.
 #[utoipa::path(
     post, path = "/v1/admin/jobs/{id}/retry", tag = "admin", params(("id" = EntryId, Path)),
-    responses(
-        (status = 200, description = "The job", body = JobInfo),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The job", body = JobInfo))
 )]
 async fn retry_job(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<EntryId>) -> ApiResult<Json<JobInfo>> {
     Ok(Json(app.hub.jobs().retry(id).await?))
@@ -88,8 +77,6 @@ async fn retry_job(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Ent
     post, path = "/v1/admin/jobs/{id}/cancel", tag = "admin", params(("id" = EntryId, Path)),
     responses(
         (status = 200, description = "The job, as it was", body = JobInfo),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: it is periodic"),
     )
 )]

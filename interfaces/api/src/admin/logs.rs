@@ -40,10 +40,7 @@ fn current_levels(levels: &Levels) -> Json<LogLevel> {
 /// The levels of this node's log.
 #[utoipa::path(
     get, path = "/v1/admin/log-level", tag = "admin",
-    responses(
-        (status = 200, description = "The levels", body = LogLevel),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The levels", body = LogLevel))
 )]
 async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
     current_levels(&app.levels)
@@ -54,8 +51,6 @@ async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
     put, path = "/v1/admin/log-level", tag = "admin", request_body = SetLogLevel,
     responses(
         (status = 200, description = "The levels now", body = LogLevel),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: no node runs here"),
     )
 )]

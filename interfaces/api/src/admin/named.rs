@@ -58,11 +58,7 @@ async fn communities(store: &dyn Store) -> ApiResult<BTreeSet<CommunityId>> {
 /// The first 100 rooms with this name in any community, excluding threads and conversations.
 #[utoipa::path(
     get, path = "/v1/admin/rooms", tag = "admin", params(NameQuery),
-    responses(
-        (status = 200, description = "Rooms by community; all at once", body = Page<NamedRoom>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Rooms by community; all at once", body = Page<NamedRoom>))
 )]
 pub(super) async fn rooms(
     State(app): State<App>,

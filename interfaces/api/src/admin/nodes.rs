@@ -228,7 +228,6 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
     get, path = "/v1/admin/cluster", tag = "admin",
     responses(
         (status = 200, description = "The cluster", body = ClusterView),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: the node is not part of a cluster"),
     )
 )]
@@ -241,7 +240,6 @@ async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterV
     post, path = "/v1/admin/cluster/nodes/{n}/drain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no such member"),
         (status = 409, description = "`conflict`"),
         (status = 503, description = "`unavailable`: no leader"),
@@ -256,7 +254,6 @@ async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeI
     post, path = "/v1/admin/cluster/nodes/{n}/undrain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Done", body = WishView),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no such member"),
         (status = 409, description = "`conflict`"),
         (status = 503, description = "`unavailable`: no leader"),
@@ -271,7 +268,6 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
     post, path = "/v1/admin/cluster/nodes/{n}/remove", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no such member"),
         (status = 409, description = "`conflict`"),
         (status = 503, description = "`unavailable`: no leader"),
@@ -297,8 +293,6 @@ const fn takes_no_shards(state: MemberState) -> Option<&'static str> {
     request_body = MoveShard,
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`: no such shard or member"),
         (status = 409, description = "`conflict`"),
         (status = 503, description = "`unavailable`: no leader"),
@@ -327,8 +321,6 @@ async fn move_shard(
     post, path = "/v1/admin/cluster/finalize", tag = "admin", request_body = Finalize,
     responses(
         (status = 200, description = "Done", body = WishView),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: not every member speaks it"),
         (status = 503, description = "`unavailable`: no leader"),
     )

@@ -44,12 +44,7 @@ async fn person(app: &App, id: UserId) -> ApiResult<Json<rest::User>> {
 #[utoipa::path(
     get, path = "/v1/admin/communities/{c}/people", tag = "admin",
     params(("c" = CommunityId, Path), PeopleQuery),
-    responses(
-        (status = 200, description = "A page of people", body = Page<rest::ImportedPerson>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of people", body = Page<rest::ImportedPerson>))
 )]
 async fn admin_list_people(
     State(app): State<App>,
@@ -67,9 +62,6 @@ async fn admin_list_people(
     request_body = rest::NewClaimLinks,
     responses(
         (status = 200, description = "A page of links", body = Page<rest::ClaimLink>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -89,9 +81,6 @@ async fn admin_make_claim_links(
     request_body = rest::AssignClaim,
     responses(
         (status = 200, description = "The imported person", body = rest::User),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -109,11 +98,7 @@ async fn admin_assign_claim(
 #[utoipa::path(
     post, path = "/v1/admin/communities/{c}/people/{u}/unclaim", tag = "admin",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
-    responses(
-        (status = 200, description = "The imported person", body = rest::User),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The imported person", body = rest::User))
 )]
 async fn admin_undo_claim(
     State(app): State<App>,
@@ -131,9 +116,6 @@ async fn admin_undo_claim(
     request_body = rest::RemovePerson,
     responses(
         (status = 200, description = "It is removed", body = rest::Erased),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

@@ -15,10 +15,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The status of this node's search index.
 #[utoipa::path(
     get, path = "/v1/admin/search", tag = "admin",
-    responses(
-        (status = 200, description = "Its state", body = SearchStatus),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Its state", body = SearchStatus))
 )]
 async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
     Json(app.search.status())
@@ -29,7 +26,6 @@ async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
     post, path = "/v1/admin/search/rebuild", tag = "admin",
     responses(
         (status = 200, description = "Begun; its state tells how far it is", body = SearchStatus),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: the index is not open"),
     )
 )]

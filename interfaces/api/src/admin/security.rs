@@ -39,11 +39,7 @@ struct HeadQuery {
 #[utoipa::path(
     get, path = "/v1/admin/security-log", tag = "admin",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of entries", body = rest::Page<rest::SecurityLogEntry>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "A page of entries", body = rest::Page<rest::SecurityLogEntry>))
 )]
 async fn security_log(
     State(app): State<App>,
@@ -67,11 +63,7 @@ async fn newest_security_entry(State(app): State<App>, _: Operator) -> ApiResult
 #[utoipa::path(
     get, path = "/v1/admin/security-log/verify", tag = "admin",
     params(HeadQuery),
-    responses(
-        (status = 200, description = "The result", body = rest::SecurityLogCheck),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The result", body = rest::SecurityLogCheck))
 )]
 async fn verify_security_log(
     State(app): State<App>,
@@ -94,7 +86,6 @@ async fn verify_security_log(
     request_body = rest::RotateKeys,
     responses(
         (status = 200, description = "The new key", body = rest::RotatedKeys),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -117,11 +108,7 @@ async fn rotate_keys(
 #[utoipa::path(
     post, path = "/v1/admin/users/{id}/reset-factors", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
-    responses(
-        (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The account", body = Account))
 )]
 async fn reset_factors(
     State(app): State<App>,

@@ -128,11 +128,7 @@ struct AccountsQuery {
 #[utoipa::path(
     get, path = "/v1/admin/users", tag = "admin", params(AccountsQuery),
     operation_id = "admin_list_users",
-    responses(
-        (status = 200, description = "Accounts", body = Page<Account>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "Accounts", body = Page<Account>))
 )]
 async fn list(
     State(app): State<App>,
@@ -159,11 +155,7 @@ async fn list(
 #[utoipa::path(
     get, path = "/v1/admin/users/{id}", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
-    responses(
-        (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The account", body = Account))
 )]
 async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) -> ApiResult<Json<Account>> {
     Ok(Json((&account(&app, &id).await?).into()))
@@ -175,8 +167,6 @@ async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) 
     operation_id = "admin_create_user",
     responses(
         (status = 201, description = "The account", body = Account),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: the name is taken"),
     )
 )]
@@ -199,9 +189,7 @@ async fn create(
     request_body = CreateToken,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`, also when the account is disabled"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

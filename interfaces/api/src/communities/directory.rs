@@ -35,10 +35,7 @@ pub struct DirectoryQuery {
 /// The communities that anyone may join, oldest first.
 #[utoipa::path(
     get, path = "/v1/directory", tag = "communities", params(DirectoryQuery),
-    responses(
-        (status = 200, description = "A page of open communities", body = rest::Page<rest::OpenCommunity>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of open communities", body = rest::Page<rest::OpenCommunity>))
 )]
 async fn list_open_communities(
     State(app): State<App>,

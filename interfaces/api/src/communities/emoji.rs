@@ -27,12 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/emoji", tag = "communities",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of emoji", body = Page<rest::CustomEmoji>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of emoji", body = Page<rest::CustomEmoji>))
 )]
 async fn list_emoji(
     State(app): State<App>,
@@ -50,9 +45,6 @@ async fn list_emoji(
     request_body = rest::CreateEmoji,
     responses(
         (status = 201, description = "The emoji", body = rest::CustomEmoji),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -72,11 +64,7 @@ async fn create_emoji(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/emoji/{name}", tag = "communities",
     params(("c" = CommunityId, Path), ("name" = String, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "It is deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is deleted"))
 )]
 async fn delete_emoji(
     State(app): State<App>,

@@ -27,12 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     post, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path)),
     operation_id = "create_invite",
     request_body = rest::CreateInvite,
-    responses(
-        (status = 201, description = "The invite", body = rest::Invite),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 201, description = "The invite", body = rest::Invite))
 )]
 async fn create(
     State(app): State<App>,
@@ -48,12 +43,7 @@ async fn create(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_invites",
-    responses(
-        (status = 200, description = "A page of invites, newest first", body = rest::Page<rest::Invite>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of invites, newest first", body = rest::Page<rest::Invite>))
 )]
 async fn list(
     State(app): State<App>,
@@ -90,11 +80,7 @@ impl FromStr for Cursor {
     delete, path = "/v1/communities/{c}/invites/{code}", tag = "invites",
     operation_id = "revoke_invite",
     params(("c" = CommunityId, Path), ("code" = String, Path)),
-    responses(
-        (status = 204, description = "Revoked"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Revoked"))
 )]
 async fn revoke(
     State(app): State<App>,

@@ -39,9 +39,7 @@ pub struct PrefixQuery {
     params(("r" = RoomId, Path), WindowQuery),
     responses(
         (status = 200, description = "The window", body = rest::MemberWindow),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn member_window(
@@ -61,9 +59,7 @@ async fn member_window(
     params(("r" = RoomId, Path), PrefixQuery),
     responses(
         (status = 200, description = "The suggestions", body = rest::MentionSuggestions),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn suggest_mentions(

@@ -92,12 +92,7 @@ impl FromStr for SortCursor {
     get, path = "/v1/communities/{c}/members", tag = "communities",
     operation_id = "list_community_members",
     params(("c" = CommunityId, Path), MemberQuery, FilterQuery),
-    responses(
-        (status = 200, description = "A page of members", body = rest::Page<rest::Member>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of members", body = rest::Page<rest::Member>))
 )]
 async fn members(
     State(app): State<App>,
@@ -126,10 +121,7 @@ async fn members(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/members/{user}", tag = "communities",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The member", body = rest::Member),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The member", body = rest::Member))
 )]
 async fn member(
     State(app): State<App>,
@@ -147,9 +139,6 @@ async fn member(
     request_body = rest::UpdateMember,
     responses(
         (status = 200, description = "The member", body = rest::Member),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
         (status = 422, description = "`blocked_by_automod`"),
     )

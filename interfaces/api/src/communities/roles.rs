@@ -34,12 +34,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/roles", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of roles", body = Page<Role>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of roles", body = Page<Role>))
 )]
 async fn list_roles(
     State(app): State<App>,
@@ -57,9 +52,6 @@ async fn list_roles(
     request_body = rest::CreateRole,
     responses(
         (status = 201, description = "The role", body = Role),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -80,9 +72,6 @@ async fn create_role(
     request_body = rest::UpdateRole,
     responses(
         (status = 200, description = "The role", body = Role),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -100,12 +89,7 @@ async fn update_role(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/roles/{role}", tag = "roles",
     params(("c" = CommunityId, Path), ("role" = RoleId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Deleted"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted"))
 )]
 async fn delete_role(
     State(app): State<App>,
@@ -126,12 +110,7 @@ async fn delete_role(
         ("role" = RoleId, Path),
         ReasonQuery,
     ),
-    responses(
-        (status = 204, description = "The member has the role"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The member has the role"))
 )]
 async fn add_member_role(
     State(app): State<App>,
@@ -155,12 +134,7 @@ async fn add_member_role(
         ("role" = RoleId, Path),
         ReasonQuery,
     ),
-    responses(
-        (status = 204, description = "The member does not have the role"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The member does not have the role"))
 )]
 async fn remove_member_role(
     State(app): State<App>,
@@ -180,12 +154,7 @@ async fn remove_member_role(
     put, path = "/v1/communities/{c}/members/{user}/permissions", tag = "roles",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
     request_body = rest::SetPersonalPermissions,
-    responses(
-        (status = 204, description = "Stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Stored"))
 )]
 async fn set_personal_permissions(
     State(app): State<App>,
@@ -205,11 +174,7 @@ async fn set_personal_permissions(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/permissions/{user}/explain", tag = "roles",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The permissions and where they come from", body = rest::Explained),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))
 )]
 async fn explain_community(
     State(app): State<App>,
@@ -223,12 +188,7 @@ async fn explain_community(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/role-counts", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of counts", body = Page<rest::RoleCount>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of counts", body = Page<rest::RoleCount>))
 )]
 async fn role_counts(
     State(app): State<App>,

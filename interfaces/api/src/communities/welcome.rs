@@ -19,10 +19,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/welcome", tag = "communities",
     params(("c" = CommunityId, Path)),
-    responses(
-        (status = 200, description = "The page", body = rest::WelcomePage),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The page", body = rest::WelcomePage))
 )]
 async fn welcome(
     State(app): State<App>,
@@ -39,9 +36,6 @@ async fn welcome(
     request_body = rest::Welcome,
     responses(
         (status = 204, description = "It is stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -60,11 +54,7 @@ async fn set_welcome(
 #[utoipa::path(
     post, path = "/v1/communities/{c}/welcome/accept", tag = "communities",
     params(("c" = CommunityId, Path)),
-    responses(
-        (status = 204, description = "They are accepted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "They are accepted"))
 )]
 async fn accept_rules(
     State(app): State<App>,

@@ -59,8 +59,6 @@ struct SignedQuery {
         (status = 206, description = "The range that was asked for"),
         (status = 304, description = "The cached copy is valid"),
         (status = 307, description = "It is at a signed address of the bucket or the CDN"),
-        (status = 401, description = "`unauthorized`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`file_not_ready`"),
         (status = 416, description = "`bad_request`: the range is beyond the end"),
         (status = 422, description = "`file_rejected`"),
@@ -84,10 +82,7 @@ async fn download(State(app): State<App>, ApiPath(id): ApiPath<FileId>, request:
         (status = 206, description = "The range that was asked for"),
         (status = 304, description = "The cached copy is valid"),
         (status = 307, description = "It is at a signed address of the bucket or the CDN"),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`forbidden`: the signature is wrong or has expired"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`file_not_ready`"),
         (status = 416, description = "`bad_request`: the range is beyond the end"),
         (status = 422, description = "`file_rejected`"),
@@ -116,7 +111,6 @@ struct LinkQuery {
     get, path = "/v1/files/{id}/link", tag = "files", params(("id" = FileId, Path), LinkQuery),
     responses(
         (status = 200, description = "The address", body = FileLink),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`file_not_ready`"),
         (status = 422, description = "`file_rejected`"),
     )

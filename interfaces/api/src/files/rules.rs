@@ -24,11 +24,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The types of files that the community accepts.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path)),
-    responses(
-        (status = 200, description = "The rules", body = FileRules),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The rules", body = FileRules))
 )]
 async fn file_rules(
     State(app): State<App>,
@@ -44,9 +40,6 @@ async fn file_rules(
     request_body = FileRules,
     responses(
         (status = 200, description = "The rules", body = FileRules),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -64,11 +57,7 @@ async fn set_file_rules(
 /// The storage used by files in the community's messages.
 #[utoipa::path(
     get, path = "/v1/communities/{c}/file-usage", tag = "files", params(("c" = CommunityId, Path)),
-    responses(
-        (status = 200, description = "The usage and the limits", body = FileUsage),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The usage and the limits", body = FileUsage))
 )]
 async fn community_file_usage(
     State(app): State<App>,

@@ -43,12 +43,7 @@ async fn with_token(app: &App, (bot, secret): (rest::Bot, String)) -> ApiResult<
 #[utoipa::path(
     get, path = "/v1/communities/{c}/bots", tag = "bots",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of bots", body = Page<rest::Bot>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of bots", body = Page<rest::Bot>))
 )]
 async fn list_bots(
     State(app): State<App>,
@@ -68,9 +63,6 @@ async fn list_bots(
     request_body = rest::CreateBot,
     responses(
         (status = 201, description = "The bot, with its token", body = rest::MadeBot),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -89,11 +81,7 @@ async fn create_bot(
 #[utoipa::path(
     post, path = "/v1/communities/{c}/bots/{u}/token", tag = "bots",
     params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
-    responses(
-        (status = 200, description = "The bot, with its token", body = rest::MadeBot),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The bot, with its token", body = rest::MadeBot))
 )]
 async fn reset_bot(
     State(app): State<App>,
@@ -108,11 +96,7 @@ async fn reset_bot(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/bots/{u}", tag = "bots",
     params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "It is deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is deleted"))
 )]
 async fn delete_bot(
     State(app): State<App>,
@@ -129,12 +113,7 @@ async fn delete_bot(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/commands", tag = "bots",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of commands", body = Page<rest::Command>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of commands", body = Page<rest::Command>))
 )]
 async fn list_commands(
     State(app): State<App>,
@@ -154,9 +133,6 @@ async fn list_commands(
     request_body = rest::PutCommand,
     responses(
         (status = 204, description = "It can be used"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -177,12 +153,7 @@ async fn put_command(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/commands/{name}", tag = "bots",
     params(("c" = CommunityId, Path), ("name" = String, Path)),
-    responses(
-        (status = 204, description = "It is deleted"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is deleted"))
 )]
 async fn delete_command(
     State(app): State<App>,
@@ -200,9 +171,6 @@ async fn delete_command(
     request_body = rest::RunCommand,
     responses(
         (status = 204, description = "It has gone to the bot"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
         (status = 422, description = "`empty`, `too_long`"),
     )

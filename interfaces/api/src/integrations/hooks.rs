@@ -96,10 +96,7 @@ async fn receive(
     responses(
         (status = 200, description = "`ok`; with `wait`, the message"),
         (status = 204, description = "For a body in Discord's shape"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn post_to_webhook(
@@ -120,10 +117,7 @@ async fn post_to_webhook(
     responses(
         (status = 200, description = "`ok`; with `wait`, the message"),
         (status = 204, description = "For a body in Discord's shape"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn post_to_webhook_as_slack(
@@ -144,10 +138,7 @@ async fn post_to_webhook_as_slack(
     responses(
         (status = 200, description = "With `wait`, the message"),
         (status = 204, description = "The event is accepted"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn post_to_webhook_as_github(
@@ -170,10 +161,7 @@ async fn post_to_webhook_as_github(
     request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
     responses(
         (status = 204, description = "The answer is on its way"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
     )
 )]
 async fn answer_command(

@@ -31,12 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/webhooks", tag = "webhooks",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of webhooks", body = Page<rest::Webhook>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of webhooks", body = Page<rest::Webhook>))
 )]
 async fn list_webhooks(
     State(app): State<App>,
@@ -56,9 +51,6 @@ async fn list_webhooks(
     request_body = rest::CreateWebhook,
     responses(
         (status = 201, description = "The webhook, with its secret", body = rest::MadeWebhook),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -81,12 +73,7 @@ async fn create_webhook(
     patch, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     request_body = rest::UpdateWebhook,
-    responses(
-        (status = 200, description = "The webhook", body = rest::UpdatedWebhook),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The webhook", body = rest::UpdatedWebhook))
 )]
 async fn update_webhook(
     State(app): State<App>,
@@ -104,11 +91,7 @@ async fn update_webhook(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "It is deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is deleted"))
 )]
 async fn delete_webhook(
     State(app): State<App>,
@@ -124,12 +107,7 @@ async fn delete_webhook(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/webhooks/{id}/deliveries", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of deliveries", body = Page<rest::WebhookDelivery>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of deliveries", body = Page<rest::WebhookDelivery>))
 )]
 async fn list_deliveries(
     State(app): State<App>,
@@ -148,8 +126,6 @@ async fn list_deliveries(
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ("delivery" = EntryId, Path)),
     responses(
         (status = 200, description = "The delivery, which is due", body = rest::WebhookDelivery),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

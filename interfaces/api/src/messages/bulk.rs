@@ -22,9 +22,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     request_body = rest::MoveMessages,
     responses(
         (status = 200, description = "Their new places", body = rest::Moves),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`wider_audience`, `archived`, `conflict`"),
         (status = 422, description = "`blocked_by_automod`"),
     )
@@ -45,9 +43,7 @@ async fn move_messages(
     request_body = rest::DeleteMessages,
     responses(
         (status = 204, description = "They are deleted"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`archived`"),
     )
 )]

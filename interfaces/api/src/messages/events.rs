@@ -48,7 +48,6 @@ pub struct EventPage {
     responses(
         (status = 200, description = "Events as pushes, in seq order", body = EventPage),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn events(

@@ -30,9 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     responses(
         (status = 201, description = "The copy", body = Message),
         (status = 200, description = "It was stored before", body = Message),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`archived`"),
         (status = 429, description = "`slow_mode`, `rate_limited`"),
     )

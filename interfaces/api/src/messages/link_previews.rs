@@ -21,11 +21,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/messages/{seq}/previews", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = Seq, Path)),
-    responses(
-        (status = 200, description = "The previews, on one page", body = rest::Page<rest::LinkPreview>),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The previews, on one page", body = rest::Page<rest::LinkPreview>))
 )]
 async fn link_previews(
     State(app): State<App>,

@@ -29,9 +29,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     request_body = rest::Vote,
     responses(
         (status = 204, description = "The vote is counted"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`, `archived`"),
     )
 )]
@@ -52,7 +50,6 @@ async fn vote(
     responses(
         (status = 204, description = "The poll is closed"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`archived`"),
     )
 )]
@@ -71,9 +68,7 @@ async fn close_poll(
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("answer" = u32, Path, description = "From 0"), PageQuery),
     responses(
         (status = 200, description = "A page of users", body = rest::Page<rest::User>),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn voters(

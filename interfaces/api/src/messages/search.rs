@@ -22,7 +22,6 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         (status = 400, description = "`bad_request`, with the place in `q`"),
         (status = 403, description = "`not_member`"),
         (status = 404, description = "`not_found`: the room or community"),
-        (status = 429, description = "`rate_limited`"),
         (status = 503, description = "`busy`, `unavailable`"),
     )
 )]
@@ -39,8 +38,6 @@ async fn search(
     get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
     responses(
         (status = 200, description = "Words, filters, people and rooms", body = Suggestions),
-        (status = 400, description = "`bad_request`"),
-        (status = 429, description = "`rate_limited`"),
         (status = 503, description = "`busy`, `unavailable`"),
     )
 )]

@@ -31,12 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/automod", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of rules", body = Page<AutomodRule>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of rules", body = Page<AutomodRule>))
 )]
 async fn list_automod_rules(
     State(app): State<App>,
@@ -54,9 +49,6 @@ async fn list_automod_rules(
     request_body = AutomodSettings,
     responses(
         (status = 201, description = "The rule", body = AutomodRule),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -80,9 +72,6 @@ async fn create_automod_rule(
     request_body = AutomodSettings,
     responses(
         (status = 200, description = "The rule", body = AutomodRule),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -102,11 +91,7 @@ async fn replace_automod_rule(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/automod/{id}", tag = "moderation",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted"))
 )]
 async fn delete_automod_rule(
     State(app): State<App>,
@@ -123,12 +108,7 @@ async fn delete_automod_rule(
     post, path = "/v1/communities/{c}/automod/trial", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = AutomodSettings,
-    responses(
-        (status = 200, description = "What the rule would have matched", body = rest::AutomodTrial),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "What the rule would have matched", body = rest::AutomodTrial))
 )]
 async fn try_automod_rule(
     State(app): State<App>,

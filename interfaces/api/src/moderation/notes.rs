@@ -33,12 +33,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/communities/{c}/members/{user}/history", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), PageQuery),
-    responses(
-        (status = 200, description = "A page of the history", body = Page<rest::MemberRecord>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of the history", body = Page<rest::MemberRecord>))
 )]
 async fn member_history(
     State(app): State<App>,
@@ -58,9 +53,6 @@ async fn member_history(
     request_body = rest::CreateNote,
     responses(
         (status = 201, description = "The note", body = rest::MemberRecord),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -84,9 +76,6 @@ async fn add_note(
     request_body = rest::CreateNote,
     responses(
         (status = 201, description = "The warning", body = rest::MemberRecord),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -112,12 +101,7 @@ async fn warn_member(
         ("id" = EntryId, Path),
         ReasonQuery,
     ),
-    responses(
-        (status = 204, description = "Deleted"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Deleted"))
 )]
 async fn delete_note(
     State(app): State<App>,
@@ -136,10 +120,7 @@ async fn delete_note(
 #[utoipa::path(
     get, path = "/v1/users/@me/warnings", tag = "moderation",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of warnings", body = Page<rest::Warning>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of warnings", body = Page<rest::Warning>))
 )]
 async fn list_warnings(
     State(app): State<App>,
@@ -155,10 +136,7 @@ async fn list_warnings(
 #[utoipa::path(
     post, path = "/v1/users/@me/warnings/{id}/acknowledge", tag = "moderation",
     params(("id" = EntryId, Path)),
-    responses(
-        (status = 204, description = "Acknowledged"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Acknowledged"))
 )]
 async fn acknowledge_warning(
     State(app): State<App>,

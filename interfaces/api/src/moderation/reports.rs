@@ -52,9 +52,6 @@ struct AuditQuery {
     request_body = rest::CreateReport,
     responses(
         (status = 204, description = "The report is in the queue"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -72,12 +69,7 @@ async fn create_report(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/reports", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of reports", body = Page<rest::ModerationReport>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of reports", body = Page<rest::ModerationReport>))
 )]
 async fn list_reports(
     State(app): State<App>,
@@ -98,12 +90,7 @@ async fn list_reports(
     post, path = "/v1/communities/{c}/reports/{id}/resolve", tag = "moderation",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path)),
     request_body = rest::ResolveReport,
-    responses(
-        (status = 204, description = "Resolved"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Resolved"))
 )]
 async fn resolve_report(
     State(app): State<App>,
@@ -120,12 +107,7 @@ async fn resolve_report(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/audit-log", tag = "moderation",
     params(("c" = CommunityId, Path), AuditQuery),
-    responses(
-        (status = 200, description = "A page of entries", body = Page<AuditEntry>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of entries", body = Page<AuditEntry>))
 )]
 async fn audit_log(
     State(app): State<App>,

@@ -35,12 +35,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     put, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateBan,
-    responses(
-        (status = 204, description = "Banned"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Banned"))
 )]
 async fn ban(
     State(app): State<App>,
@@ -59,12 +54,7 @@ async fn ban(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/bans", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of bans", body = Page<rest::Sanction>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of bans", body = Page<rest::Sanction>))
 )]
 async fn list_bans(
     State(app): State<App>,
@@ -82,11 +72,7 @@ async fn list_bans(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The ban", body = rest::Sanction),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The ban", body = rest::Sanction))
 )]
 async fn get_ban(
     State(app): State<App>,
@@ -102,11 +88,7 @@ async fn get_ban(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
-    responses(
-        (status = 204, description = "The user has no ban"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The user has no ban"))
 )]
 async fn lift_ban(
     State(app): State<App>,
@@ -126,12 +108,7 @@ async fn lift_ban(
     put, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateTimeout,
-    responses(
-        (status = 204, description = "Timed out"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Timed out"))
 )]
 async fn time_out(
     State(app): State<App>,
@@ -148,12 +125,7 @@ async fn time_out(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/timeouts", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of timeouts", body = Page<rest::Sanction>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of timeouts", body = Page<rest::Sanction>))
 )]
 async fn list_timeouts(
     State(app): State<App>,
@@ -174,11 +146,7 @@ async fn list_timeouts(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 200, description = "The timeout", body = rest::Sanction),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The timeout", body = rest::Sanction))
 )]
 async fn get_timeout(
     State(app): State<App>,
@@ -197,11 +165,7 @@ async fn get_timeout(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
-    responses(
-        (status = 204, description = "The user has no timeout"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The user has no timeout"))
 )]
 async fn lift_timeout(
     State(app): State<App>,
@@ -220,11 +184,7 @@ async fn lift_timeout(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
     params(("c" = CommunityId, Path)),
-    responses(
-        (status = 200, description = "Raid mode", body = rest::RaidMode),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "Raid mode", body = rest::RaidMode))
 )]
 async fn get_raid_mode(
     State(app): State<App>,
@@ -241,9 +201,6 @@ async fn get_raid_mode(
     request_body = rest::StartRaidMode,
     responses(
         (status = 200, description = "Raid mode", body = rest::RaidMode),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -261,11 +218,7 @@ async fn start_raid_mode(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
     params(("c" = CommunityId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Raid mode is off"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Raid mode is off"))
 )]
 async fn end_raid_mode(
     State(app): State<App>,
@@ -282,12 +235,7 @@ async fn end_raid_mode(
     post, path = "/v1/communities/{c}/member-actions", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = rest::MemberActions,
-    responses(
-        (status = 200, description = "The outcome for each member", body = rest::MemberActionResults),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The outcome for each member", body = rest::MemberActionResults))
 )]
 async fn act_on_members(
     State(app): State<App>,

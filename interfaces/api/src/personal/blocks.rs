@@ -23,10 +23,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/users/@me/blocks", tag = "users",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of users", body = Page<rest::User>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of users", body = Page<rest::User>))
 )]
 async fn list_blocks(
     State(app): State<App>,
@@ -47,8 +44,6 @@ async fn list_blocks(
     params(("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
         (status = 204, description = "Blocked"),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -65,11 +60,7 @@ async fn block(
 #[utoipa::path(
     delete, path = "/v1/users/@me/blocks/{user}", tag = "users",
     params(("user" = String, Path, description = "A user's id, or `@me`")),
-    responses(
-        (status = 204, description = "Not blocked"),
-        (status = 400, description = "`bad_request`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Not blocked"))
 )]
 async fn unblock(
     State(app): State<App>,

@@ -32,10 +32,7 @@ struct DraftQuery {
 #[utoipa::path(
     get, path = "/v1/users/@me/drafts", tag = "users",
     params(PageQuery, DraftQuery),
-    responses(
-        (status = 200, description = "A page of drafts", body = rest::Page<rest::Draft>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of drafts", body = rest::Page<rest::Draft>))
 )]
 async fn drafts(
     State(app): State<App>,
@@ -54,9 +51,7 @@ async fn drafts(
     request_body = rest::SaveDraft,
     responses(
         (status = 200, description = "It is saved", body = rest::Draft),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
         (status = 422, description = "`too_long`"),
     )
@@ -74,10 +69,7 @@ async fn save_draft(
 #[utoipa::path(
     delete, path = "/v1/users/@me/drafts/{room}", tag = "users",
     params(("room" = RoomId, Path)),
-    responses(
-        (status = 204, description = "The room has no draft"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The room has no draft"))
 )]
 async fn delete_draft(
     State(app): State<App>,

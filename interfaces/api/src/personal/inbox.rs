@@ -24,7 +24,6 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     params(PageQuery),
     responses(
         (status = 200, description = "A page of messages, which may be short", body = Page<rest::InboxItem>),
-        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn mentions(
@@ -40,9 +39,7 @@ async fn mentions(
 /// The keywords and quiet hours.
 #[utoipa::path(
     get, path = "/v1/users/@me/notification-settings", tag = "users",
-    responses(
-        (status = 200, description = "The settings", body = rest::NotificationSettings),
-    )
+    responses((status = 200, description = "The settings", body = rest::NotificationSettings))
 )]
 async fn notification_settings(
     State(app): State<App>,
@@ -55,10 +52,7 @@ async fn notification_settings(
 #[utoipa::path(
     put, path = "/v1/users/@me/notification-settings", tag = "users",
     request_body = rest::NotificationSettings,
-    responses(
-        (status = 204, description = "They are stored"),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 204, description = "They are stored"))
 )]
 async fn set_notification_settings(
     State(app): State<App>,

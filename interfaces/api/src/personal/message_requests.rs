@@ -21,9 +21,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     request_body = rest::AnswerRequest,
     responses(
         (status = 204, description = "It is answered, or was no request"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn answer_request(

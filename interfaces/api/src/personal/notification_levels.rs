@@ -28,11 +28,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The notification levels that the caller has chosen, by room or community. The default is `mentions`.
 #[utoipa::path(
     get, path = "/v1/users/@me/notification-levels", tag = "users", params(PageQuery),
-    responses(
-        (status = 200, description = "The chosen levels", body = Page<rest::RoomNotificationLevel>),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
-    )
+    responses((status = 200, description = "The chosen levels", body = Page<rest::RoomNotificationLevel>))
 )]
 async fn notification_levels(
     State(app): State<App>,
@@ -50,10 +46,7 @@ async fn notification_levels(
     request_body = rest::SetNotificationLevel,
     responses(
         (status = 204, description = "The level is stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 401, description = "`unauthorized`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn set_notification_level(
@@ -71,7 +64,6 @@ async fn set_notification_level(
     delete, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
     responses(
         (status = 204, description = "The room has the default level"),
-        (status = 401, description = "`unauthorized`"),
         (status = 404, description = "`not_found`: not an id"),
     )
 )]
@@ -89,12 +81,7 @@ async fn reset_notification_level(
     put, path = "/v1/communities/{c}/notification-level", tag = "communities",
     params(("c" = CommunityId, Path)),
     request_body = rest::SetNotificationLevel,
-    responses(
-        (status = 204, description = "The level is stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "The level is stored"))
 )]
 async fn set_community_level(
     State(app): State<App>,
@@ -110,10 +97,7 @@ async fn set_community_level(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/notification-level", tag = "communities",
     params(("c" = CommunityId, Path)),
-    responses(
-        (status = 204, description = "It has the default level"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It has the default level"))
 )]
 async fn reset_community_level(
     State(app): State<App>,

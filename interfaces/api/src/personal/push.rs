@@ -24,9 +24,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The key that a browser subscribes with, and whether this device has subscribed.
 #[utoipa::path(
     get, path = "/v1/push", tag = "push",
-    responses(
-        (status = 200, description = "The status", body = rest::PushStatus),
-    )
+    responses((status = 200, description = "The status", body = rest::PushStatus))
 )]
 async fn push_status(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::PushStatus>> {
     Ok(Json(app.push.status(caller).await?))
@@ -36,10 +34,7 @@ async fn push_status(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiR
 #[utoipa::path(
     put, path = "/v1/push/subscription", tag = "push",
     request_body = rest::SubscribeToPush,
-    responses(
-        (status = 204, description = "It is stored"),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 204, description = "It is stored"))
 )]
 async fn subscribe_to_push(
     State(app): State<App>,
@@ -55,9 +50,7 @@ async fn subscribe_to_push(
 /// Removes this device's subscription.
 #[utoipa::path(
     delete, path = "/v1/push/subscription", tag = "push",
-    responses(
-        (status = 204, description = "It has none"),
-    )
+    responses((status = 204, description = "It has none"))
 )]
 async fn unsubscribe_from_push(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<StatusCode> {
     app.store().delete_push_subscription(caller.device).await?;
@@ -67,9 +60,7 @@ async fn unsubscribe_from_push(State(app): State<App>, SignedIn(caller): SignedI
 /// Sends a test notification to this device, and says what went wrong if the push service does not accept it.
 #[utoipa::path(
     post, path = "/v1/push/test", tag = "push",
-    responses(
-        (status = 200, description = "The result", body = rest::PushTest),
-    )
+    responses((status = 200, description = "The result", body = rest::PushTest))
 )]
 async fn test_push(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Json<rest::PushTest>> {
     Ok(Json(app.push.test(caller).await?))

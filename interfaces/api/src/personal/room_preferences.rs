@@ -29,10 +29,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/users/@me/room-preferences", tag = "users",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of rooms", body = Page<rest::RoomPreference>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of rooms", body = Page<rest::RoomPreference>))
 )]
 async fn room_preferences(
     State(app): State<App>,
@@ -51,7 +48,6 @@ async fn room_preferences(
     responses(
         (status = 204, description = "It is a favourite"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn add_favourite(
@@ -67,10 +63,7 @@ async fn add_favourite(
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/favourite", tag = "rooms",
     params(("r" = RoomId, Path)),
-    responses(
-        (status = 204, description = "It is not a favourite"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is not a favourite"))
 )]
 async fn remove_favourite(
     State(app): State<App>,
@@ -88,9 +81,7 @@ async fn remove_favourite(
     request_body = rest::MarkUnread,
     responses(
         (status = 204, description = "It is marked"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn mark_unread(
@@ -107,10 +98,7 @@ async fn mark_unread(
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/unread", tag = "rooms",
     params(("r" = RoomId, Path)),
-    responses(
-        (status = 204, description = "It is not marked"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is not marked"))
 )]
 async fn unmark_unread(
     State(app): State<App>,

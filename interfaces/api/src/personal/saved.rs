@@ -26,10 +26,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/users/@me/saved", tag = "users",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of messages", body = Page<rest::SavedMessage>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of messages", body = Page<rest::SavedMessage>))
 )]
 async fn saved_messages(
     State(app): State<App>,
@@ -48,9 +45,7 @@ async fn saved_messages(
     request_body = Option<rest::SaveMessage>,
     responses(
         (status = 204, description = "It is saved"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -68,10 +63,7 @@ async fn save_message(
 #[utoipa::path(
     delete, path = "/v1/users/@me/saved/{r}/{seq}", tag = "users",
     params(("r" = RoomId, Path), ("seq" = u64, Path)),
-    responses(
-        (status = 204, description = "It is not saved"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "It is not saved"))
 )]
 async fn unsave_message(
     State(app): State<App>,

@@ -27,10 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/users/@me/scheduled", tag = "users",
     params(PageQuery),
-    responses(
-        (status = 200, description = "A page of messages", body = Page<rest::ScheduledMessage>),
-        (status = 400, description = "`bad_request`"),
-    )
+    responses((status = 200, description = "A page of messages", body = Page<rest::ScheduledMessage>))
 )]
 async fn scheduled_messages(
     State(app): State<App>,
@@ -48,9 +45,7 @@ async fn scheduled_messages(
     request_body = rest::ScheduleMessage,
     responses(
         (status = 200, description = "It is scheduled", body = rest::ScheduledMessage),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
         (status = 422, description = "`empty`, `too_long`"),
     )
@@ -70,7 +65,6 @@ async fn schedule_message(
     params(("key" = String, Path)),
     responses(
         (status = 204, description = "It will not be sent"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]

@@ -35,12 +35,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/overwrites", tag = "roles",
     params(("r" = RoomId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of overwrites", body = Page<Overwrite>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of overwrites", body = Page<Overwrite>))
 )]
 async fn list_overwrites(
     State(app): State<App>,
@@ -55,12 +50,7 @@ async fn list_overwrites(
 #[utoipa::path(
     get, path = "/v1/rooms/{r}/overwrites/{subject}", tag = "roles",
     params(("r" = RoomId, Path), ("subject" = SubjectId, Path)),
-    responses(
-        (status = 200, description = "The overwrite", body = Overwrite),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "The overwrite", body = Overwrite))
 )]
 async fn get_overwrite(
     State(app): State<App>,
@@ -78,9 +68,6 @@ async fn get_overwrite(
     request_body = rest::SetOverwrite,
     responses(
         (status = 204, description = "Stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -99,12 +86,7 @@ async fn set_overwrite(
 #[utoipa::path(
     delete, path = "/v1/rooms/{r}/overwrites/{subject}", tag = "roles",
     params(("r" = RoomId, Path), ("subject" = SubjectId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Removed"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Removed"))
 )]
 async fn delete_overwrite(
     State(app): State<App>,
@@ -125,9 +107,6 @@ async fn delete_overwrite(
     params(("r" = RoomId, Path), ReasonQuery),
     responses(
         (status = 204, description = "The room follows its category"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -145,12 +124,7 @@ async fn copy_overwrites(
 #[utoipa::path(
     get, path = "/v1/communities/{c}/categories", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
-    responses(
-        (status = 200, description = "A page of categories", body = Page<Category>),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 200, description = "A page of categories", body = Page<Category>))
 )]
 async fn list_categories(
     State(app): State<App>,
@@ -170,9 +144,6 @@ async fn list_categories(
     request_body = rest::CreateCategory,
     responses(
         (status = 201, description = "The category", body = Category),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -200,8 +171,6 @@ async fn create_category(
     params(("c" = CommunityId, Path), ("name" = String, Path), ReasonQuery),
     responses(
         (status = 204, description = "Deleted"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -222,9 +191,6 @@ async fn delete_category(
     request_body = rest::SetOverwrite,
     responses(
         (status = 204, description = "Stored"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -246,11 +212,7 @@ async fn set_category_overwrite(
 #[utoipa::path(
     delete, path = "/v1/communities/{c}/categories/{name}/overwrites/{subject}", tag = "roles",
     params(("c" = CommunityId, Path), ("name" = String, Path), ("subject" = SubjectId, Path), ReasonQuery),
-    responses(
-        (status = 204, description = "Removed"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
-    )
+    responses((status = 204, description = "Removed"))
 )]
 async fn delete_category_overwrite(
     State(app): State<App>,

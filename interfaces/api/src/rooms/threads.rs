@@ -63,9 +63,7 @@ fn shown((items, next): ThreadPage) -> Json<Page<rest::ListedThread>> {
     params(("r" = RoomId, Path), ThreadQuery, PageQuery),
     responses(
         (status = 200, description = "A page of threads", body = Page<rest::ListedThread>),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn list_threads(
@@ -93,7 +91,6 @@ async fn list_threads(
     params(PageQuery),
     responses(
         (status = 200, description = "A page of threads, which may be short", body = Page<rest::ListedThread>),
-        (status = 400, description = "`bad_request`"),
     )
 )]
 async fn followed_threads(
@@ -110,9 +107,7 @@ async fn followed_threads(
     params(("r" = RoomId, Path)),
     responses(
         (status = 200, description = "The answer", body = rest::Following),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn is_following(
@@ -129,9 +124,7 @@ async fn is_following(
     params(("r" = RoomId, Path)),
     responses(
         (status = 204, description = "The caller follows it"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn follow_thread(
@@ -149,9 +142,7 @@ async fn follow_thread(
     params(("r" = RoomId, Path)),
     responses(
         (status = 204, description = "The caller does not follow it"),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn unfollow_thread(
@@ -174,9 +165,7 @@ async fn unfollow_thread(
     responses(
         (status = 201, description = "Its thread", body = rest::Thread),
         (status = 200, description = "It was stored before", body = rest::Thread),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`archived`"),
         (status = 422, description = "`empty`, `too_long`"),
         (status = 429, description = "`slow_mode`, `rate_limited`"),
@@ -208,10 +197,7 @@ pub struct SimilarQuery {
     params(("r" = RoomId, Path), SimilarQuery),
     responses(
         (status = 200, description = "The only page", body = Page<rest::ListedThread>),
-        (status = 400, description = "`bad_request`"),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 404, description = "`not_found`"),
-        (status = 429, description = "`rate_limited`"),
         (status = 503, description = "`busy`, `unavailable`"),
     )
 )]

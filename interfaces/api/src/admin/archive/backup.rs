@@ -47,10 +47,7 @@ pub(super) fn routes() -> OpenApiRouter<App> {
 /// The backup status of this installation.
 #[utoipa::path(
     get, path = "/v1/admin/backups", tag = "admin",
-    responses(
-        (status = 200, description = "The last one, and when the next is due", body = BackupStatus),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The last one, and when the next is due", body = BackupStatus))
 )]
 async fn standing(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupStatus>> {
     app.backups.load_last(app.store()).await?;
@@ -73,11 +70,7 @@ pub struct NewBackup {
 /// the schedule.
 #[utoipa::path(
     post, path = "/v1/admin/backups", tag = "admin", request_body = NewBackup,
-    responses(
-        (status = 200, description = "How they stand now", body = BackupStatus),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "How they stand now", body = BackupStatus))
 )]
 async fn note(
     State(app): State<App>,
@@ -109,10 +102,7 @@ pub struct BackupFiles {
 /// Lists the responding node's backup folder: `backup.folder`, or else `backups` in its data directory.
 #[utoipa::path(
     get, path = "/v1/admin/backups/files", tag = "admin",
-    responses(
-        (status = 200, description = "The newest 100", body = BackupFiles),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "The newest 100", body = BackupFiles))
 )]
 async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFiles>> {
     let folder = app.backups.folder().to_owned();
@@ -132,7 +122,6 @@ async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFile
     post, path = "/v1/admin/backups/run", tag = "admin",
     responses(
         (status = 202, description = "It has begun", body = BackupStatus),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`: one is being made, or the disk has too little room"),
         (status = 429, description = "`rate_limited`: there is one of the last ten minutes"),
     )

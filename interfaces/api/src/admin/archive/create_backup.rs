@@ -104,8 +104,6 @@ fn line(report: &BackupReport) -> Bytes {
     post, path = "/v1/admin/backups/create", tag = "admin", request_body = CreateBackup,
     responses(
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = BackupReport, content_type = "application/x-ndjson"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
     )
 )]
 async fn create_backup(

@@ -31,7 +31,6 @@ pub(super) fn routes() -> OpenApiRouter<App> {
     get, path = "/v1/admin/import/upload", tag = "admin",
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
     )
 )]
@@ -45,10 +44,7 @@ async fn import_upload(State(app): State<App>, _: Operator) -> ApiResult<Json<Im
     request_body = ImportFile,
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),
-        (status = 413, description = "`too_large`"),
     )
 )]
 async fn begin_import_upload(
@@ -64,7 +60,6 @@ async fn begin_import_upload(
     delete, path = "/v1/admin/import/upload", tag = "admin",
     responses(
         (status = 204, description = "It is deleted"),
-        (status = 403, description = "`forbidden`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -88,9 +83,6 @@ struct OffsetQuery {
     request_body(content = String, content_type = "application/octet-stream"),
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )
 )]
@@ -109,8 +101,6 @@ async fn append_to_import_upload(
     request_body = ReadImport,
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
         (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`"),
     )

@@ -45,11 +45,7 @@ async fn lines<T: DeserializeOwned>(body: Body) -> Result<Vec<T>, Refusal> {
 #[utoipa::path(
     post, path = "/v1/admin/import/known", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its number"),
-    responses(
-        (status = 200, description = "What is to be sent, and what was done", body = ReplayAnswer),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 200, description = "What is to be sent, and what was done", body = ReplayAnswer))
 )]
 async fn known(
     State(app): State<App>,
@@ -67,11 +63,7 @@ async fn known(
 #[utoipa::path(
     post, path = "/v1/admin/import/sent", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its place"),
-    responses(
-        (status = 204, description = "Noted"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-    )
+    responses((status = 204, description = "Noted"))
 )]
 async fn sent(
     State(app): State<App>,

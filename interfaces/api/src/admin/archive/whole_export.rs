@@ -119,9 +119,6 @@ async fn write_export(
     params(WholeExportQuery),
     responses(
         (status = 200, description = "A zip file; cut off when the node cannot go on", body = String, content_type = "application/zip"),
-        (status = 400, description = "`bad_request`"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
     )
 )]
 async fn export_whole(

@@ -122,8 +122,6 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: a successor has to be named"),
     )
 )]
@@ -149,8 +147,6 @@ async fn disable(
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: the account was erased"),
     )
 )]
@@ -167,8 +163,6 @@ async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String
     params(("id" = String, Path, description = "An id or a name")),
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: nobody signs in to it"),
     )
 )]
@@ -188,8 +182,6 @@ async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Strin
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
         (status = 200, description = "The account", body = Account),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: a successor has to be named"),
     )
 )]
@@ -214,8 +206,6 @@ async fn demote(
     responses(
         (status = 200, description = "The account, and the one-time password", body = PasswordReset),
         (status = 400, description = "`bad_request`: the password is too short"),
-        (status = 403, description = "`forbidden`"),
-        (status = 404, description = "`not_found`"),
         (status = 409, description = "`conflict`: nobody signs in to it"),
     )
 )]
