@@ -12,7 +12,8 @@ use crate::{
 };
 
 /// A file that is attached to a message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Attachment {
     /// The file.
     pub id: FileId,
@@ -25,19 +26,19 @@ pub struct Attachment {
     pub size: u64,
     /// The width of an image or video, in pixels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub width: Option<u32>,
     /// The height of an image or video, in pixels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub height: Option<u32>,
     /// What it shows, for those who cannot see it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub description: Option<String>,
     /// A picture's ThumbHash in base64, to show while the picture loads.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub placeholder: Option<String>,
     /// Whether a picture has several frames.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -47,18 +48,19 @@ pub struct Attachment {
     pub state: FileState,
     /// Present if it is a voice message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub voice: Option<Voice>,
 }
 
 /// What a player shows of a voice message before it loads the audio, as the recording client measured it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Voice {
     /// Its length, at most 20 minutes.
     pub duration_ms: u32,
     /// Its loudness over time: at most 64 values from 0 to 255.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub waveform: Vec<u8>,
 }
 
@@ -120,7 +122,8 @@ impl Attachment {
 }
 
 /// The processing state of a file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum FileState {
     /// Its bytes have not all arrived.

@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// One action.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AuditEntry {
     /// Its id.
     pub id: EntryId,
@@ -28,7 +29,7 @@ pub struct AuditEntry {
     /// The reason that was given.
     pub reason: Option<String>,
     /// The fields that changed, each as `{"old", "new"}`.
-    #[schema(value_type = Object)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Object))]
     pub changes: BTreeMap<String, FieldChange>,
 }
 

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{EntryId, RoleId, RoomId};
 
 /// What happens to a message that matches a rule, from the mildest to the strictest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AutomodAction {
     /// The message is sent, and reported to the moderators.
@@ -20,7 +21,8 @@ pub enum AutomodAction {
 }
 
 /// The settings of a rule. A message matches if it meets any one of the conditions.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct AutomodSettings {
     /// Its name, which the author of a refused message is told.
@@ -55,7 +57,8 @@ pub struct AutomodSettings {
 }
 
 /// A rule of a community.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AutomodRule {
     /// Its id.
     pub id: EntryId,

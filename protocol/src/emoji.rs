@@ -21,9 +21,9 @@ pub const NAME_CHARS_MAX: usize = 64;
 const SELECTORS: [char; 2] = ['\u{FE0F}', '\u{FE0E}'];
 
 /// An emoji in the form that is stored and compared.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(value_type = String))]
 #[serde(from = "String")]
-#[schema(value_type = String)]
 pub struct Emoji(String);
 
 /// The fully-qualified form of a Unicode emoji.

@@ -244,7 +244,8 @@ impl MessageState {
 }
 
 /// One emoji on a message, as `me` sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ReactionSummary {
     /// The emoji.
     pub emoji: Emoji,
@@ -255,7 +256,8 @@ pub struct ReactionSummary {
 }
 
 /// The thread of a message, in brief.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ThreadSummary {
     /// The thread's room.
     pub room: RoomId,
@@ -268,7 +270,8 @@ pub struct ThreadSummary {
 }
 
 /// A message as returned by history.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Message {
     /// The room.
     pub room: RoomId,
@@ -279,7 +282,7 @@ pub struct Message {
     /// Its author.
     pub by: UserId,
     /// The author's key.
-    #[schema(value_type = Option<String>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub key: Option<MessageKey>,
     /// The current text; empty when deleted.
     pub text: String,
@@ -293,7 +296,7 @@ pub struct Message {
     pub files: Vec<Attachment>,
     /// How many files have left it; absent if none has.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub files_removed: Option<u32>,
     /// Whom it mentions.
     pub mentions: Mentions,
@@ -305,26 +308,26 @@ pub struct Message {
     pub pinned: bool,
     /// Its origin, if it was imported from an archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub imported: Option<Imported>,
     /// Its poll; the text is the question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub poll: Option<PollResults>,
     /// The message whose text it repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub forwarded: Option<Forwarded>,
     /// In a thread: whether a copy appears in the thread's parent room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub also_to_room: bool,
     /// Where it was before, if it was moved here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub moved: Option<Moved>,
     /// Where it is now, if it was deleted by a move.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub moved_to: Option<MovedMessage>,
 }
 

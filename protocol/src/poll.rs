@@ -16,7 +16,8 @@ use crate::{
 const DEFAULT_S: u64 = 24 * 3_600;
 
 /// A poll as its author asks for it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPoll {
     /// From 2 to 10 different answers, each of 1–100 characters.
@@ -30,7 +31,8 @@ pub struct NewPoll {
 }
 
 /// A poll in `message.created`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Poll {
     /// Its answers, which votes name by position, from 0.
     pub answers: Vec<String>,
@@ -41,7 +43,8 @@ pub struct Poll {
 }
 
 /// A poll with its counts, as one user sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PollResults {
     /// Its answers.
     pub answers: Vec<String>,

@@ -16,7 +16,8 @@ use crate::{
 };
 
 /// A user's presence status.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
     /// Connected.
@@ -46,7 +47,8 @@ impl Status {
 }
 
 /// The presence of one user, as others see it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Presence {
     /// Who.
     pub user: UserId,
@@ -54,16 +56,17 @@ pub struct Presence {
     pub status: Status,
     /// The user's custom status text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub text: Option<String>,
     /// An emoji beside it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub emoji: Option<Emoji>,
 }
 
 /// The limits announced by `hello`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Limits {
     /// Largest frame of a client, in bytes.
     pub frame_bytes: usize,
@@ -87,7 +90,8 @@ impl Default for Limits {
 }
 
 /// Why a user is notified.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum NotifyReason {
     /// Mentioned by name.
@@ -101,7 +105,8 @@ pub enum NotifyReason {
 }
 
 /// Any push other than a room event.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(tag = "ev", rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the fields are those of the contract, docs/protocol.md")]
 pub enum Push {
@@ -116,7 +121,7 @@ pub enum Push {
         /// When the store was last restored from a backup. A client that last saw a different time discards its
         /// cached state.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[schema(nullable = false)]
+        #[cfg_attr(feature = "openapi", schema(nullable = false))]
         restored_at: Option<Timestamp>,
     },
     /// Who is typing: at most three, and how many more.
@@ -157,7 +162,7 @@ pub enum Push {
         room: RoomId,
         level: Option<NotificationLevel>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[schema(nullable = false)]
+        #[cfg_attr(feature = "openapi", schema(nullable = false))]
         until: Option<Timestamp>,
     },
     /// Somebody else has written in a thread that the user follows.
@@ -183,7 +188,8 @@ pub enum Push {
 }
 
 /// How far the user has read a room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ReadMarker {
     /// The newest seq the user has read.
     pub read: Seq,
@@ -192,13 +198,14 @@ pub struct ReadMarker {
 }
 
 /// The result of a `resume` for one room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ResumedRoom {
     /// Its newest seq.
     pub head: Seq,
     /// The number of events that will be replayed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub replay: Option<u64>,
     /// Set when too much was missed, or the cursor was beyond the head: load pages.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -206,7 +213,8 @@ pub struct ResumedRoom {
 }
 
 /// The answer to `resume`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Resumed {
     /// The session's token.
     pub session: String,
@@ -221,7 +229,8 @@ pub struct Resumed {
 }
 
 /// The answer to `subscribe`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Subscribed {
     /// The room's newest seq.
     pub head: Seq,
@@ -231,7 +240,7 @@ pub struct Subscribed {
     #[serde(default)]
     pub mentions: u64,
     /// What the user may do there.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: crate::permissions::Permissions,
     /// How many members the room has.
     pub members: u64,

@@ -10,14 +10,15 @@ use crate::{
 };
 
 /// A named set of permissions that members can be given.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Role {
     /// Its id; that of the community for the role of everyone.
     pub id: RoleId,
     /// Its name.
     pub name: String,
     /// What it grants.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
     /// Its colour, as `#rrggbb`.
     pub colour: Option<String>,
@@ -38,7 +39,8 @@ pub struct Role {
 }
 
 /// What the subject of an overwrite is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SubjectKind {
     /// A role, including that of everyone.
@@ -48,17 +50,18 @@ pub enum SubjectKind {
 }
 
 /// Permissions that a role or member gains and loses in one room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Overwrite {
     /// The role or the user.
     pub id: SubjectId,
     /// Which of the two it is.
     pub kind: SubjectKind,
     /// Permissions gained.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub allow: Permissions,
     /// Permissions lost; none of them is in `allow`.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub deny: Permissions,
 }
 
@@ -77,7 +80,8 @@ impl Overwrite {
 }
 
 /// A heading in the room list, with the overwrites that its rooms copy.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Category {
     /// Its name, which rooms have as their `category`.
     pub name: String,

@@ -12,7 +12,8 @@ use crate::{
 pub const THREAD_NAME: &str = "thread";
 
 /// What a room is for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RoomKind {
     /// Members talk.
@@ -58,7 +59,8 @@ impl RoomKind {
 }
 
 /// The message a thread was started from.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Parent {
     /// The room of the message.
     pub room: RoomId,
@@ -67,7 +69,8 @@ pub struct Parent {
 }
 
 /// A room, as returned by REST.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Room {
     /// The room's id.
     pub id: RoomId,
@@ -96,7 +99,7 @@ pub struct Room {
     pub archived: bool,
     /// Whether anyone may read it on the web, as long as its community is open to everybody and it is not archived.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub published: bool,
     /// The seq of its newest event; 0 when there is none.
     pub head: Seq,
@@ -104,7 +107,7 @@ pub struct Room {
     pub created_at: Timestamp,
     /// The caller's permissions in it. Absent if the caller has just lost access to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>, nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, nullable = false))]
     pub permissions: Option<Permissions>,
     /// Of a forum, the tags that it offers; of a post, those that it has.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -123,16 +126,16 @@ pub struct Room {
     pub solved: bool,
     /// The reply that was accepted as the answer to this thread's question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub answer: Option<Seq>,
     /// Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when
     /// absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub auto_archive_s: Option<u32>,
     /// Days after which its messages are removed, 0 for never; as in the community when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub retention_days: Option<u32>,
     /// Whether a stranger began this conversation, and the user has not accepted it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -143,13 +146,14 @@ pub struct Room {
 }
 
 /// A room and how far the user has read it, as a client is told when it connects.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomState {
     /// The room.
     pub room: RoomId,
     /// Its community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub community: Option<CommunityId>,
     /// What it is for.
     pub kind: RoomKind,
@@ -165,6 +169,6 @@ pub struct RoomState {
     pub mode: String,
     /// For a thread, the message it was started from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub parent: Option<Parent>,
 }

@@ -22,7 +22,8 @@ pub const CONVERSATIONS: &str = "conversations";
 pub type ListCursors = BTreeMap<Option<CommunityId>, String>;
 
 /// The answer to `sync`, and the contents of a `sync` push.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Synced {
     /// In the answer every list; in a push those that have changed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -32,16 +33,17 @@ pub struct Synced {
     pub left: Vec<CommunityId>,
     /// `[head, read, mentions]` by room. A listed room that the answer leaves out has nothing unread.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[schema(value_type = BTreeMap<String, Vec<u64>>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = BTreeMap<String, Vec<u64>>))]
     pub badges: BTreeMap<RoomId, Badge>,
 }
 
 /// What the answer to `sync` also has when the request has the field `preferences`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SyncedPreferences {
     /// Left out if they are the ones that the request's cursor names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub preferences: Option<Preferences>,
     /// Those of the `followed_threads` that have something to read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -50,28 +52,29 @@ pub struct SyncedPreferences {
 
 /// A user's account and choices, as the routes below `/v1/users/@me` have them. A list of more than 1,000 entries is
 /// null, and has to be read from its route.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Preferences {
     /// Names these contents.
     pub cursor: String,
     /// The account.
     pub me: Me,
     /// The blocked users.
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub blocks: Option<Vec<UserId>>,
     /// The chosen notification levels.
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub notification_levels: Option<Vec<RoomNotificationLevel>>,
     /// Keywords and quiet hours.
     pub notification_settings: NotificationSettings,
     /// The rooms that are favourites or marked as unread.
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub room_preferences: Option<Vec<RoomPreference>>,
     /// The 25 followed threads that were active last, by id.
     pub followed_threads: Vec<RoomId>,
     /// The drafts; null if there are 25 or more, or their texts exceed 16 KiB.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub drafts: Option<Vec<Draft>>,
     /// Whether `GET /v1/users/@me/warnings` has any.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -111,10 +114,11 @@ impl From<Badge> for (Seq, Seq, u64) {
 }
 
 /// How a community, or the list of conversations, differs from what the client has.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ListChange {
     /// The community; null for the conversations.
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub community: Option<CommunityId>,
     /// Names the list as it is after this change.
     pub cursor: String,
@@ -123,19 +127,19 @@ pub struct ListChange {
     pub whole: bool,
     /// How many members the community has. It is sent with the answer and with a whole list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub member_count: Option<u64>,
     /// The community itself, if it has changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub details: Option<CommunityDetails>,
     /// All its roles, if any has changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub roles: Option<Vec<Role>>,
     /// All its stored categories, if any has changed. Empty for a user who manages neither rooms nor roles.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub categories: Option<Vec<Category>>,
     /// Rooms that are new to the user or have changed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -146,7 +150,8 @@ pub struct ListChange {
 }
 
 /// A community as one of its members sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CommunityDetails {
     /// Its id.
     pub id: CommunityId,
@@ -156,7 +161,7 @@ pub struct CommunityDetails {
     pub description: String,
     /// The file id of its picture.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub avatar: Option<String>,
     /// Its owner.
     pub owner: UserId,
@@ -165,16 +170,17 @@ pub struct CommunityDetails {
     /// When it was created.
     pub created_at: Timestamp,
     /// The user's permissions in it.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
     /// Days after which messages are removed, unless a room has its own; absent for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub retention_days: Option<u32>,
 }
 
 /// A room in a list: what [`crate::room::Room`] has, without what changes with every event.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ListedRoom {
     /// Its id.
     pub id: RoomId,
@@ -190,7 +196,7 @@ pub struct ListedRoom {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub restricted: bool,
     /// The category it is listed under.
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub category: Option<String>,
     /// Its place in the list, from 0.
     pub position: i64,
@@ -203,7 +209,7 @@ pub struct ListedRoom {
     /// When it was created.
     pub created_at: Timestamp,
     /// The user's permissions in it.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
     /// The tags that a forum offers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -216,11 +222,11 @@ pub struct ListedRoom {
     pub link_previews: bool,
     /// Seconds without a message after which its threads are listed as archived.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub auto_archive_s: Option<u32>,
     /// Days after which its messages are removed, 0 for never; as in the community when absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub retention_days: Option<u32>,
     /// Everyone in a conversation, the user included.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

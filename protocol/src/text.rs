@@ -54,12 +54,13 @@ impl Text {
 }
 
 /// Whom a text mentions, as the server read it.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Mentions {
     /// `<@ID>`, in order of first appearance, at most 50.
     pub users: Vec<UserId>,
     /// `<@&ID>`, likewise.
-    #[schema(value_type = Vec<String>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<String>))]
     pub roles: Vec<UserId>,
     /// `@everyone` or `@here`.
     pub everyone: bool,

@@ -11,11 +11,10 @@ pub mod tokens;
 pub mod users;
 pub mod well_known;
 
-use hubbub_app::state::App;
-use utoipa_axum::router::OpenApiRouter;
+use crate::routing::Routes;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
+pub(crate) fn routes() -> Routes {
+    Routes::default()
         .merge(auth::routes())
         .merge(claims::routes())
         .merge(factors::routes())

@@ -30,7 +30,6 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 pub use self::named::NamedRoom;
 use crate::{
@@ -40,15 +39,11 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(nodes))
-        .routes(routes!(shards))
-        .routes(routes!(place))
-        .routes(routes!(named::rooms))
-        .routes(routes!(settings))
+pub(crate) fn routes() -> Routes {
+    routes![nodes, shards, place, named::rooms, settings]
         .merge(actors::routes())
         .merge(archive::routes())
         .merge(cluster::routes())
@@ -68,7 +63,8 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// A node of the installation.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Node {
     /// Its number.
     pub node: NodeId,
@@ -80,7 +76,8 @@ pub struct Node {
 }
 
 /// The nodes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Nodes {
     /// The nodes that responded, sorted by number.
     pub items: Vec<Node>,
@@ -91,10 +88,11 @@ pub struct Nodes {
 }
 
 /// A shard and the node that orders it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Shard {
     /// Its number.
-    #[schema(value_type = u32)]
+    #[cfg_attr(feature = "openapi", schema(value_type = u32))]
     pub shard: ShardId,
     /// The node that orders it.
     pub owner: NodeId,
@@ -105,19 +103,20 @@ pub struct Shard {
 }
 
 /// Where a room is.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Place {
     /// The room.
     pub room: RoomId,
     /// Its shard.
-    #[schema(value_type = u32)]
+    #[cfg_attr(feature = "openapi", schema(value_type = u32))]
     pub shard: ShardId,
     /// The node that orders it.
     pub owner: NodeId,
 }
 
 /// Lists the nodes with the status that each reports. A node with its own store is the only node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/nodes", tag = "admin",
     responses((status = 200, description = "The nodes", body = Nodes))
 )]
@@ -140,7 +139,7 @@ async fn nodes(State(app): State<App>, _: Operator) -> Json<Nodes> {
 }
 
 /// The shards by number.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/shards", tag = "admin", params(PageQuery),
     responses((status = 200, description = "Shards", body = Page<Shard>))
 )]
@@ -164,7 +163,7 @@ async fn shards(
 }
 
 /// Locates a room or a community's log.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/rooms/{r}/where", tag = "admin", params(("r" = RoomId, Path)),
     responses((status = 200, description = "Its place", body = Place))
 )]
@@ -179,7 +178,7 @@ async fn place(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<RoomI
 }
 
 /// The settings of the responding node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/settings", tag = "admin",
     responses((status = 200, description = "Settings", body = Settings))
 )]

@@ -16,7 +16,6 @@ use hubbub_protocol::{
     rest,
 };
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 pub(crate) use self::params::user_of;
 pub use self::{members::MemberQuery, params::ReasonQuery};
@@ -29,17 +28,11 @@ use crate::{
         signed_in::SignedIn,
     },
     messages::events::{EventPage, EventQuery, read_events},
+    routing::{Routes, route, routes},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(mine))
-        .routes(routes!(get))
-        .routes(routes!(join_or_own, remove_member))
-        .routes(routes!(create))
-        .routes(routes!(update, delete))
-        .routes(routes!(hand_over))
-        .routes(routes!(log))
+pub(crate) fn routes() -> Routes {
+    routes![mine, get, join_or_own, remove_member, create, update, delete, hand_over, log]
         .merge(directory::routes())
         .merge(emoji::routes())
         .merge(invites::routes())
@@ -50,7 +43,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// Creates a community with a text room named `general`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities", tag = "communities", request_body = rest::CreateCommunity,
     operation_id = "create_community",
     responses((status = 201, description = "The community", body = rest::Community))
@@ -64,7 +57,7 @@ async fn create(
 }
 
 /// The caller's communities.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities", tag = "communities",
     operation_id = "list_communities",
     params(PageQuery),
@@ -82,7 +75,7 @@ async fn mine(
 }
 
 /// A community.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "get_community",
     responses((status = 200, description = "The community", body = rest::Community))
@@ -96,7 +89,7 @@ async fn get(
 }
 
 /// Changes a community.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "update_community",
     request_body = rest::UpdateCommunity,
@@ -113,7 +106,7 @@ async fn update(
 }
 
 /// Deletes a community. Only its owner may.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "delete_community",
     responses((status = 204, description = "Deleted"))
@@ -128,7 +121,7 @@ async fn delete(
 }
 
 /// Transfers the caller's community to another member, who owns it from the next event on.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/owner", tag = "communities", params(("c" = CommunityId, Path)),
     operation_id = "hand_over_community",
     request_body = rest::HandOver,
@@ -148,7 +141,7 @@ async fn hand_over(
 }
 
 /// Joins a public community (`@me`).
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/members/{user}", tag = "communities",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "`@me`")),
     responses(
@@ -169,8 +162,8 @@ async fn join_or_own(
 }
 
 /// The query of leaving a community.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct LeaveQuery {
     /// The reason, for the log; at most 512 characters.
     pub reason: Option<String>,
@@ -179,7 +172,7 @@ pub struct LeaveQuery {
 }
 
 /// Leaves a community (`@me`), or removes a member from it.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/members/{user}", tag = "communities",
     operation_id = "remove_community_member",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), LeaveQuery),
@@ -203,7 +196,7 @@ async fn remove_member(
 }
 
 /// The community's own log: members, rooms, settings, invites.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/events", tag = "communities",
     params(("c" = CommunityId, Path), EventQuery),
     responses(

@@ -8,7 +8,6 @@ use hubbub_protocol::error::Refusal;
 use hubbub_storage::{StoreError, refusal::store_refusal};
 use hubbub_trace::Span;
 use serde::Serialize;
-use utoipa::openapi::{Content, OpenApi, Ref, RefOr};
 
 /// A refusal to be sent as an HTTP response.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,7 +20,8 @@ pub struct ApiError {
 pub type ApiResult<T> = Result<T, ApiError>;
 
 /// The body of an error.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ErrorBody {
     /// What was wrong.
     pub error: Refusal,
@@ -67,40 +67,5 @@ impl IntoResponse for ApiError {
             headers.insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         response
-    }
-}
-
-/// Adds the errors that follow from an operation's shape, and gives all errors the schema of [`ErrorBody`], so that no
-/// route has to repeat either.
-pub(crate) fn describe_error_bodies(api: &mut OpenApi) {
-    let body = Content::new(Some(Ref::from_schema_name("ErrorBody")));
-    let operations = api
-        .paths
-        .paths
-        .values_mut()
-        .flat_map(|path| [&mut path.get, &mut path.put, &mut path.post, &mut path.patch, &mut path.delete]);
-    for operation in operations.flatten() {
-        let (has_body, needs_token) = (operation.request_body.is_some(), operation.security.is_none());
-        let has_parameters = operation.parameters.as_ref().is_some_and(|all| !all.is_empty());
-        let implied = [
-            (has_body || has_parameters, "400", "`bad_request`"),
-            (needs_token, "401", "`unauthorized`"),
-            (needs_token, "403", "`forbidden`"),
-            (has_parameters, "404", "`not_found`"),
-            (has_body, "413", "`too_large`"),
-            (true, "429", "`rate_limited`"),
-            (true, "503", "`busy`, `moving`, `unavailable`"),
-        ];
-        let responses = &mut operation.responses.responses;
-        for (_, status, codes) in implied.into_iter().filter(|(applies, ..)| *applies) {
-            responses.entry(status.to_owned()).or_insert_with(|| utoipa::openapi::Response::new(codes).into());
-        }
-        for (status, response) in responses {
-            if let RefOr::T(response) = response
-                && status.starts_with(['4', '5'])
-            {
-                response.content.insert("application/json".to_owned(), body.clone().into());
-            }
-        }
     }
 }

@@ -19,7 +19,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::files::FileFilter;
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -29,24 +28,27 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(create_file))
-        .routes(routes!(upload_part))
-        .routes(routes!(resume_upload))
-        .routes(routes!(complete_upload))
-        .routes(routes!(describe_file, delete_file))
-        .routes(routes!(file_info))
-        .routes(routes!(own_files))
-        .routes(routes!(own_file_usage))
-        .merge(downloads::routes())
-        .merge(rules::routes())
+pub(crate) fn routes() -> Routes {
+    routes![
+        create_file,
+        upload_part,
+        resume_upload,
+        complete_upload,
+        describe_file,
+        delete_file,
+        file_info,
+        own_files,
+        own_file_usage
+    ]
+    .merge(downloads::routes())
+    .merge(rules::routes())
 }
 
 /// Begins an upload, and says where to send the bytes.
-#[utoipa::path(
+#[route(
     post, path = "/v1/files", tag = "files", request_body = rest::CreateFile,
     responses(
         (status = 201, description = "The slot", body = rest::UploadSlot),
@@ -66,8 +68,8 @@ async fn create_file(
 }
 
 /// The signature of an upload.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct UploadQuery {
     /// The signature from the upload slot.
     #[serde(default)]
@@ -75,7 +77,7 @@ struct UploadQuery {
 }
 
 /// Receives a file or a part, for uploads that do not go to a bucket. The slot provides the full URL.
-#[utoipa::path(
+#[route(
     put, path = "/v1/files/{id}/parts/{number}", tag = "files", security(()),
     params(("id" = FileId, Path), ("number" = u64, Path), UploadQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream"),
@@ -103,7 +105,7 @@ async fn upload_part(
 }
 
 /// New upload URLs for the missing parts of an unfinished upload.
-#[utoipa::path(
+#[route(
     get, path = "/v1/files/{id}/upload", tag = "files", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "The slot", body = rest::UploadSlot),
@@ -120,7 +122,7 @@ async fn resume_upload(
 }
 
 /// Completes an upload, and waits up to 20 s for the file to be ready. It is safe to retry.
-#[utoipa::path(
+#[route(
     post, path = "/v1/files/{id}/complete", tag = "files", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "It is ready", body = rest::File),
@@ -140,7 +142,7 @@ async fn complete_upload(
 }
 
 /// A file's name, type and state.
-#[utoipa::path(
+#[route(
     get, path = "/v1/files/{id}/info", tag = "files", params(("id" = FileId, Path)),
     responses((status = 200, description = "The file", body = rest::File))
 )]
@@ -153,7 +155,7 @@ async fn file_info(
 }
 
 /// Describes one of the caller's files. Messages that have been sent keep the description that they were sent with.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)), request_body = rest::UpdateFile,
     responses((status = 200, description = "The file", body = rest::File))
 )]
@@ -167,7 +169,7 @@ async fn describe_file(
 }
 
 /// Cancels an upload, or deletes one of the caller's files and removes it from all messages.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
     responses((status = 204, description = "It is deleted"))
 )]
@@ -181,7 +183,7 @@ async fn delete_file(
 }
 
 /// The caller's ready files, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/files", tag = "files", params(PageQuery),
     responses((status = 200, description = "A page of files", body = Page<rest::File>))
 )]
@@ -205,7 +207,7 @@ pub(crate) async fn page_of_files(
 }
 
 /// The storage used by the caller's files.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/file-usage", tag = "files",
     responses((status = 200, description = "The usage and the limits", body = rest::FileUsage))
 )]

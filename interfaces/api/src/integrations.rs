@@ -4,9 +4,8 @@ pub mod bots;
 pub mod hooks;
 pub mod webhooks;
 
-use hubbub_app::state::App;
-use utoipa_axum::router::OpenApiRouter;
+use crate::routing::Routes;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().merge(bots::routes()).merge(hooks::routes()).merge(webhooks::routes())
+pub(crate) fn routes() -> Routes {
+    Routes::default().merge(bots::routes()).merge(hooks::routes()).merge(webhooks::routes())
 }

@@ -24,7 +24,6 @@ use hubbub_protocol::{
     rest::{self, limit_of},
 };
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 pub(crate) use self::key::key_of;
 use crate::{
@@ -36,17 +35,11 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate, paginate_by_arrival},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(history, post))
-        .routes(routes!(message, edit, delete))
-        .routes(routes!(edits))
-        .routes(routes!(react, unreact, reactors))
-        .routes(routes!(pins))
-        .routes(routes!(pin, unpin))
-        .routes(routes!(thread))
+pub(crate) fn routes() -> Routes {
+    routes![history, post, message, edit, delete, edits, react, unreact, reactors, pins, pin, unpin, thread]
         .merge(bulk::routes())
         .merge(events::routes())
         .merge(forwards::routes())
@@ -56,8 +49,8 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// The query of history; at most one of `before`, `after` and `around`.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct HistoryQuery {
     /// Messages before this seq.
     pub before: Option<u64>,
@@ -81,7 +74,7 @@ fn page_of(query: &HistoryQuery) -> Result<Page, Refusal> {
 }
 
 /// A page of messages.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages", tag = "messages", params(("r" = RoomId, Path), HistoryQuery),
     responses(
         (status = 200, description = "Messages in seq order", body = rest::History),
@@ -99,7 +92,7 @@ async fn history(
 }
 
 /// Sends a message. A retry with the same `Idempotency-Key` returns the original message with 200.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/messages", tag = "messages",
     params(("r" = RoomId, Path), ("Idempotency-Key" = Option<String>, Header, description = "The message's key, a UUID")),
     request_body = rest::PostMessage,
@@ -130,7 +123,7 @@ async fn post(
 }
 
 /// One message.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses((status = 200, description = "The message as it stands", body = Message))
 )]
@@ -143,7 +136,7 @@ async fn message(
 }
 
 /// Edits the text of the caller's message.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::EditMessage,
     responses(
@@ -162,7 +155,7 @@ async fn edit(
 }
 
 /// Deletes a message: the caller's own, or anyone's if the caller has permission.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/messages/{seq}", tag = "messages",
     operation_id = "delete_message",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ReasonQuery),
@@ -179,7 +172,7 @@ async fn delete(
 }
 
 /// A message's edit history, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages/{seq}/edits", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), PageQuery),
     responses((status = 200, description = "A page of texts; 100 are told", body = rest::Page<rest::Edit>))
@@ -194,7 +187,7 @@ async fn edits(
 }
 
 /// Reacts with an emoji.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
     responses(
@@ -213,7 +206,7 @@ async fn react(
 }
 
 /// Removes a reaction.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`")),
     responses((status = 204, description = "Taken back"))
@@ -228,7 +221,7 @@ async fn unreact(
 }
 
 /// Who reacted with an emoji, first to last.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages/{seq}/reactions/{emoji}", tag = "messages",
     params(
         ("r" = RoomId, Path), ("seq" = u64, Path), ("emoji" = String, Path, description = "An emoji or `:name:`"), PageQuery
@@ -248,7 +241,7 @@ async fn reactors(
 }
 
 /// The pinned messages of a room, oldest pin first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/pins", tag = "messages", params(("r" = RoomId, Path), PageQuery),
     responses((status = 200, description = "A page of pinned messages", body = rest::Page<Message>))
 )]
@@ -262,7 +255,7 @@ async fn pins(
 }
 
 /// Pins a message.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
         (status = 204, description = "Pinned"),
@@ -279,7 +272,7 @@ async fn pin(
 }
 
 /// Unpins a message.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/pins/{seq}", tag = "messages", params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses((status = 204, description = "Unpinned"))
 )]
@@ -293,7 +286,7 @@ async fn unpin(
 }
 
 /// Creates a message's thread, or returns the existing one.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/messages/{seq}/thread", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)), request_body = rest::CreateThread,
     responses(

@@ -5,11 +5,10 @@ pub mod notes;
 pub mod reports;
 pub mod sanctions;
 
-use hubbub_app::state::App;
-use utoipa_axum::router::OpenApiRouter;
+use crate::routing::Routes;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
+pub(crate) fn routes() -> Routes {
+    Routes::default()
         .merge(automod::routes())
         .merge(notes::routes())
         .merge(reports::routes())

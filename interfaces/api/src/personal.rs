@@ -10,11 +10,10 @@ pub mod room_preferences;
 pub mod saved;
 pub mod scheduled;
 
-use hubbub_app::state::App;
-use utoipa_axum::router::OpenApiRouter;
+use crate::routing::Routes;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
+pub(crate) fn routes() -> Routes {
+    Routes::default()
         .merge(blocks::routes())
         .merge(drafts::routes())
         .merge(inbox::routes())

@@ -13,7 +13,6 @@ use hubbub_protocol::{
     rest::{self, limit_of},
     room::Room,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::{MemberQuery, user_of},
@@ -24,26 +23,18 @@ use crate::{
         query::{ApiQuery, PageQuery, page, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list))
-        .routes(routes!(get))
-        .routes(routes!(members))
-        .routes(routes!(dms))
-        .routes(routes!(create))
-        .routes(routes!(update, delete))
-        .routes(routes!(add_member, remove_member))
-        .routes(routes!(explain))
-        .routes(routes!(create_dm))
+pub(crate) fn routes() -> Routes {
+    routes![list, get, members, dms, create, update, delete, add_member, remove_member, explain, create_dm]
         .merge(overwrites::routes())
         .merge(retention::routes())
         .merge(threads::routes())
 }
 
 /// Creates a room.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path)),
     operation_id = "create_room",
     request_body = rest::CreateRoom,
@@ -62,7 +53,7 @@ async fn create(
 }
 
 /// The rooms of a community that the caller may see, excluding threads.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/rooms", tag = "rooms", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_rooms",
     responses((status = 200, description = "A page of rooms, by position", body = rest::Page<Room>))
@@ -97,7 +88,7 @@ impl FromStr for Cursor {
 }
 
 /// A room.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
     operation_id = "get_room",
     responses(
@@ -114,7 +105,7 @@ async fn get(
 }
 
 /// Changes a room's settings.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)), request_body = rest::UpdateRoom,
     operation_id = "update_room",
     responses(
@@ -132,7 +123,7 @@ async fn update(
 }
 
 /// Deletes a room and its threads.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}", tag = "rooms", params(("r" = RoomId, Path)),
     operation_id = "delete_room",
     responses((status = 204, description = "Deleted"))
@@ -147,7 +138,7 @@ async fn delete(
 }
 
 /// Members of a room, by id; with `q`, those to suggest for a mention.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/members", tag = "rooms", params(("r" = RoomId, Path), MemberQuery),
     operation_id = "list_room_members",
     responses((status = 200, description = "A page of members", body = rest::Page<rest::Member>))
@@ -166,7 +157,7 @@ async fn members(
 }
 
 /// Adds a member to a room that has its own member list.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
@@ -186,7 +177,7 @@ async fn add_member(
 }
 
 /// Removes a member from a room that has its own member list; `@me` leaves the room.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/members/{user}", tag = "rooms",
     operation_id = "remove_room_member",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
@@ -203,7 +194,7 @@ async fn remove_member(
 }
 
 /// What a user may do in a room, and why.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/permissions/{user}/explain", tag = "rooms",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))
@@ -218,7 +209,7 @@ async fn explain(
 }
 
 /// Starts a conversation, or returns the existing one between two people.
-#[utoipa::path(
+#[route(
     post, path = "/v1/dms", tag = "rooms", request_body = rest::CreateDm,
     responses(
         (status = 201, description = "The conversation", body = Room),
@@ -237,7 +228,7 @@ async fn create_dm(
 }
 
 /// The caller's conversations.
-#[utoipa::path(
+#[route(
     get, path = "/v1/dms", tag = "rooms",
     params(PageQuery),
     responses((status = 200, description = "A page of conversations", body = rest::Page<Room>))

@@ -23,8 +23,8 @@ pub use self::finding::{Finding, State};
 pub use facts::Facts;
 
 /// The result of examining a node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = DoctorReport)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = DoctorReport))]
 pub struct Report {
     /// The worst of the findings.
     pub state: State,

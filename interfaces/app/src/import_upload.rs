@@ -39,7 +39,8 @@ use tokio::io::{AsyncSeekExt as _, AsyncWriteExt as _};
 const PREFIX: &str = "import-upload-";
 
 /// What is happening to an upload.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum ImportStep {
     /// Bytes are missing, or no preview has been asked for.
@@ -57,7 +58,8 @@ pub enum ImportStep {
 }
 
 /// `PUT /v1/admin/import/upload`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ImportFile {
     /// The file's name. IRC logs and Gitter's files name their room by it.
@@ -70,7 +72,8 @@ pub struct ImportFile {
 }
 
 /// `POST /v1/admin/import/upload/read`.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReadImport {
     /// The community to import into; it is created if necessary. Without one there is only a preview.
@@ -85,7 +88,8 @@ pub struct ReadImport {
 }
 
 /// The state of an upload.
-#[derive(Debug, Clone, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ImportUpload {
     /// The file.
     pub file: ImportFile,

@@ -16,9 +16,9 @@ use crate::{
 const TICK_MS: u64 = 10;
 
 /// A node's self-reported status. Counters start at 0 with the process.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = Standing))]
 #[serde(default)]
-#[schema(as = Standing)]
 pub struct NodeStatus {
     /// Its version.
     pub version: String,

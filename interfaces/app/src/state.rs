@@ -36,7 +36,8 @@ use tokio::sync::{Mutex, Semaphore};
 use crate::{drill_state::DrillState, erasure::Erasure, import_upload::UploadedExport, meters::Routes};
 
 /// The settings that an operator may see: `GET /v1/admin/settings`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Settings {
     /// The product's version.
     pub version: String,

@@ -15,7 +15,8 @@ const EVENTS_PER_QUERY: u64 = 20_000;
 const ROOMS_AT_ONCE: usize = 1_000;
 
 /// Storage used.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Usage {
     /// Messages in the store, deleted ones included.
     pub messages: u64,
@@ -51,7 +52,8 @@ impl Usage {
 }
 
 /// A community, a room with its threads, or a person.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct NamedUsage {
     /// Its id.
     pub id: String,
@@ -59,7 +61,7 @@ pub struct NamedUsage {
     pub name: String,
     /// The name of a room's community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub community: Option<String>,
     /// Its storage usage.
     #[serde(flatten)]
@@ -67,7 +69,8 @@ pub struct NamedUsage {
 }
 
 /// Disk usage. Each list is sorted largest first.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct StorageReport {
     /// The size of the database, with indexes and free space inside it.
     pub store_bytes: u64,

@@ -6,9 +6,9 @@ use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 /// How a kind of work is run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = JobShape))]
 #[serde(rename_all = "snake_case")]
-#[schema(as = JobShape)]
 pub enum Shape {
     /// Stored jobs, each of which one node runs.
     Queue,

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use crate::{handle::Jobs, kind::Shape};
 
 /// One kind of background work.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = JobKind)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = JobKind))]
 pub struct KindStatus {
     /// Its name.
     pub kind: String,
@@ -36,7 +36,8 @@ pub struct KindStatus {
 }
 
 /// The state of a stored job.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
     /// A periodic job between two runs.
@@ -52,8 +53,8 @@ pub enum JobState {
 }
 
 /// A stored job, without its payload.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = Job)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = Job))]
 pub struct JobInfo {
     /// Its id.
     pub id: EntryId,

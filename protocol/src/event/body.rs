@@ -51,7 +51,8 @@ macro_rules! bodies {
         }
 
         /// What happened.
-        #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+        #[derive(Debug, Clone, PartialEq, Serialize)]
+        #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
         #[serde(untagged)]
         pub enum EventBody {
             /// A message was sent.

@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// The origin of an imported message: what an export needs to write it back unchanged.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Imported {
     /// Its id in the archive.
     pub id: String,
@@ -19,19 +20,19 @@ pub struct Imported {
     pub ts: String,
     /// Its author's name in the archive, if that could not be used as an account name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub user: Option<String>,
     /// The archive's id of the message it replies to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub reply_to: Option<String>,
     /// Its thread in the archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub thread: Option<String>,
     /// `join`, `system`, `action` or `deleted`; none for a plain message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub kind: Option<String>,
     /// Whether a bot wrote it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -65,40 +66,41 @@ impl Imported {
 }
 
 /// The content of `message.created`.
-#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MessageContent {
     /// The text as it was sent.
     pub text: String,
     /// The message it replies to, in the same room.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub reply_to: Option<Seq>,
     /// Its files.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub files: Vec<Attachment>,
     /// Whom it mentions.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub mentions: Mentions,
     /// Its origin, if it was imported from an archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub imported: Option<Imported>,
     /// Its poll; the text is the question.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub poll: Option<Poll>,
     /// The message whose text it repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub forwarded: Option<Forwarded>,
     /// In a thread: whether a copy appears in the thread's parent room.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub also_to_room: bool,
     /// Where it was before, if it was moved here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub moved: Option<Moved>,
 }
 
@@ -122,7 +124,8 @@ impl MessageContent {
 }
 
 /// The origin of a message that was moved from another room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Moved {
     /// The room that it was in.
     pub room: RoomId,
@@ -134,12 +137,13 @@ pub struct Moved {
     pub by: UserId,
     /// When it was last edited before the move.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub edited_at: Option<Timestamp>,
 }
 
 /// Where a moved or imported message is now.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MovedMessage {
     /// Its room.
     pub room: RoomId,
@@ -148,7 +152,8 @@ pub struct MovedMessage {
 }
 
 /// The message that a forwarded message was copied from.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Forwarded {
     /// Its room.
     pub room: RoomId,

@@ -10,7 +10,8 @@ use crate::{
 };
 
 /// An account as others see it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct User {
     /// Its id.
     pub id: UserId,
@@ -34,20 +35,21 @@ pub struct User {
     /// What the person says about themselves. Like `pronouns` and `time_zone`, it is never in a list, and only for
     /// callers who share a community or conversation with them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub bio: Option<String>,
     /// Their pronouns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub pronouns: Option<String>,
     /// Their IANA time zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub time_zone: Option<String>,
 }
 
 /// One's own account.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Me {
     /// What others see.
     #[serde(flatten)]
@@ -58,7 +60,7 @@ pub struct Me {
     pub owner: bool,
     /// Whether pages of published rooms call one "a member".
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub unnamed_on_web: bool,
     /// Whether one has chosen to be invisible, which lasts until another status is chosen.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -66,7 +68,8 @@ pub struct Me {
 }
 
 /// `POST /v1/auth/register`.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Register {
     /// 3–32 of `a-z 0-9 _ . -`.
@@ -85,7 +88,8 @@ pub struct Register {
 }
 
 /// `POST /v1/setup`: makes the owner account of a new installation.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Setup {
     /// The token of the set-up link.
@@ -100,7 +104,8 @@ pub struct Setup {
 }
 
 /// `POST /v1/auth/login`.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Login {
     /// The account's name.
@@ -113,7 +118,8 @@ pub struct Login {
 }
 
 /// `POST /v1/auth/refresh`.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Refresh {
     /// The refresh token; the web client sends it in a cookie instead.
@@ -122,7 +128,8 @@ pub struct Refresh {
 }
 
 /// The result of signing in.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignedIn {
     /// The signed-in account.
     pub user: User,
@@ -135,7 +142,8 @@ pub struct SignedIn {
 }
 
 /// A signed-in device.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Session {
     /// Its id.
     pub id: DeviceId,
@@ -152,16 +160,17 @@ pub struct Session {
     pub address: Option<String>,
     /// When it ends unless it is used before; a program's token ends then in any case.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub expires_at: Timestamp,
     /// Whether it is a token made for a program.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub token: bool,
 }
 
 /// `PATCH /v1/users/@me`.
-#[derive(Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateMe {
     /// The name that is shown.
@@ -197,7 +206,8 @@ pub struct UpdateMe {
 }
 
 /// `POST /v1/auth/password`: replaces a password, given the account's name and its current or one-time password.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplacePassword {
     /// The account's name.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{RoomId, Seq};
 
 /// `POST /v1/rooms/{r}/moves`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MoveMessages {
     /// From 1 to 100 messages. They keep the order that they have in their room, and take their threads along.
@@ -18,14 +19,16 @@ pub struct MoveMessages {
 }
 
 /// The result of a move.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Moves {
     /// The messages in order, without any that were deleted during the move.
     pub moved: Vec<MessageMove>,
 }
 
 /// The old and the new place of a message.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MessageMove {
     /// Its position in the old room.
     pub from: Seq,
@@ -36,7 +39,8 @@ pub struct MessageMove {
 }
 
 /// `POST /v1/rooms/{r}/deletions`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DeleteMessages {
     /// From 1 to 100 messages.

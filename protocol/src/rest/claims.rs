@@ -12,7 +12,8 @@ use crate::{
 };
 
 /// A person from an imported archive, as the community's owner sees them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ImportedPerson {
     /// The account that the import created. Nobody can sign in to it.
     pub user: User,
@@ -27,7 +28,8 @@ pub struct ImportedPerson {
 }
 
 /// A personal link that lets its holder claim an imported person. It is shown once.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ClaimLink {
     /// The person.
     pub person: ImportedPerson,
@@ -38,7 +40,8 @@ pub struct ClaimLink {
 }
 
 /// `POST /v1/communities/{c}/claim-links`.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewClaimLinks {
     /// One person. Without it, a page of all who are unclaimed and neither bots nor deactivated.
@@ -53,7 +56,8 @@ pub struct NewClaimLinks {
 }
 
 /// The token of a claim link.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClaimToken {
     /// What follows the `#` of the link.
@@ -61,7 +65,8 @@ pub struct ClaimToken {
 }
 
 /// `POST /v1/claims/register`.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RegisterByClaim {
     /// What follows the `#` of the link.
@@ -79,7 +84,8 @@ impl fmt::Debug for RegisterByClaim {
 }
 
 /// What a claim link leads to.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ClaimOffer {
     /// The community.
     pub community: CommunityId,
@@ -92,7 +98,8 @@ pub struct ClaimOffer {
 }
 
 /// `PUT /v1/communities/{c}/people/{u}/claim`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AssignClaim {
     /// The member who gets the person's history.
@@ -100,7 +107,8 @@ pub struct AssignClaim {
 }
 
 /// `POST /v1/communities/{c}/claim-requests`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewClaimRequest {
     /// The imported person whom the caller claims to be.
@@ -111,7 +119,8 @@ pub struct NewClaimRequest {
 }
 
 /// A member's request to claim an imported person.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ClaimRequest {
     /// Its id.
     pub id: EntryId,
@@ -126,7 +135,8 @@ pub struct ClaimRequest {
 }
 
 /// `POST /v1/communities/{c}/people/{u}/remove`.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RemovePerson {
     /// Whether to remove their name, address and picture.
@@ -138,7 +148,8 @@ pub struct RemovePerson {
 }
 
 /// `POST /v1/users/@me/erase`.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EraseAccount {
     /// The account's password.
@@ -155,7 +166,8 @@ impl fmt::Debug for EraseAccount {
 }
 
 /// The result of a removal or an erasure.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Erased {
     /// How many messages were deleted.
     pub messages: u64,

@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// A community.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Community {
     /// Its id.
     pub id: CommunityId,
@@ -21,7 +22,7 @@ pub struct Community {
     pub description: String,
     /// The file id of its picture; absent if it has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub avatar: Option<String>,
     /// Its owner.
     pub owner: UserId,
@@ -33,16 +34,17 @@ pub struct Community {
     pub member_count: u64,
     /// Days after which messages are removed, unless a room has its own; absent for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub retention_days: Option<u32>,
     /// The caller's permissions in it. Absent if there is no caller, and in the directory of open communities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>, nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, nullable = false))]
     pub permissions: Option<Permissions>,
 }
 
 /// `POST /v1/communities`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateCommunity {
     /// Its name, 1–100 characters.
@@ -56,7 +58,8 @@ pub struct CreateCommunity {
 }
 
 /// `PATCH /v1/communities/{c}`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateCommunity {
     /// Its name.
@@ -73,12 +76,13 @@ pub struct UpdateCommunity {
     pub avatar: Option<String>,
     /// Days after which messages are removed, unless a room has its own; 0 or `null` for never.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
-    #[schema(value_type = Option<u32>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<u32>))]
     pub retention_days: Option<Option<u32>>,
 }
 
 /// `PUT /v1/communities/{c}/owner`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct HandOver {
     /// The member who becomes the owner.
@@ -86,29 +90,30 @@ pub struct HandOver {
 }
 
 /// A member of a community or room.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Member {
     /// Who.
     pub user: User,
     /// The name that is shown in this community in place of the display name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub nickname: Option<String>,
     /// When the member joined, for a community.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub joined_at: Option<Timestamp>,
     /// Roles held.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub roles: Vec<String>,
     /// Permissions that the member has personally, besides those of roles; absent if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>, nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, nullable = false))]
     pub personal_permissions: Option<Permissions>,
     /// The end of the member's timeout; absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub timed_out_until: Option<Timestamp>,
     /// True for an author of an imported archive, who cannot sign in; absent otherwise.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -116,7 +121,8 @@ pub struct Member {
 }
 
 /// `POST /v1/communities/{c}/invites`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateInvite {
     /// How many times it may be used; no limit when absent.
@@ -131,7 +137,8 @@ pub struct CreateInvite {
 }
 
 /// An invite, as seen by members who may create invites.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Invite {
     /// The code to share.
     pub code: String,
@@ -147,14 +154,15 @@ pub struct Invite {
     pub expires_at: Option<Timestamp>,
     /// The roles that it gives.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub roles: Vec<RoleId>,
     /// When it was created.
     pub created_at: Timestamp,
 }
 
 /// An invite, as anyone who has its code sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct InvitePreview {
     /// The code.
     pub code: String,
@@ -163,7 +171,8 @@ pub struct InvitePreview {
 }
 
 /// The result of joining or of accepting an invite.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Joined {
     /// The community.
     pub community: Community,

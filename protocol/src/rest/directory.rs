@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::Community;
 
 /// An item of `GET /v1/directory`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct OpenCommunity {
     /// The community.
     #[serde(flatten)]

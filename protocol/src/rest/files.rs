@@ -15,7 +15,8 @@ use crate::{
 };
 
 /// `POST /v1/files`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateFile {
     /// The name to show.
@@ -37,7 +38,8 @@ pub struct CreateFile {
 }
 
 /// A signed request that needs no other credentials.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignedRequest {
     /// Its address, which may be relative to the node's.
     pub url: String,
@@ -48,7 +50,8 @@ pub struct SignedRequest {
 }
 
 /// One part of an upload.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UploadPart {
     /// Where in the file it starts.
     pub offset: u64,
@@ -59,7 +62,8 @@ pub struct UploadPart {
 }
 
 /// Where to send a file's bytes: all at once, or in parts.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UploadSlot {
     /// The file.
     pub id: FileId,
@@ -67,14 +71,15 @@ pub struct UploadSlot {
     pub upload: SignedRequest,
     /// For a file above 8 MiB, the parts that have not arrived yet. They may be sent in any order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub parts: Option<Vec<UploadPart>>,
     /// When the signatures expire.
     pub expires_at: Timestamp,
 }
 
 /// A file and its state.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct File {
     /// Its id.
     pub id: FileId,
@@ -102,7 +107,8 @@ pub struct File {
 }
 
 /// `PATCH /v1/files/{id}`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateFile {
     /// What it shows; empty for no description.
@@ -110,7 +116,8 @@ pub struct UpdateFile {
 }
 
 /// A signed address of a file.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FileLink {
     /// The address, which may be relative to the node's.
     pub url: String,
@@ -119,7 +126,8 @@ pub struct FileLink {
 }
 
 /// How much room the files of a person or community take.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FileUsage {
     /// The bytes in use.
     pub used: u64,
@@ -131,7 +139,8 @@ pub struct FileUsage {
 
 /// The types of files that a community accepts. Each entry is a media type (`application/pdf`), a family (`image/*`) or
 /// an extension (`.exe`).
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct FileRules {
     /// Unless it is empty, a file must match one of these.

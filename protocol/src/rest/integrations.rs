@@ -10,7 +10,8 @@ use crate::{
 };
 
 /// A webhook. An incoming one has a `room`, an outgoing one a `url`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Webhook {
     /// Its id; for an incoming webhook, also that of the account that it writes as.
     pub id: EntryId,
@@ -31,7 +32,8 @@ pub struct Webhook {
 }
 
 /// Which events an outgoing webhook sends. An empty list allows all.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WebhookFilter {
     /// Types of events, such as `message.created`.
@@ -46,7 +48,8 @@ pub struct WebhookFilter {
 }
 
 /// `POST /v1/communities/{c}/webhooks`, with either `room` or `url`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateWebhook {
     /// Its name, which an incoming webhook's messages show.
@@ -63,7 +66,8 @@ pub struct CreateWebhook {
 }
 
 /// A new webhook, with its secret, which is shown once.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MadeWebhook {
     /// The webhook.
     #[serde(flatten)]
@@ -75,20 +79,22 @@ pub struct MadeWebhook {
 }
 
 /// A webhook after a change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UpdatedWebhook {
     /// The webhook.
     #[serde(flatten)]
     pub webhook: Webhook,
     /// The new address of an incoming webhook that was taken over, which is shown once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub path: Option<String>,
 }
 
 /// `PATCH /v1/communities/{c}/webhooks/{id}`: pauses or resumes an outgoing webhook, or takes any over whose creator is
 /// gone.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateWebhook {
     /// Whether it is paused. Events during a pause are not sent later.
@@ -96,7 +102,8 @@ pub struct UpdateWebhook {
 }
 
 /// The state of a delivery.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum DeliveryState {
     /// Another attempt is due.
@@ -108,7 +115,8 @@ pub enum DeliveryState {
 }
 
 /// One event on its way to an outgoing webhook.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct WebhookDelivery {
     /// Its id: the header `webhook-id` of every attempt.
     pub id: EntryId,
@@ -133,7 +141,8 @@ pub struct WebhookDelivery {
 }
 
 /// A bot.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Bot {
     /// Its account, which is a member of the community.
     pub user: User,
@@ -143,24 +152,26 @@ pub struct Bot {
     pub commands: Vec<Command>,
     /// Why it has no token. A new token takes it over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub paused: Option<String>,
 }
 
 /// `POST /v1/communities/{c}/bots`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateBot {
     /// Its display name.
     pub name: String,
     /// Permissions beyond those of every member. The caller must have them.
     #[serde(default)]
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
 }
 
 /// A bot with its credentials, which are shown once.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MadeBot {
     /// The bot.
     #[serde(flatten)]
@@ -174,7 +185,8 @@ pub struct MadeBot {
 }
 
 /// A slash command.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Command {
     /// Its name, without the slash.
     pub name: String,
@@ -185,7 +197,8 @@ pub struct Command {
 }
 
 /// `PUT /v1/communities/{c}/commands/{name}`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PutCommand {
     /// What it does, in at most 100 characters.
@@ -197,7 +210,8 @@ pub struct PutCommand {
 }
 
 /// `POST /v1/rooms/{r}/commands`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RunCommand {
     /// The command's name, without the slash.
@@ -208,7 +222,8 @@ pub struct RunCommand {
 }
 
 /// One use of a slash command, as its bot gets it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CommandUse {
     /// The community.
     pub community: CommunityId,

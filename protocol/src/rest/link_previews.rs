@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 /// What a page says about itself.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct LinkPreview {
     /// The link.
     pub url: String,

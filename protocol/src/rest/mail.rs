@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::sign_in::Secret;
 
 /// `GET /v1/users/@me/mail`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MailSettings {
     /// Whether the server sends mail.
     pub available: bool,
@@ -16,7 +17,8 @@ pub struct MailSettings {
 }
 
 /// `PATCH /v1/users/@me/mail`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateMailSettings {
     /// Whether to get digests.
@@ -28,7 +30,8 @@ pub struct UpdateMailSettings {
 }
 
 /// The language of a mail.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MailLanguage {
     /// Such as `de`; by default, that of `Accept-Language`.
@@ -37,7 +40,8 @@ pub struct MailLanguage {
 }
 
 /// A request for a mail.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SendMail {
     /// The address.
@@ -48,7 +52,8 @@ pub struct SendMail {
 }
 
 /// The token of a link in a mail.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MailToken {
     /// What follows the dot in the link's fragment.
@@ -56,7 +61,8 @@ pub struct MailToken {
 }
 
 /// `POST /v1/auth/reset`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResetByMail {
     /// The token of the link.
@@ -69,7 +75,8 @@ pub struct ResetByMail {
 }
 
 /// `POST /v1/claims/mail/open`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ClaimPath {
     /// The path of the person's claim link.
     pub path: Secret,

@@ -6,7 +6,8 @@ use super::{accounts::User, communities::Member};
 use crate::{ids::RoleId, roles::Role};
 
 /// A heading of a member list.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MemberGroup {
     /// The role; null for the members who have no role that is listed separately.
     pub role: Option<RoleId>,
@@ -15,7 +16,8 @@ pub struct MemberGroup {
 }
 
 /// A part of a room's member list.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MemberWindow {
     /// How many people can see the room.
     pub total: u64,
@@ -26,7 +28,8 @@ pub struct MemberWindow {
 }
 
 /// Whom a mention that begins with a prefix may mean.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MentionSuggestions {
     /// People who can see the room, by name.
     pub users: Vec<User>,

@@ -9,17 +9,19 @@ use crate::{
 };
 
 /// `PATCH /v1/communities/{c}/members/{user}`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateMember {
     /// The member's name in this community, at most 100 characters; empty or `null` for none.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
-    #[schema(value_type = Option<String>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub nickname: Option<Option<String>>,
 }
 
 /// The order of a list of members.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MemberSort {
     /// The last to join comes first.
@@ -31,7 +33,8 @@ pub enum MemberSort {
 }
 
 /// `POST /v1/communities/{c}/members/{user}/notes` and `…/warnings`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateNote {
     /// 1–1,000 characters.
@@ -39,7 +42,8 @@ pub struct CreateNote {
 }
 
 /// What an entry in a member's history is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MemberRecordKind {
     /// A note that only moderators see.
@@ -57,7 +61,8 @@ pub enum MemberRecordKind {
 }
 
 /// An entry in a member's history, as moderators see it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MemberRecord {
     /// Its id.
     pub id: EntryId,
@@ -71,12 +76,13 @@ pub struct MemberRecord {
     pub created_at: Timestamp,
     /// When the member acknowledged a warning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub acknowledged_at: Option<Timestamp>,
 }
 
 /// A warning as the member sees it, without the moderator.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Warning {
     /// Its id.
     pub id: EntryId,
@@ -89,7 +95,8 @@ pub struct Warning {
 }
 
 /// What is done to several members.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MemberAction {
     /// Ban them.
@@ -105,7 +112,8 @@ pub enum MemberAction {
 }
 
 /// `POST /v1/communities/{c}/member-actions`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MemberActions {
     /// From 1 to 100 users.
@@ -130,7 +138,8 @@ pub struct MemberActions {
 }
 
 /// The outcome for each of several members.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MemberActionResults {
     /// Those for whom the action succeeded.
     pub done: Vec<UserId>,
@@ -139,7 +148,8 @@ pub struct MemberActionResults {
 }
 
 /// Why an action failed for one member.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RefusedMember {
     /// The member.
     pub user: UserId,

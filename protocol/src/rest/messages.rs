@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// `POST /v1/rooms/{r}/messages`; the key comes in the header `Idempotency-Key`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PostMessage {
     /// The text, which may be empty if there are files.
@@ -31,7 +32,8 @@ pub struct PostMessage {
 }
 
 /// `PATCH /v1/rooms/{r}/messages/{seq}`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EditMessage {
     /// The new text.
@@ -39,7 +41,8 @@ pub struct EditMessage {
 }
 
 /// A page of history.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct History {
     /// Messages in seq order.
     pub messages: Vec<Message>,
@@ -51,12 +54,13 @@ pub struct History {
     pub head: Seq,
     /// Who wrote the messages, and who is mentioned in them by name; at most 100.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub users: Vec<User>,
 }
 
 /// One text a message had.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Edit {
     /// The event that brought it.
     pub seq: Seq,
@@ -67,7 +71,8 @@ pub struct Edit {
 }
 
 /// The answer to `send`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Sent {
     /// The message's place.
     pub seq: Seq,
@@ -79,7 +84,8 @@ pub struct Sent {
 }
 
 /// The answer to `edit`, `delete`, `react`, `pin` and their like.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(untagged)]
 pub enum Changed {
     /// The event that records the change.
@@ -98,7 +104,8 @@ pub enum Changed {
 pub type IdempotencyKey = MessageKey;
 
 /// `POST /v1/rooms/{r}/forwards`: the message to copy. The key comes in the header `Idempotency-Key`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ForwardMessage {
     /// Its room.
@@ -108,7 +115,8 @@ pub struct ForwardMessage {
 }
 
 /// `PUT /v1/rooms/{r}/messages/{seq}/vote`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Vote {
     /// The positions of the chosen answers, from 0; none withdraws the vote.

@@ -9,7 +9,8 @@ use crate::{
 };
 
 /// `PUT /v1/communities/{c}/bans/{user}`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CreateBan {
     /// The reason, for the audit log and the banned user; at most 512 characters.
@@ -26,7 +27,8 @@ pub struct CreateBan {
 }
 
 /// `PUT /v1/communities/{c}/timeouts/{user}`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateTimeout {
     /// Its length in seconds, at most 28 days.
@@ -37,7 +39,8 @@ pub struct CreateTimeout {
 }
 
 /// A ban or a timeout.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Sanction {
     /// Who is banned or in a timeout.
     pub user: User,
@@ -52,7 +55,8 @@ pub struct Sanction {
 }
 
 /// `PUT /v1/communities/{c}/raid-mode`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct StartRaidMode {
     /// Its length in seconds, at most a day; an hour when absent.
@@ -64,7 +68,8 @@ pub struct StartRaidMode {
 }
 
 /// Raid mode: while it is on, nobody joins and newcomers may only read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RaidMode {
     /// When it ends; null while it is off.
     pub until: Option<Timestamp>,
@@ -73,7 +78,8 @@ pub struct RaidMode {
 }
 
 /// `POST /v1/communities/{c}/reports`: a message, by `room` and `seq`, or a member, by `user`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateReport {
     /// The room of the message.
@@ -90,7 +96,8 @@ pub struct CreateReport {
 }
 
 /// A report that waits for a moderator.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ModerationReport {
     /// Its id.
     pub id: EntryId,
@@ -112,7 +119,8 @@ pub struct ModerationReport {
 }
 
 /// A moderator's verdict on a report.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReportOutcome {
     /// The report was justified.
@@ -122,7 +130,8 @@ pub enum ReportOutcome {
 }
 
 /// `POST /v1/communities/{c}/reports/{id}/resolve`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResolveReport {
     /// The verdict.
@@ -136,7 +145,8 @@ pub struct ResolveReport {
 }
 
 /// What an automod rule would have matched among the newest messages.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AutomodTrial {
     /// How many messages were checked: at most 1,000.
     pub checked: usize,
@@ -147,7 +157,8 @@ pub struct AutomodTrial {
 }
 
 /// A message that matches a rule on trial.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AutomodSample {
     /// Its room.
     pub room: RoomId,
@@ -162,7 +173,8 @@ pub struct AutomodSample {
 }
 
 /// A condition of an automod rule.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AutomodCondition {
     /// One of `words`.

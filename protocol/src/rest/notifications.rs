@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// `PUT /v1/rooms/{r}/notification-level`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetNotificationLevel {
     /// The new level.
@@ -22,7 +23,8 @@ pub struct SetNotificationLevel {
 }
 
 /// The level that the caller has chosen for a room.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomNotificationLevel {
     /// The room, or the id of a community for all its rooms.
     pub room: RoomId,
@@ -30,12 +32,13 @@ pub struct RoomNotificationLevel {
     pub level: NotificationLevel,
     /// When the level ends by itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub until: Option<Timestamp>,
 }
 
 /// A user's notification settings for all communities. They are also stored, so a new field needs a default.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct NotificationSettings {
     /// At most 30 words or phrases that count as a mention, in any case.
@@ -45,7 +48,8 @@ pub struct NotificationSettings {
 }
 
 /// A span of each day, which may include midnight.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct QuietHours {
     /// Its start, such as `22:00`.
@@ -57,7 +61,8 @@ pub struct QuietHours {
 }
 
 /// A message in the inbox.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct InboxItem {
     /// Why it is there.
     pub reason: Cause,

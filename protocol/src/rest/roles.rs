@@ -5,14 +5,15 @@ use serde::{Deserialize, Serialize};
 use crate::{ids::RoleId, permissions::Permissions};
 
 /// `POST /v1/communities/{c}/roles`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateRole {
     /// Its name, 1–100 characters.
     pub name: String,
     /// What it grants; nothing when absent.
     #[serde(default)]
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
     /// Its colour, as `#rrggbb`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -32,7 +33,8 @@ pub struct CreateRole {
 }
 
 /// `PATCH /v1/communities/{c}/roles/{role}`. Of the role of everyone, only the permissions can be changed.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateRole {
     /// Its name.
@@ -40,7 +42,7 @@ pub struct UpdateRole {
     pub name: Option<String>,
     /// What it grants.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub permissions: Option<Permissions>,
     /// Its colour, as `#rrggbb`; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -63,30 +65,33 @@ pub struct UpdateRole {
 }
 
 /// `PUT /v1/communities/{c}/members/{user}/permissions`.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetPersonalPermissions {
     /// What the member may do besides what roles grant.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
 }
 
 /// `PUT …/overwrites/{id}`. Allowing and denying nothing removes the overwrite.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetOverwrite {
     /// Permissions gained.
     #[serde(default)]
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub allow: Permissions,
     /// Permissions lost.
     #[serde(default)]
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub deny: Permissions,
 }
 
 /// `POST /v1/communities/{c}/categories`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateCategory {
     /// Its name, 1–100 characters.
@@ -97,7 +102,8 @@ pub struct CreateCategory {
 }
 
 /// How many members have a role.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoleCount {
     /// The role.
     pub role: RoleId,
@@ -106,7 +112,8 @@ pub struct RoleCount {
 }
 
 /// The rule that decided about a right.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum DecidingRule {
     /// Nothing grants it.
@@ -148,7 +155,8 @@ pub enum DecidingRule {
 }
 
 /// Whether a user has one right, and why.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RightDecision {
     /// The name of the right.
     pub right: String,
@@ -196,10 +204,11 @@ impl RightDecision {
 }
 
 /// A member's permissions and where they come from.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Explained {
     /// The permissions.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub permissions: Permissions,
     /// Their names.
     pub names: Vec<String>,
@@ -207,6 +216,6 @@ pub struct Explained {
     pub because: Vec<String>,
     /// The decision about every right.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub decisions: Vec<RightDecision>,
 }

@@ -8,7 +8,8 @@ use crate::{
 };
 
 /// `POST /v1/communities/{c}/rooms`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateRoom {
     /// Its name, 1–100 characters.
@@ -28,7 +29,8 @@ pub struct CreateRoom {
 }
 
 /// `PATCH /v1/rooms/{r}`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpdateRoom {
     /// Its name.
@@ -72,19 +74,20 @@ pub struct UpdateRoom {
     pub solved: Option<bool>,
     /// The reply that answers this thread's question, which marks it as solved; `null` takes both back.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
-    #[schema(value_type = Option<Seq>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<Seq>))]
     pub answer: Option<Option<Seq>>,
     /// Seconds without a message after which the room's threads are listed as archived, at most a year; 0 for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_archive_s: Option<u32>,
     /// Days after which its messages and those of its threads are removed; 0 for never, `null` for as in the community.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::retention::nullable")]
-    #[schema(value_type = Option<u32>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<u32>))]
     pub retention_days: Option<Option<u32>>,
 }
 
 /// `POST /v1/dms`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateDm {
     /// Whom to talk with: one for a direct conversation, more for a group.
@@ -95,7 +98,8 @@ pub struct CreateDm {
 }
 
 /// `POST /v1/rooms/{r}/messages/{seq}/thread`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateThread {
     /// Its title; the beginning of the message when absent.
@@ -104,7 +108,8 @@ pub struct CreateThread {
 }
 
 /// A thread, begun or found.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Thread {
     /// Its room.
     pub room: RoomId,
@@ -113,7 +118,8 @@ pub struct Thread {
 }
 
 /// What a user has chosen for a room.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomPreference {
     /// The room.
     pub room: RoomId,
@@ -124,7 +130,8 @@ pub struct RoomPreference {
 }
 
 /// `PUT /v1/rooms/{r}/unread`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MarkUnread {
     /// The first message that is to look unread.
@@ -132,7 +139,8 @@ pub struct MarkUnread {
 }
 
 /// `PUT /v1/rooms/{r}/request`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AnswerRequest {
     /// Whether to accept the conversation or decline it.

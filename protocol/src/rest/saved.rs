@@ -9,7 +9,8 @@ use crate::{
 };
 
 /// `PUT /v1/users/@me/saved/{r}/{seq}`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SaveMessage {
     /// When to be reminded of it, at most a year from now.
@@ -18,7 +19,8 @@ pub struct SaveMessage {
 }
 
 /// A message that the caller has saved.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SavedMessage {
     /// Its room.
     pub room: RoomId,
@@ -33,7 +35,8 @@ pub struct SavedMessage {
 }
 
 /// `PUT /v1/users/@me/scheduled/{key}`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleMessage {
     /// Where to send it.
@@ -45,10 +48,11 @@ pub struct ScheduleMessage {
 }
 
 /// A message that waits for its time.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ScheduledMessage {
     /// The key that it will be sent with.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub key: MessageKey,
     /// Where it will be sent.
     pub room: RoomId,

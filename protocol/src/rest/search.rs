@@ -12,8 +12,8 @@ use crate::{
 };
 
 /// `GET /v1/search`, and the op `search`: everything as the client wrote it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct SearchQuestion {
     /// Words, "phrases", and filters such as `from:ana` or `has:link`.
     pub q: Option<String>,
@@ -42,7 +42,8 @@ pub struct SearchQuestion {
 }
 
 /// A page of messages that were found.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchAnswer {
     /// The messages, in the order that was asked for.
     pub items: Vec<SearchHit>,
@@ -68,7 +69,8 @@ pub struct SearchAnswer {
 }
 
 /// A warning about a search that was still carried out.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchHint {
     /// The field of the question that it is about: `zone` or `q`.
     pub field: String,
@@ -77,7 +79,8 @@ pub struct SearchHint {
 }
 
 /// A message that was found.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchHit {
     /// Its room: the thread, for a message of one.
     pub room: RoomId,
@@ -94,7 +97,7 @@ pub struct SearchHit {
     pub files: Vec<crate::attachment::Attachment>,
     /// What matched: pairs of the first character and the one after the last, in order. Characters are counted as those
     /// of any text.
-    #[schema(value_type = Vec<Vec<usize>>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<Vec<usize>>))]
     pub highlights: Vec<[usize; 2]>,
     /// How well it matches, against the best one of the page: up to 1. Always 0 when the newest come first.
     pub score: f64,
@@ -103,12 +106,13 @@ pub struct SearchHit {
     pub accepted: bool,
     /// The accepted answer of the thread that it began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub answer: Option<AcceptedAnswer>,
 }
 
 /// The accepted answer to a question that was found.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AcceptedAnswer {
     /// The question's thread.
     pub room: RoomId,
@@ -121,7 +125,8 @@ pub struct AcceptedAnswer {
 }
 
 /// A thread in which messages were found.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchedThread {
     /// Its room.
     pub room: RoomId,
@@ -131,12 +136,13 @@ pub struct SearchedThread {
     pub parent: Parent,
     /// Its accepted answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub answer: Option<Seq>,
 }
 
 /// How many messages match, the most first; at most 20 rooms and 20 authors.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchCounts {
     /// By room; those of threads count for the room that the thread grew out of.
     pub rooms: Vec<RoomCount>,
@@ -145,7 +151,8 @@ pub struct SearchCounts {
 }
 
 /// How many messages of a room match.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomCount {
     /// The room.
     pub room: RoomId,
@@ -154,7 +161,8 @@ pub struct RoomCount {
 }
 
 /// How many messages of a person match.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct AuthorCount {
     /// The author.
     pub user: UserId,
@@ -163,7 +171,8 @@ pub struct AuthorCount {
 }
 
 /// A word that no message has.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Correction {
     /// As it was typed.
     pub word: String,
@@ -172,8 +181,8 @@ pub struct Correction {
 }
 
 /// `GET /v1/search/suggest`: what is being typed.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct SuggestQuestion {
     /// The text so far.
     pub q: Option<String>,
@@ -184,17 +193,19 @@ pub struct SuggestQuestion {
 }
 
 /// Completions for the text at the cursor.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Suggestions {
     /// The characters that a suggestion replaces: the first, and the one after the last.
-    #[schema(value_type = Vec<usize>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<usize>))]
     pub at: [usize; 2],
     /// The suggestions, the best first.
     pub items: Vec<Suggestion>,
 }
 
 /// One completion.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Suggestion {
     /// The text to insert.
     pub text: String,
@@ -203,7 +214,8 @@ pub struct Suggestion {
 }
 
 /// What a suggestion is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SuggestionKind {
     /// A word that messages have.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::{ids::UserId, time::Timestamp};
 
 /// Something that happened.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SecurityEvent {
     /// When.
     pub ts: Timestamp,
@@ -22,7 +23,8 @@ pub struct SecurityEvent {
 }
 
 /// An entry of the security log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SecurityLogEntry {
     /// Its number.
     pub seq: u64,
@@ -33,7 +35,8 @@ pub struct SecurityLogEntry {
 }
 
 /// `GET /v1/admin/security-log/verify`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SecurityLogCheck {
     /// How many entries were read.
     pub entries: u64,
@@ -46,7 +49,8 @@ pub struct SecurityLogCheck {
 }
 
 /// `POST /v1/admin/keys/rotate`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RotateKeys {
     /// Refuses the earlier keys at once. Devices renew their tokens; programs need new ones.
@@ -55,7 +59,8 @@ pub struct RotateKeys {
 }
 
 /// The result of a rotation.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RotatedKeys {
     /// The id of the key that signs from now on.
     pub kid: String,

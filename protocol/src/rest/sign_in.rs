@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::time::Timestamp;
 
 /// A text that `Debug` does not show.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(transparent)]
 pub struct Secret(pub String);
 
@@ -24,7 +25,8 @@ impl std::ops::Deref for Secret {
 }
 
 /// `GET /v1/auth/options`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignInOptions {
     /// The providers that people can sign in through.
     pub providers: Vec<SignInProvider>,
@@ -33,7 +35,8 @@ pub struct SignInOptions {
 }
 
 /// A provider that people can sign in through.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignInProvider {
     /// Its name in paths.
     pub name: String,
@@ -42,14 +45,16 @@ pub struct SignInProvider {
 }
 
 /// `POST /v1/auth/oidc/{provider}/link`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ProviderLink {
     /// Where the browser goes next.
     pub url: Secret,
 }
 
 /// An account at a provider through which one signs in.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct LinkedIdentity {
     /// Its id here.
     pub id: String,
@@ -62,7 +67,8 @@ pub struct LinkedIdentity {
 }
 
 /// `GET /v1/auth/methods`: how the caller can sign in.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignInMethods {
     /// Whether there is a password.
     pub password: bool,
@@ -79,7 +85,8 @@ pub struct SignInMethods {
 }
 
 /// A role that needs a second factor.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RequiringRole {
     /// The name of its community.
     pub community: String,
@@ -88,7 +95,8 @@ pub struct RequiringRole {
 }
 
 /// The password, for a session whose sign-in was more than ten minutes ago.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ConfirmPassword {
     /// The account's password.
@@ -97,7 +105,8 @@ pub struct ConfirmPassword {
 }
 
 /// `POST /v1/auth/totp/enroll`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct TotpEnrollment {
     /// The key in base32. Codes have six digits, change every 30 s, and use SHA-1.
     pub secret: Secret,
@@ -106,7 +115,8 @@ pub struct TotpEnrollment {
 }
 
 /// `POST /v1/auth/totp/confirm`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TotpCode {
     /// The code that the app shows.
@@ -115,7 +125,8 @@ pub struct TotpCode {
 }
 
 /// `POST /v1/auth/totp/disable`. Without either field the sign-in must be recent.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DisableTotp {
     /// A one-time code or a recovery code.
@@ -127,14 +138,16 @@ pub struct DisableTotp {
 }
 
 /// Codes that each replace a second factor once. They are shown only here.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RecoveryCodes {
     /// The codes; empty if the account keeps those that it has.
     pub recovery_codes: Vec<Secret>,
 }
 
 /// `POST /v1/auth/second-factor`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FinishSignIn {
     /// From the address that a provider's sign-in ended at.
@@ -144,7 +157,8 @@ pub struct FinishSignIn {
 }
 
 /// A passkey.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Passkey {
     /// Its id here.
     pub id: String,
@@ -157,7 +171,8 @@ pub struct Passkey {
 }
 
 /// What the browser needs to create or use a passkey. Bytes are in base64url.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PasskeyChallenge {
     /// Valid once, for five minutes.
     pub challenge: String,
@@ -170,7 +185,8 @@ pub struct PasskeyChallenge {
 }
 
 /// `POST /v1/auth/passkeys`: the browser's response, with bytes in base64url.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPasskey {
     /// What to call it.
@@ -182,7 +198,8 @@ pub struct NewPasskey {
 }
 
 /// `POST /v1/auth/passkeys/sign-in`: the browser's response, with bytes in base64url.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PasskeyAssertion {
     /// Its `rawId`.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::{ids::Seq, message::Message, room::Room, time::Timestamp};
 
 /// A thread in a list.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ListedThread {
     /// The thread's room, whose name is its title.
     pub room: Room,
@@ -21,23 +22,25 @@ pub struct ListedThread {
     pub unread: bool,
     /// Its newest message that is not deleted; absent without the right `history`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub last_reply: Option<Message>,
     /// How many messages of others the caller has not read, at most 99; absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub new_replies: Option<u32>,
 }
 
 /// Whether the caller follows a thread.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Following {
     /// True if so.
     pub following: bool,
 }
 
 /// `POST /v1/rooms/{r}/posts`; the key comes in the header `Idempotency-Key`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreatePost {
     /// Its title, 1–100 characters.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::{ids::DeviceId, rest::User, time::Timestamp};
 
 /// A token that was made for a program.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Token {
     /// Its id, which is not a secret.
     pub id: DeviceId,
@@ -22,7 +23,8 @@ pub struct Token {
 }
 
 /// `POST /v1/auth/tokens`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewToken {
     /// What it is called, 1–100 characters.
@@ -33,7 +35,8 @@ pub struct NewToken {
 }
 
 /// A token that was made just now.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MadeToken {
     /// The token as it appears in the list.
     #[serde(flatten)]

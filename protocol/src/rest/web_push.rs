@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 /// `GET /v1/push`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PushStatus {
     /// The installation's `applicationServerKey`, in base64url.
     pub public_key: String,
@@ -12,7 +13,8 @@ pub struct PushStatus {
 }
 
 /// `PUT /v1/push/subscription`, as a browser's `PushSubscription.toJSON()` has it.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SubscribeToPush {
     /// The address at the browser's push service.
@@ -25,7 +27,8 @@ pub struct SubscribeToPush {
 }
 
 /// The keys that messages for a browser are encrypted with, in base64url.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PushKeys {
     /// Its public P-256 key.
@@ -35,7 +38,8 @@ pub struct PushKeys {
 }
 
 /// The result of `POST /v1/push/test`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PushTest {
     /// Whether the push service has accepted the message.
     pub accepted: bool,

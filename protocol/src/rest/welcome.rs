@@ -8,7 +8,8 @@ use crate::{
 };
 
 /// `PUT /v1/communities/{c}/welcome`.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct Welcome {
     /// A greeting in Markdown, at most 4,000 characters.
@@ -20,7 +21,8 @@ pub struct Welcome {
 }
 
 /// The welcome page as the caller sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct WelcomePage {
     /// The greeting.
     pub text: String,
@@ -33,7 +35,8 @@ pub struct WelcomePage {
 }
 
 /// `POST /v1/communities/{c}/emoji`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateEmoji {
     /// From 2 to 32 of `a-z 0-9 _`. It is written `:name:` in texts and reactions.
@@ -44,7 +47,8 @@ pub struct CreateEmoji {
 }
 
 /// An emoji that a community has added.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CustomEmoji {
     /// Its name, without colons.
     pub name: String,

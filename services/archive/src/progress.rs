@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::left_out::LeftOut;
 
 /// Counts of an import.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Progress {
     /// Raw bytes read from the archive.
     pub bytes: u64,
@@ -33,7 +34,8 @@ pub struct Progress {
 }
 
 /// One line of the answer to `POST /v1/admin/import`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Report {
     /// Still running.

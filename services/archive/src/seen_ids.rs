@@ -13,9 +13,9 @@ use super::line::Line;
 const REMEMBERED_MAX: usize = 1_000_000;
 
 /// Where an id has already appeared in the same archive.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = Met))]
 #[serde(rename_all = "snake_case")]
-#[schema(as = Met)]
 pub enum SeenBefore {
     /// Nowhere.
     #[default]

@@ -34,9 +34,9 @@ const HEADER_BYTES_MAX: usize = 1024 * 1024;
 const END_REACH: u64 = 64;
 
 /// The result of a quick check of a backup file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = BackupState))]
 #[serde(rename_all = "snake_case")]
-#[schema(as = BackupState)]
 pub enum State {
     /// Its start and end are present; `verify` checks the rest.
     Complete,
@@ -53,11 +53,11 @@ pub enum State {
 }
 
 /// A backup in a folder.
-#[derive(Debug, Clone, Serialize, utoipa::ToSchema)]
-#[schema(as = BackupFile)]
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = BackupFile))]
 pub struct Entry {
     /// The file.
-    #[schema(value_type = String)]
+    #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub file: PathBuf,
     /// The time of the snapshot, taken from the file name.
     pub cut: Timestamp,

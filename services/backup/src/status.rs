@@ -55,7 +55,8 @@ impl Kind {
 }
 
 /// The last backup that was made.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct LastBackup {
     /// The time of the snapshot.
     pub cut: Timestamp,
@@ -68,7 +69,8 @@ pub struct LastBackup {
 }
 
 /// A backup in progress.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RunningBackup {
     /// When it started.
     pub since: Timestamp,
@@ -79,8 +81,8 @@ pub struct RunningBackup {
 }
 
 /// The backup status of an installation.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = BackupStanding)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = BackupStanding))]
 pub struct BackupStatus {
     /// Whether the responding node is configured for scheduled backups.
     pub scheduled: bool,

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::SearchService;
 
 /// What the index of a node does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SearchState {
     /// It is being opened, or no node runs.
@@ -22,7 +23,8 @@ pub enum SearchState {
 }
 
 /// How the index of a node is.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SearchStatus {
     /// What it does.
     pub state: SearchState,

@@ -17,33 +17,34 @@ use hubbub_protocol::{
     rest::{self, Page},
 };
 use hubbub_storage::metadata::User;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::{count, device, language, note_account, signed_in};
 use crate::{
     error::ApiResult,
     extract::{
         body::{ApiJson, MaybeJson},
-        cookies,
-        cookies::{REFRESH_COOKIE, from_our_page},
+        cookies::{self, REFRESH_COOKIE, from_our_page},
         path::ApiPath,
         peer::Peer,
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(refresh))
-        .routes(routes!(has_cookie))
-        .routes(routes!(register))
-        .routes(routes!(login))
-        .routes(routes!(logout))
-        .routes(routes!(replace_password))
-        .routes(routes!(sessions, end_others))
-        .routes(routes!(end_session))
-        .routes(routes!(set_up))
+pub(super) fn routes() -> Routes {
+    routes![
+        refresh,
+        has_cookie,
+        register,
+        login,
+        logout,
+        replace_password,
+        sessions,
+        end_others,
+        end_session,
+        set_up
+    ]
 }
 
 /// A refused registration may be a retry after a lost response: the same name and password, soon after the account
@@ -64,7 +65,7 @@ async fn repeat_registration(
 
 /// Creates an account and signs in. With registration by invite, it also joins the community of `invite`. A retry
 /// within ten minutes with the same name and password signs in to the account already created.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/register", tag = "auth", security(()), request_body = rest::Register,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),
@@ -106,7 +107,7 @@ async fn register(
 }
 
 /// Signs in with name and password. If the account has a second factor, the refusal names the field `totp`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/login", tag = "auth", security(()), request_body = rest::Login,
     responses(
         (status = 200, description = "Signed in", body = rest::SignedIn),
@@ -130,7 +131,7 @@ async fn login(
 
 /// Replaces a password, given the account's name and current password, then ends all sessions and signs in. This is
 /// for users with a one-time password, which is valid for nothing else.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/password", tag = "auth", security(()), request_body = rest::ReplacePassword,
     responses(
         (status = 200, description = "Signed in", body = rest::SignedIn),
@@ -155,7 +156,7 @@ async fn replace_password(
 /// Rotates the refresh token, taken from the body or the web client's cookie, and returns a new access token.
 /// Retrying with the token just used within 30 s returns the same response; any other reuse signs the device out.
 /// With the same random `Idempotency-Key` of 16 characters or more, it may be retried at any later time.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/refresh", tag = "auth", security(()), request_body = rest::Refresh,
     responses(
         (status = 200, description = "Refreshed", body = rest::SignedIn),
@@ -192,7 +193,7 @@ fn token_of_cookie(headers: &HeaderMap) -> Result<&str, Refusal> {
 /// Whether the request carries the web client's refresh cookie, which scripts cannot see. The cookie is not
 /// validated. A page whose storage was cleared calls this, because trying a refresh would produce an error for
 /// every new visitor.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/cookie", tag = "auth", security(()),
     responses((status = 200, description = "Whether the cookie is there", body = bool, content_type = "application/json"))
 )]
@@ -201,7 +202,7 @@ async fn has_cookie(headers: HeaderMap) -> Json<bool> {
 }
 
 /// Ends the caller's session.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/logout", tag = "auth",
     responses((status = 204, description = "Signed out"))
 )]
@@ -235,7 +236,7 @@ impl FromStr for Cursor {
 
 /// The caller's signed-in devices and program tokens, newest first; at most 1,000. All are on one page unless a
 /// `limit` is given.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/sessions", tag = "auth", params(PageQuery),
     responses((status = 200, description = "One's sessions", body = Page<rest::Session>))
 )]
@@ -264,7 +265,7 @@ async fn sessions(
 
 /// Signs out all of the caller's other devices: every node refuses their tokens and closes their sockets. Program
 /// tokens remain valid and must be revoked individually.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/auth/sessions", tag = "auth",
     responses((status = 204, description = "Signed out everywhere else"))
 )]
@@ -274,7 +275,7 @@ async fn end_others(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiRe
 }
 
 /// Signs out one of the caller's devices: its tokens are refused and its sockets closed.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/auth/sessions/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses((status = 204, description = "Signed out"))
 )]
@@ -291,7 +292,7 @@ async fn end_session(
 }
 
 /// Creates the owner account of a new installation, using the token from the set-up link.
-#[utoipa::path(
+#[route(
     post, path = "/v1/setup", tag = "auth", security(()), request_body = rest::Setup,
     responses(
         (status = 201, description = "Signed in", body = rest::SignedIn),

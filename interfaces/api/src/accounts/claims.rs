@@ -18,7 +18,6 @@ use hubbub_protocol::{
     text::optional_line,
 };
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{
     personal_data,
@@ -34,25 +33,29 @@ use crate::{
         signed_in::SignedIn,
     },
     guard::record_limit,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_people))
-        .routes(routes!(make_claim_links))
-        .routes(routes!(assign_claim, undo_claim))
-        .routes(routes!(remove_person))
-        .routes(routes!(list_claim_requests, request_claim))
-        .routes(routes!(delete_claim_request))
-        .routes(routes!(claim_offer))
-        .routes(routes!(claim_by_link))
-        .routes(routes!(register_by_claim))
-        .routes(routes!(moved_message))
+pub(super) fn routes() -> Routes {
+    routes![
+        list_people,
+        make_claim_links,
+        assign_claim,
+        undo_claim,
+        remove_person,
+        list_claim_requests,
+        request_claim,
+        delete_claim_request,
+        claim_offer,
+        claim_by_link,
+        register_by_claim,
+        moved_message
+    ]
 }
 
 /// Which imported people to list.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub(crate) struct PeopleQuery {
     /// A part of their name.
     q: Option<String>,
@@ -99,7 +102,7 @@ pub(crate) async fn links(
 }
 
 /// Lists imported people. Only the owner sees their email addresses.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/people", tag = "claims",
     params(("c" = CommunityId, Path), PeopleQuery),
     responses((status = 200, description = "A page of people", body = Page<rest::ImportedPerson>))
@@ -114,7 +117,7 @@ async fn list_people(
 }
 
 /// Creates personal claim links, replacing earlier ones. Owner only.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/claim-links", tag = "claims",
     params(("c" = CommunityId, Path)),
     request_body = rest::NewClaimLinks,
@@ -133,7 +136,7 @@ async fn make_claim_links(
 }
 
 /// The owner gives an imported person's history to a member. This also accepts a request.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/people/{u}/claim", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     request_body = rest::AssignClaim,
@@ -153,7 +156,7 @@ async fn assign_claim(
 }
 
 /// The owner undoes a claim.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/people/{u}/claim", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     responses((status = 204, description = "It is undone"))
@@ -168,7 +171,7 @@ async fn undo_claim(
 }
 
 /// Removes an imported person's name or messages. Owner only. This cannot be undone.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/people/{u}/remove", tag = "claims",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     request_body = rest::RemovePerson,
@@ -188,7 +191,7 @@ async fn remove_person(
 }
 
 /// Open requests for claims, oldest first: all for the owner, their own for a member.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/claim-requests", tag = "claims",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of requests", body = Page<rest::ClaimRequest>))
@@ -205,7 +208,7 @@ async fn list_claim_requests(
 }
 
 /// Asks the owner for an imported person's history.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/claim-requests", tag = "claims",
     params(("c" = CommunityId, Path)),
     request_body = rest::NewClaimRequest,
@@ -224,7 +227,7 @@ async fn request_claim(
 }
 
 /// The owner declines a request, or its author withdraws it.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/claim-requests/{id}", tag = "claims",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path)),
     responses((status = 204, description = "It is gone"))
@@ -239,7 +242,7 @@ async fn delete_claim_request(
 }
 
 /// Previews a personal claim link. The token is sent in the body to keep it out of logs.
-#[utoipa::path(
+#[route(
     post, path = "/v1/claims/preview", tag = "claims", security(()),
     request_body = rest::ClaimToken,
     responses(
@@ -258,7 +261,7 @@ async fn claim_offer(
 }
 
 /// Claims the person of a personal link for the caller, who joins the community.
-#[utoipa::path(
+#[route(
     post, path = "/v1/claims", tag = "claims",
     request_body = rest::ClaimToken,
     responses(
@@ -277,7 +280,7 @@ async fn claim_by_link(
 
 /// Creates an account with the display name of a personal link's person, claims that person, and signs in. The link
 /// counts as an invite.
-#[utoipa::path(
+#[route(
     post, path = "/v1/claims/register", tag = "claims", security(()),
     request_body = rest::RegisterByClaim,
     responses(
@@ -300,15 +303,15 @@ async fn register_by_claim(
 }
 
 /// A link to a message on another platform.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct MovedQuery {
     /// The link, or its path.
     url: String,
 }
 
 /// Resolves a link from the old platform to the imported message, if the caller can read it.
-#[utoipa::path(
+#[route(
     get, path = "/v1/moved", tag = "claims",
     params(MovedQuery),
     responses((status = 200, description = "The message", body = rest::MovedMessage))

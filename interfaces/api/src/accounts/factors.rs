@@ -13,7 +13,6 @@ use hubbub_protocol::{
     ids::UserId,
     rest,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::{count, device, own_origin, require_proof, signed_in};
 use crate::{
@@ -24,21 +23,23 @@ use crate::{
         peer::Peer,
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(sign_in_methods))
-        .routes(routes!(confirm_password))
-        .routes(routes!(enroll_totp))
-        .routes(routes!(confirm_totp))
-        .routes(routes!(disable_totp))
-        .routes(routes!(renew_recovery_codes))
-        .routes(routes!(new_passkey_challenge))
-        .routes(routes!(add_passkey))
-        .routes(routes!(remove_passkey))
-        .routes(routes!(passkey_challenge))
-        .routes(routes!(sign_in_with_passkey))
+pub(super) fn routes() -> Routes {
+    routes![
+        sign_in_methods,
+        confirm_password,
+        enroll_totp,
+        confirm_totp,
+        disable_totp,
+        renew_recovery_codes,
+        new_passkey_challenge,
+        add_passkey,
+        remove_passkey,
+        passkey_challenge,
+        sign_in_with_passkey
+    ]
 }
 
 /// Enforces a new factor. Returns recovery codes if it is the account's first.
@@ -55,7 +56,7 @@ async fn added(app: &App, user: UserId, recovery_codes: Vec<rest::Secret>) -> Js
 }
 
 /// How the caller can sign in.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/methods", tag = "auth",
     responses((status = 200, description = "The methods", body = rest::SignInMethods))
 )]
@@ -82,7 +83,7 @@ async fn sign_in_methods(
 }
 
 /// Confirms the password, which allows changes to sign-in methods for ten minutes.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/confirm", tag = "auth",
     request_body = rest::ConfirmPassword,
     responses((status = 204, description = "It is confirmed"))
@@ -99,7 +100,7 @@ async fn confirm_password(
 }
 
 /// Generates a key for an authenticator app. It takes effect once confirmed.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/totp/enroll", tag = "auth",
     request_body = rest::ConfirmPassword,
     responses(
@@ -121,7 +122,7 @@ async fn enroll_totp(
 }
 
 /// Enables the authenticator app, given a valid code. An account's first factor signs its other devices out.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/totp/confirm", tag = "auth",
     request_body = rest::TotpCode,
     responses(
@@ -141,7 +142,7 @@ async fn confirm_totp(
 }
 
 /// Disables the authenticator app.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/totp/disable", tag = "auth",
     request_body = rest::DisableTotp,
     responses(
@@ -169,7 +170,7 @@ async fn disable_totp(
 }
 
 /// Replaces the recovery codes.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/recovery-codes", tag = "auth",
     responses(
         (status = 200, description = "The new codes", body = rest::RecoveryCodes),
@@ -186,7 +187,7 @@ async fn renew_recovery_codes(
 }
 
 /// A challenge for adding a passkey.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/passkeys/options", tag = "auth",
     responses(
         (status = 200, description = "The challenge", body = rest::PasskeyChallenge),
@@ -204,7 +205,7 @@ async fn new_passkey_challenge(
 }
 
 /// Adds a passkey. An account's first factor signs its other devices out.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/passkeys", tag = "auth",
     request_body = rest::NewPasskey,
     responses(
@@ -223,7 +224,7 @@ async fn add_passkey(
 }
 
 /// Removes a passkey.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/auth/passkeys/{id}", tag = "auth",
     params(("id" = String, Path)),
     responses(
@@ -251,7 +252,7 @@ async fn remove_passkey(
 }
 
 /// A challenge for signing in with a passkey.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/passkeys/challenge", tag = "auth", security(()),
     responses(
         (status = 200, description = "The challenge", body = rest::PasskeyChallenge),
@@ -263,7 +264,7 @@ async fn passkey_challenge(State(app): State<App>, parts: Parts) -> ApiResult<Js
 }
 
 /// Signs in with a passkey.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/passkeys/sign-in", tag = "auth", security(()),
     request_body = rest::PasskeyAssertion,
     responses(

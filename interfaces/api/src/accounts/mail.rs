@@ -12,7 +12,6 @@ use hubbub_identity::{
     mail::{Language, LinkRequest, Mailer},
 };
 use hubbub_protocol::{ids::CommunityId, rest};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::{count, device, language, signed_in};
 use crate::{
@@ -24,23 +23,27 @@ use crate::{
         signed_in::SignedIn,
     },
     guard::audited::note,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(mail_settings, change_mail_settings))
-        .routes(routes!(send_confirmation))
-        .routes(routes!(confirm_address))
-        .routes(routes!(stop_digests, open_stop_page))
-        .routes(routes!(send_reset_link))
-        .routes(routes!(reset_by_mail))
-        .routes(routes!(mail_invite))
-        .routes(routes!(send_claim_mail))
-        .routes(routes!(open_claim_mail))
+pub(super) fn routes() -> Routes {
+    routes![
+        mail_settings,
+        change_mail_settings,
+        send_confirmation,
+        confirm_address,
+        stop_digests,
+        open_stop_page,
+        send_reset_link,
+        reset_by_mail,
+        mail_invite,
+        send_claim_mail,
+        open_claim_mail
+    ]
 }
 
 /// Whether the caller's address is confirmed, and gets digests.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/mail", tag = "mail",
     responses((status = 200, description = "The settings", body = rest::MailSettings))
 )]
@@ -49,7 +52,7 @@ async fn mail_settings(State(app): State<App>, SignedIn(caller): SignedIn) -> Ap
 }
 
 /// Turns digests on or off, or sets the language of mails.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/users/@me/mail", tag = "mail",
     request_body = rest::UpdateMailSettings,
     responses(
@@ -67,7 +70,7 @@ async fn change_mail_settings(
 }
 
 /// Mails a link that confirms the caller's address.
-#[utoipa::path(
+#[route(
     post, path = "/v1/users/@me/mail/confirmation", tag = "mail",
     request_body = rest::MailLanguage,
     responses(
@@ -88,7 +91,7 @@ async fn send_confirmation(
 }
 
 /// Confirms the address that a link was sent to.
-#[utoipa::path(
+#[route(
     post, path = "/v1/mail/confirm", tag = "mail", security(()),
     request_body = rest::MailToken,
     responses(
@@ -109,7 +112,7 @@ async fn confirm_address(
 }
 
 /// Stops an account's digests. Mail clients call this for one-click unsubscribe (RFC 8058).
-#[utoipa::path(
+#[route(
     post, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
     responses((status = 204, description = "They are stopped"))
@@ -120,7 +123,7 @@ async fn stop_digests(State(app): State<App>, ApiPath(token): ApiPath<String>) -
 }
 
 /// Redirects to the unsubscribe page. It changes nothing, since mail scanners open links.
-#[utoipa::path(
+#[route(
     get, path = "/v1/mail/stop/{token}", tag = "mail", security(()),
     params(("token" = String, Path)),
     responses((status = 303, description = "To the page"))
@@ -131,7 +134,7 @@ async fn open_stop_page(ApiPath(token): ApiPath<String>) -> Redirect {
 
 /// Mails a link for a new password to each account that has confirmed this address. The response is the same if there
 /// is none.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/reset-link", tag = "mail", security(()),
     request_body = rest::SendMail,
     responses(
@@ -154,7 +157,7 @@ async fn send_reset_link(
 }
 
 /// Sets a new password using a mailed reset link, ends the account's sessions, and signs in.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/reset", tag = "mail", security(()),
     request_body = rest::ResetByMail,
     responses(
@@ -178,7 +181,7 @@ async fn reset_by_mail(
 }
 
 /// Mails an invite.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/invites/{code}/mail", tag = "mail",
     params(("c" = CommunityId, Path), ("code" = String, Path)),
     request_body = rest::SendMail,
@@ -201,7 +204,7 @@ async fn mail_invite(
 }
 
 /// Mails a link to each imported person with this address. The response is the same if there is none.
-#[utoipa::path(
+#[route(
     post, path = "/v1/claims/mail", tag = "mail", security(()),
     request_body = rest::SendMail,
     responses(
@@ -224,7 +227,7 @@ async fn send_claim_mail(
 }
 
 /// Exchanges a link mailed to an imported person for their claim link.
-#[utoipa::path(
+#[route(
     post, path = "/v1/claims/mail/open", tag = "mail", security(()),
     request_body = rest::MailToken,
     responses(

@@ -17,7 +17,6 @@ use hubbub_identity::oidc::{
 };
 use hubbub_protocol::{error::Refusal, rest};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::{count, device, language, own_origin, signed_in};
 use crate::{
@@ -31,23 +30,25 @@ use crate::{
         signed_in::SignedIn,
     },
     guard::audited::note,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(sign_in_options))
-        .routes(routes!(start_sign_in))
-        .routes(routes!(provider_callback))
-        .routes(routes!(finish_sign_in))
-        .routes(routes!(link_identity))
-        .routes(routes!(unlink_identity))
-        .routes(routes!(provider_logout))
-        .routes(routes!(provider_event))
+pub(super) fn routes() -> Routes {
+    routes![
+        sign_in_options,
+        start_sign_in,
+        provider_callback,
+        finish_sign_in,
+        link_identity,
+        unlink_identity,
+        provider_logout,
+        provider_event
+    ]
 }
 
 /// The parameters of a sign-in.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct StartQuery {
     /// The web client path to open after signing in.
     next: Option<String>,
@@ -56,8 +57,8 @@ struct StartQuery {
 }
 
 /// What the provider sends back.
-#[derive(Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct CallbackQuery {
     /// The authorization code.
     code: Option<String>,
@@ -70,7 +71,8 @@ struct CallbackQuery {
 }
 
 /// The form of a back-channel logout.
-#[derive(Deserialize, utoipa::ToSchema)]
+#[derive(Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 struct LogoutForm {
     logout_token: String,
 }
@@ -109,7 +111,7 @@ fn failed(parts: &Parts, error: ApiError) -> Response {
 }
 
 /// What the sign-in page offers.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/options", tag = "auth", security(()),
     responses((status = 200, description = "The options", body = rest::SignInOptions))
 )]
@@ -118,7 +120,7 @@ async fn sign_in_options(State(app): State<App>) -> Json<rest::SignInOptions> {
 }
 
 /// Sends a browser to a provider to sign in.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/oidc/{provider}/start", tag = "auth", security(()),
     params(("provider" = String, Path), StartQuery),
     responses(
@@ -155,7 +157,7 @@ async fn start_sign_in(
 }
 
 /// The provider's redirect callback. The session is set in cookies, as for the web client.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/oidc/{provider}/callback", tag = "auth", security(()),
     params(("provider" = String, Path), CallbackQuery),
     responses(
@@ -211,7 +213,7 @@ async fn provider_callback(
 }
 
 /// Finishes a sign-in through a provider with the account's second factor.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/second-factor", tag = "auth", security(()),
     request_body = rest::FinishSignIn,
     responses(
@@ -231,7 +233,7 @@ async fn finish_sign_in(
 }
 
 /// Begins a flow that links an account at a provider to the caller's. The browser must keep the response's cookie.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/oidc/{provider}/link", tag = "auth",
     params(("provider" = String, Path)),
     responses(
@@ -253,7 +255,7 @@ async fn link_identity(
 }
 
 /// Unlinks an account at a provider, and ends the sessions that began there.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/auth/identities/{id}", tag = "auth",
     params(("id" = String, Path)),
     responses(
@@ -273,7 +275,7 @@ async fn unlink_identity(
 }
 
 /// A provider's back-channel logout: ends the sessions created from the provider's session.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/oidc/{provider}/logout", tag = "auth", security(()),
     params(("provider" = String, Path)),
     request_body(content = LogoutForm, content_type = "application/x-www-form-urlencoded"),
@@ -291,7 +293,7 @@ async fn provider_logout(
 }
 
 /// Ends sessions on Clerk's webhooks about sessions and deleted users.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/oidc/{provider}/events", tag = "auth", security(()),
     params(("provider" = String, Path)),
     request_body = Object,

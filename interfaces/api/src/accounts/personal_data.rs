@@ -27,7 +27,6 @@ use hubbub_storage::{
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::sync::OwnedSemaphorePermit;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     admin::users::account,
@@ -39,15 +38,12 @@ use crate::{
         signed_in::{Operator, SignedIn},
     },
     guard::record_limit,
+    routing::{Routes, route, routes},
     zipped,
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(export_my_data))
-        .routes(routes!(erase_my_account))
-        .routes(routes!(admin_export_user))
-        .routes(routes!(admin_erase_user))
+pub(super) fn routes() -> Routes {
+    routes![export_my_data, erase_my_account, admin_export_user, admin_erase_user]
 }
 
 /// A slow download loses its permit after this time.
@@ -198,7 +194,7 @@ async fn own_account(app: &App, caller: Caller) -> ApiResult<User> {
 }
 
 /// Everything that the caller has written, uploaded and chosen, as a zip file.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/export", tag = "users",
     responses(
         (status = 200, description = "A zip file; cut off when the node cannot go on", body = String, content_type = "application/zip"),
@@ -209,7 +205,7 @@ async fn export_my_data(State(app): State<App>, SignedIn(caller): SignedIn) -> A
 }
 
 /// Erases the caller's account, and its messages if asked to. This cannot be undone.
-#[utoipa::path(
+#[route(
     post, path = "/v1/users/@me/erase", tag = "users",
     request_body = rest::EraseAccount,
     responses(
@@ -235,7 +231,7 @@ async fn erase_my_account(
 }
 
 /// Everything that an account has written, uploaded and chosen, as a zip file.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/users/{id}/export", tag = "admin",
     params(("id" = String, Path)),
     responses(
@@ -251,7 +247,8 @@ async fn admin_export_user(
 }
 
 /// `POST /v1/admin/users/{id}/erase`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EraseUser {
     /// Whether to delete its messages too. Otherwise they stay, without a name.
@@ -260,7 +257,7 @@ pub struct EraseUser {
 }
 
 /// Erases an account. This cannot be undone.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/erase", tag = "admin",
     params(("id" = String, Path)),
     request_body = EraseUser,

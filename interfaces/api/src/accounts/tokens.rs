@@ -14,7 +14,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::metadata::{Session, User};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     admin::users::account,
@@ -26,14 +25,11 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::{Operator, SignedIn},
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(mine, make))
-        .routes(routes!(revoke_mine))
-        .routes(routes!(all))
-        .routes(routes!(revoke))
+pub(super) fn routes() -> Routes {
+    routes![mine, make, revoke_mine, all, revoke]
 }
 
 fn token_of(session: Session, user: &User) -> rest::Token {
@@ -61,7 +57,7 @@ async fn token_page(app: &App, user: Option<UserId>, query: &PageQuery) -> ApiRe
 }
 
 /// Lists the caller's tokens for programs, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/auth/tokens", tag = "auth", params(PageQuery),
     operation_id = "list_tokens",
     responses((status = 200, description = "One's tokens, without what opens anything", body = Page<rest::Token>))
@@ -75,7 +71,7 @@ async fn mine(
 }
 
 /// Creates a token for a program. It has the caller's permissions until it expires or is revoked.
-#[utoipa::path(
+#[route(
     post, path = "/v1/auth/tokens", tag = "auth", request_body = rest::NewToken,
     responses(
         (status = 201, description = "The token, told once", body = rest::MadeToken),
@@ -106,7 +102,7 @@ async fn make(
 }
 
 /// Revokes one of the caller's tokens. Every node refuses it from the next request on.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/auth/tokens/{id}", tag = "auth", params(("id" = DeviceId, Path)),
     responses(
         (status = 204, description = "Revoked"),
@@ -123,8 +119,8 @@ async fn revoke_mine(
 }
 
 /// The query parameters for listing all tokens.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct TokensQuery {
     /// Only this account's tokens, by id or name.
     user: Option<String>,
@@ -135,7 +131,7 @@ struct TokensQuery {
 }
 
 /// Lists the tokens for programs of all accounts or of one, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/tokens", tag = "admin", params(TokensQuery),
     responses(
         (status = 200, description = "Tokens, without what opens anything", body = Page<rest::Token>),
@@ -155,7 +151,7 @@ async fn all(
 }
 
 /// Revokes any account's token. Every node refuses it from the next request on.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/tokens/{id}/revoke", tag = "admin", params(("id" = DeviceId, Path)),
     operation_id = "admin_revoke_token",
     responses(

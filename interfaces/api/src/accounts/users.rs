@@ -14,7 +14,6 @@ use hubbub_protocol::{error::Refusal, ids::UserId, push::Push, rest};
 use hubbub_storage::metadata::{Profile, User};
 use serde::Deserialize;
 use serde_json::Value;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::signing_in::language;
 use crate::{
@@ -26,10 +25,11 @@ use crate::{
         signed_in::SignedIn,
     },
     guard::audited::note,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(me)).routes(routes!(user)).routes(routes!(users)).routes(routes!(update_me))
+pub(super) fn routes() -> Routes {
+    routes![me, user, users, update_me]
 }
 
 async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
@@ -44,7 +44,7 @@ async fn own(app: &App, id: UserId) -> ApiResult<rest::Me> {
 }
 
 /// The caller's account.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me", tag = "users",
     responses((status = 200, description = "One's own account", body = rest::Me))
 )]
@@ -54,7 +54,7 @@ async fn me(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiResult<Jso
 
 /// Updates the caller's account and notifies their devices. Changing the password requires the current one and
 /// signs out their other devices.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/users/@me", tag = "users", request_body = rest::UpdateMe,
     responses(
         (status = 200, description = "One's own account", body = rest::Me),
@@ -100,7 +100,7 @@ async fn update_me(
 }
 
 /// The public part of an account, with its profile if the caller shares a community or conversation with it.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/{id}", tag = "users", params(("id" = UserId, Path)),
     responses((status = 200, description = "The account", body = rest::User))
 )]
@@ -120,15 +120,15 @@ async fn user(
 }
 
 /// The accounts to look up.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct UsersQuery {
     /// Their ids, comma-separated; at most 100.
     pub ids: String,
 }
 
 /// The public parts of several accounts, in any order. Unknown ids are omitted.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users", tag = "users", params(UsersQuery),
     responses((status = 200, description = "The accounts, on one page", body = rest::Page<rest::User>))
 )]

@@ -14,20 +14,21 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::users::account;
 use crate::{
     error::ApiResult,
     extract::{path::ApiPath, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(supervisors)).routes(routes!(of_room)).routes(routes!(of_user))
+pub(super) fn routes() -> Routes {
+    routes![supervisors, of_room, of_user]
 }
 
 /// The result of querying an actor.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(tag = "state", rename_all = "snake_case")]
 pub enum Asked<T> {
     /// It is not in this node's memory.
@@ -49,7 +50,8 @@ impl<T> Asked<T> {
 }
 
 /// A room that is in memory.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomActor {
     /// The newest seq on disk.
     pub head: Seq,
@@ -60,7 +62,8 @@ pub struct RoomActor {
 }
 
 /// A room's relay.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RelayActor {
     /// The newest seq forwarded.
     pub head: Seq,
@@ -71,7 +74,8 @@ pub struct RelayActor {
 }
 
 /// The actors of a room.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomActors {
     /// The room itself.
     pub room: Asked<RoomActor>,
@@ -80,7 +84,8 @@ pub struct RoomActors {
 }
 
 /// A user who is present, or whose presence is being watched.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UserActor {
     /// The status that the user last set.
     pub status: Status,
@@ -93,7 +98,8 @@ pub struct UserActor {
 }
 
 /// A session in memory.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SessionActor {
     /// The signed-in device it belongs to.
     pub device: DeviceId,
@@ -108,7 +114,8 @@ pub struct SessionActor {
 }
 
 /// The actors of a user.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UserActors {
     /// The user itself.
     pub user: Asked<UserActor>,
@@ -117,10 +124,11 @@ pub struct UserActors {
 }
 
 /// A room that failed within the last minute.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FailingRoom {
     /// Its shard.
-    #[schema(value_type = u32)]
+    #[cfg_attr(feature = "openapi", schema(value_type = u32))]
     pub shard: ShardId,
     /// The room.
     pub room: RoomId,
@@ -129,14 +137,15 @@ pub struct FailingRoom {
 }
 
 /// The faults known to the supervisors.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Supervisors {
     /// Rooms that failed within the last minute.
     pub failing: Vec<FailingRoom>,
     /// Users and sessions that have failed since startup; null if their supervisor did not respond.
     pub people_failed: Option<u64>,
     /// Shards whose supervisor did not answer.
-    #[schema(value_type = Vec<u32>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<u32>))]
     pub silent: Vec<ShardId>,
 }
 
@@ -162,7 +171,7 @@ fn session_view(session: SessionStatus) -> SessionActor {
 }
 
 /// The faults known to the supervisors on the responding node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/supervisors", tag = "admin",
     responses((status = 200, description = "Faults", body = Supervisors))
 )]
@@ -189,7 +198,7 @@ async fn supervisors(State(app): State<App>, _: Operator) -> Json<Supervisors> {
 }
 
 /// The state of the actors of a room or a community's log on the responding node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/rooms/{r}/actors", tag = "admin", params(("r" = RoomId, Path)),
     responses(
         (status = 200, description = "The room and its relay", body = RoomActors),
@@ -202,7 +211,7 @@ async fn of_room(State(app): State<App>, _: Operator, ApiPath(room): ApiPath<Roo
 }
 
 /// The state of a user's actors on the responding node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/users/{id}/actors", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     responses(

@@ -31,13 +31,13 @@ use hubbub_protocol::{
 };
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 pub use self::streaming::ImportQuery;
 use self::streaming::{line, stream};
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, query::ApiQuery, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// Reports buffered for a slow reader; the import pauses when the buffer is full.
@@ -45,18 +45,20 @@ const REPORTS_BUFFERED: usize = 16;
 /// Maximum names of each kind per lookup. 2,000 names of 30 bytes take 60 KB, a quarter of the body limit.
 pub const NAMES_MAX: usize = 1_000;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    let uploads = OpenApiRouter::new().routes(routes!(import)).merge(replay_lines::routes());
-    let uploads = uploads.route_layer(axum::middleware::from_fn(upload::read_to_end));
-    let own = uploads.routes(routes!(names)).routes(routes!(export));
-    own.merge(backup::routes())
+pub(super) fn routes() -> Routes {
+    let mut uploads = routes![import].merge(replay_lines::routes());
+    uploads.router = uploads.router.route_layer(axum::middleware::from_fn(upload::read_to_end));
+    routes![names, export]
+        .merge(uploads)
+        .merge(backup::routes())
         .merge(from_browser::routes())
         .merge(whole_export::routes())
         .merge(create_backup::routes())
 }
 
 /// `POST /v1/admin/import/names`: names that an archive uses.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ArchiveNames {
     /// Names of rooms, at most 1,000.
@@ -68,7 +70,8 @@ pub struct ArchiveNames {
 }
 
 /// The ids that those names resolve to.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ArchiveIds {
     /// The community.
     pub community: CommunityId,
@@ -82,8 +85,8 @@ pub struct ArchiveIds {
 }
 
 /// What to export.
-#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct ExportQuery {
     /// The community's name or id. Case is ignored if the name is then unambiguous.
     pub community: String,
@@ -93,7 +96,7 @@ pub struct ExportQuery {
 }
 
 /// Imports an archive, after earlier imports have finished.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/import", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "An archive, plain or gzip"),
     responses(
@@ -145,7 +148,7 @@ async fn import(
 
 /// Resolves an archive's names to rooms and accounts, creating missing ones as an import does. For programs that
 /// send an archive's messages as clients.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/import/names", tag = "admin", params(ImportQuery), request_body = ArchiveNames,
     responses((status = 200, description = "What the names stand for", body = ArchiveIds))
 )]
@@ -170,7 +173,7 @@ async fn names(
 }
 
 /// Exports a community as an archive.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/export", tag = "admin", params(ExportQuery),
     responses(
         (status = 200, description = "The archive; cut off when the node cannot go on", body = String, content_type = "application/x-ndjson"),

@@ -17,11 +17,11 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// Maximum token lifetime: a year. After that, a new token must be created.
@@ -29,12 +29,13 @@ const TTL_MAX: Duration = Duration::from_hours(365 * 24);
 /// Retry delay while the cluster has no leader: about the length of an election.
 const NO_LEADER_RETRY_MS: u64 = 1_000;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(drop_token))
+pub(super) fn routes() -> Routes {
+    routes![list, create, drop_token]
 }
 
 /// What a node may become.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum TokenRole {
     /// Serves clients and orders rooms.
@@ -62,7 +63,8 @@ impl From<Role> for TokenRole {
 }
 
 /// `POST /v1/admin/join-tokens`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateJoinToken {
     /// The role that its holders may take.
@@ -74,7 +76,8 @@ pub struct CreateJoinToken {
 }
 
 /// A new token, shown only once.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MadeJoinToken {
     /// The complete token, for `hubbub join --token`.
     pub token: String,
@@ -89,7 +92,8 @@ impl std::fmt::Debug for MadeJoinToken {
 }
 
 /// A token, without its secret.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct JoinTokenFacts {
     /// Its public half.
     pub id: String,
@@ -140,7 +144,7 @@ fn join_refusal(refusal: JoinRefusal) -> Refusal {
 }
 
 /// Lists the join tokens. Tokens that are no longer valid stay listed until a new one is created.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/join-tokens", tag = "admin",
     operation_id = "list_join_tokens",
     responses(
@@ -156,7 +160,7 @@ async fn list(State(app): State<App>, _: Operator) -> ApiResult<Json<Page<JoinTo
 }
 
 /// Creates a token that lets nodes join.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/join-tokens", tag = "admin", request_body = CreateJoinToken,
     operation_id = "create_join_token",
     responses(
@@ -187,7 +191,7 @@ async fn create(
 }
 
 /// Revokes a token.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/join-tokens/{id}/drop", tag = "admin", params(("id" = String, Path)),
     responses(
         (status = 200, description = "The token as it was", body = JoinTokenFacts),

@@ -9,7 +9,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::metadata::Community;
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::users::account;
 use crate::{
@@ -20,14 +19,16 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list)).routes(routes!(hand_over)).routes(routes!(admin_explain))
+pub(super) fn routes() -> Routes {
+    routes![list, hand_over, admin_explain]
 }
 
 /// A community and its owner.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct OwnedCommunity {
     /// Its id.
     pub id: CommunityId,
@@ -38,8 +39,8 @@ pub struct OwnedCommunity {
 }
 
 /// The query of the list of communities.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct CommunitiesQuery {
     /// Only communities with exactly this name.
     name: Option<String>,
@@ -60,7 +61,7 @@ async fn owned(app: &App, communities: Vec<Community>) -> ApiResult<Vec<OwnedCom
 }
 
 /// Lists every community with its owner, sorted by id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/communities", tag = "admin", params(CommunitiesQuery),
     operation_id = "admin_list_communities",
     responses((status = 200, description = "Communities", body = Page<OwnedCommunity>))
@@ -77,7 +78,8 @@ async fn list(
 }
 
 /// `PUT /v1/admin/communities/{c}/owner`.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NextOwner {
     /// The new owner, by id or name. Added as a member if necessary.
@@ -85,7 +87,7 @@ pub struct NextOwner {
 }
 
 /// Hands a community over to anyone who can sign in.
-#[utoipa::path(
+#[route(
     put, path = "/v1/admin/communities/{c}/owner", tag = "admin", params(("c" = CommunityId, Path)),
     operation_id = "admin_hand_over_community",
     request_body = NextOwner,
@@ -110,7 +112,7 @@ async fn hand_over(
 }
 
 /// What a user may do in a room, and why; the operator need not be a member.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/rooms/{r}/permissions/{user}", tag = "admin",
     params(("r" = RoomId, Path), ("user" = String, Path, description = "A user's id or name")),
     responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))

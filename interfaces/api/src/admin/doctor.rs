@@ -5,16 +5,18 @@ use hubbub_app::{
     doctor::{Report, collect},
     state::App,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
-use crate::extract::signed_in::Operator;
+use crate::{
+    extract::signed_in::Operator,
+    routing::{Routes, route, routes},
+};
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(doctor))
+pub(super) fn routes() -> Routes {
+    routes![doctor]
 }
 
 /// Checks this node and its cluster. Takes a few seconds if the store does not respond or shards are moving.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/doctor", tag = "admin",
     responses((status = 200, description = "What was found", body = Report))
 )]

@@ -16,7 +16,6 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::CommunityId,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::{ApiError, ApiResult},
@@ -25,10 +24,11 @@ use crate::{
         path::ApiPath,
         signed_in::{Operator, bearer},
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(begin_drill)).routes(routes!(drill_step))
+pub(super) fn routes() -> Routes {
+    routes![begin_drill, drill_step]
 }
 
 /// How the caller is authorised.
@@ -61,7 +61,7 @@ fn needs_operator() -> ApiError {
 }
 
 /// Makes a hidden community with accounts of its own. It is removed after 30 s without a step.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/drills", tag = "admin", request_body = BeginDrill,
     responses(
         (status = 201, description = "The drill; its tokens are not told again", body = Drill),
@@ -80,7 +80,7 @@ async fn begin_drill(
 }
 
 /// Carries out a step of a drill.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/drills/{id}/steps", tag = "admin", params(("id" = CommunityId, Path)),
     request_body = DrillStep,
     responses(

@@ -14,7 +14,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::files::FileFilter;
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -25,19 +24,16 @@ use crate::{
         signed_in::Operator,
     },
     files::page_of_files,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(all_files))
-        .routes(routes!(remove_unused_files))
-        .routes(routes!(scan_file))
-        .routes(routes!(remove_file))
+pub(super) fn routes() -> Routes {
+    routes![all_files, remove_unused_files, scan_file, remove_file]
 }
 
 /// Which files to list.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct FilesQuery {
     /// Only those in this state.
     state: Option<FileState>,
@@ -48,7 +44,7 @@ struct FilesQuery {
 }
 
 /// All files, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/files", tag = "admin", params(FilesQuery, PageQuery),
     responses(
         (status = 200, description = "A page of files", body = Page<rest::File>),
@@ -71,7 +67,7 @@ async fn all_files(
 }
 
 /// Removes unused files, as the nodes do every hour.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/files/remove-unused", tag = "admin", request_body = RemoveUnused,
     responses(
         (status = 200, description = "What was removed", body = RemovedFiles),
@@ -87,14 +83,15 @@ async fn remove_unused_files(
 }
 
 /// The outcome of a scan.
-#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ScannedFile {
     /// The file, which is `rejected` if it was infected; null if it is too large to be scanned.
     pub file: Option<rest::File>,
 }
 
 /// Rescans a ready file. If it is infected, every file with the same content is removed from its messages.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/files/{id}/scan", tag = "admin", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "The outcome", body = ScannedFile),
@@ -111,7 +108,7 @@ async fn scan_file(
 }
 
 /// Deletes a file and removes it from all messages.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/files/{id}/remove", tag = "admin", params(("id" = FileId, Path)),
     responses((status = 200, description = "The file, which is `rejected` now", body = rest::File))
 )]

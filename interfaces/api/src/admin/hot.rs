@@ -15,19 +15,20 @@ use hubbub_protocol::{
 };
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout_at};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(hot))
+pub(super) fn routes() -> Routes {
+    routes![hot]
 }
 
 /// The measure to rank rooms by.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize, ValueEnum, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize, ValueEnum)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HotBy {
     /// Time at work, as measured: actors, relays, and the writes to sockets.
@@ -69,19 +70,20 @@ impl HotBy {
 }
 
 /// What to report.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct HotQuery {
     /// The measure to rank rooms by; `cpu` when absent.
     #[serde(default)]
-    #[param(inline)]
+    #[cfg_attr(feature = "openapi", param(inline))]
     pub by: HotBy,
     /// How many rooms, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
 }
 
 /// Rates per second.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct HotRates {
     /// Busy milliseconds of one core, so 10 is 1%. Measured in wall-clock time. Covers the room's actor, its relays
     /// including their socket writes, and a share of the connections' deferred writes in proportion to its
@@ -96,7 +98,8 @@ pub struct HotRates {
 }
 
 /// A room, and what it cost.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct HotRoom {
     /// The room, or the log of a community.
     pub room: RoomId,
@@ -116,7 +119,8 @@ pub struct HotRoom {
 }
 
 /// The rooms that cost most.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct HotRooms {
     /// The measure used for ranking.
     pub by: HotBy,
@@ -196,7 +200,7 @@ pub fn combine(by: HotBy, reports: &[(NodeId, HotReport)]) -> (HotRates, Vec<(Ro
 }
 
 /// The rooms that have cost most recently, by busy time, deliveries or bytes.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/rooms/hot", tag = "admin", params(HotQuery),
     responses((status = 200, description = "The rooms, the dearest first", body = HotRooms))
 )]

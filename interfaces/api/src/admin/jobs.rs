@@ -5,7 +5,6 @@ use hubbub_app::state::App;
 use hubbub_jobs::{JobInfo, KindStatus};
 use hubbub_protocol::{ids::EntryId, rest::Page};
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -14,25 +13,23 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(job_kinds))
-        .routes(routes!(list_jobs))
-        .routes(routes!(retry_job))
-        .routes(routes!(cancel_job))
+pub(super) fn routes() -> Routes {
+    routes![job_kinds, list_jobs, retry_job, cancel_job]
 }
 
 /// All kinds of background work.
-#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct JobKinds {
     /// The kinds, by name.
     pub kinds: Vec<KindStatus>,
 }
 
 /// The backlog and failures of each kind of background work.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/job-kinds", tag = "admin",
     responses((status = 200, description = "The kinds", body = JobKinds))
 )]
@@ -41,15 +38,15 @@ async fn job_kinds(State(app): State<App>, _: Operator) -> ApiResult<Json<JobKin
 }
 
 /// Which jobs to list.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct JobsQuery {
     /// Only those of this kind.
     kind: Option<String>,
 }
 
 /// The stored jobs, oldest first. A job that is done is deleted.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/jobs", tag = "admin", params(JobsQuery, PageQuery),
     responses((status = 200, description = "A page of jobs", body = Page<JobInfo>))
 )]
@@ -64,7 +61,7 @@ async fn list_jobs(
 }
 
 /// Makes a job due now, even if it has run out of attempts.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/jobs/{id}/retry", tag = "admin", params(("id" = EntryId, Path)),
     responses((status = 200, description = "The job", body = JobInfo))
 )]
@@ -73,7 +70,7 @@ async fn retry_job(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Ent
 }
 
 /// Deletes a job. A running attempt ends within a few seconds.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/jobs/{id}/cancel", tag = "admin", params(("id" = EntryId, Path)),
     responses(
         (status = 200, description = "The job, as it was", body = JobInfo),

@@ -5,19 +5,20 @@ use hubbub_app::state::App;
 use hubbub_base::{config::log_filter::LevelsError, logs::Levels};
 use hubbub_protocol::error::Refusal;
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(log_level, set_log_level))
+pub(super) fn routes() -> Routes {
+    routes![log_level, set_log_level]
 }
 
 /// The levels of a node's log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct LogLevel {
     /// The current levels by module.
     pub filter: String,
@@ -26,7 +27,8 @@ pub struct LogLevel {
 }
 
 /// The new log levels.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SetLogLevel {
     /// Levels by module, such as `info,hubbub_actors=debug`. When absent, the startup levels are restored.
     #[serde(default)]
@@ -38,7 +40,7 @@ fn current_levels(levels: &Levels) -> Json<LogLevel> {
 }
 
 /// The levels of this node's log.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/log-level", tag = "admin",
     responses((status = 200, description = "The levels", body = LogLevel))
 )]
@@ -47,7 +49,7 @@ async fn log_level(State(app): State<App>, _: Operator) -> Json<LogLevel> {
 }
 
 /// Changes this node's log levels until it restarts.
-#[utoipa::path(
+#[route(
     put, path = "/v1/admin/log-level", tag = "admin", request_body = SetLogLevel,
     responses(
         (status = 200, description = "The levels now", body = LogLevel),

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::Operator},
+    routing::route,
 };
 
 /// The maximum number of matches returned.
@@ -23,7 +24,8 @@ const ROOMS_MAX: usize = 100;
 const ACCOUNTS: usize = 1_000;
 
 /// A room and its community.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct NamedRoom {
     /// The room.
     pub room: RoomId,
@@ -36,8 +38,8 @@ pub struct NamedRoom {
 }
 
 /// Which rooms.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub(super) struct NameQuery {
     /// The room name, ignoring case.
     name: String,
@@ -56,7 +58,7 @@ async fn communities(store: &dyn Store) -> ApiResult<BTreeSet<CommunityId>> {
 }
 
 /// The first 100 rooms with this name in any community, excluding threads and conversations.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/rooms", tag = "admin", params(NameQuery),
     responses((status = 200, description = "Rooms by community; all at once", body = Page<NamedRoom>))
 )]

@@ -24,29 +24,24 @@ use hubbub_protocol::{
     shard::ShardId,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::cluster::{TokenRole, member, member_with_quorum};
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// How long one request waits for an operation: less than the timeout of any proxy between the caller and the node.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(cluster))
-        .routes(routes!(drain))
-        .routes(routes!(undrain))
-        .routes(routes!(remove))
-        .routes(routes!(move_shard))
-        .routes(routes!(finalize))
+pub(super) fn routes() -> Routes {
+    routes![cluster, drain, undrain, remove, move_shard, finalize]
 }
 
 /// The cluster as seen by the responding node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ClusterView {
     /// The cluster's name, as in certificates.
     pub cluster: String,
@@ -78,7 +73,8 @@ pub struct ClusterView {
 }
 
 /// A member.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct MemberView {
     /// Its number.
     pub node: NodeId,
@@ -90,7 +86,7 @@ pub struct MemberView {
     pub votes: bool,
     /// Whether it is a standby: it follows the voters' decisions so that it can replace a lost voter.
     #[serde(default)]
-    #[schema(required)]
+    #[cfg_attr(feature = "openapi", schema(required))]
     pub stands_by: bool,
     /// `joining`, `up`, `draining` or `down`.
     pub state: String,
@@ -113,14 +109,16 @@ pub struct MemberView {
 }
 
 /// The status of an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct WishView {
     /// Whether it has finished. If not, it continues, and repeating the request waits for it.
     pub done: bool,
 }
 
 /// Where to move a shard.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MoveShard {
     /// The node.
@@ -128,7 +126,8 @@ pub struct MoveShard {
 }
 
 /// The format to activate.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Finalize {
     /// The format.
@@ -224,7 +223,7 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
 }
 
 /// The cluster and its members, as seen by the responding node.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/cluster", tag = "admin",
     responses(
         (status = 200, description = "The cluster", body = ClusterView),
@@ -236,7 +235,7 @@ async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterV
 }
 
 /// Makes a node hand over everything it orders and take on nothing new.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/cluster/nodes/{n}/drain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
@@ -250,7 +249,7 @@ async fn drain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeI
 }
 
 /// Cancels a drain.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/cluster/nodes/{n}/undrain", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Done", body = WishView),
@@ -264,7 +263,7 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
 }
 
 /// Drains a node and permanently ends its membership.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/cluster/nodes/{n}/remove", tag = "admin", params(("n" = NodeId, Path)),
     responses(
         (status = 200, description = "Begun, or done", body = WishView),
@@ -288,7 +287,7 @@ const fn takes_no_shards(state: MemberState) -> Option<&'static str> {
 }
 
 /// Moves a shard to another node.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/cluster/shards/{s}/move", tag = "admin", params(("s" = u32, Path)),
     request_body = MoveShard,
     responses(
@@ -317,7 +316,7 @@ async fn move_shard(
 }
 
 /// Lets every node use a newer format. This is irreversible: an older release cannot rejoin afterwards.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/cluster/finalize", tag = "admin", request_body = Finalize,
     responses(
         (status = 200, description = "Done", body = WishView),

@@ -9,7 +9,6 @@ use hubbub_protocol::{
     ids::{CommunityId, UserId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     accounts::claims::{self, PeopleQuery},
@@ -20,15 +19,11 @@ use crate::{
         query::ApiQuery,
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(admin_list_people))
-        .routes(routes!(admin_make_claim_links))
-        .routes(routes!(admin_assign_claim))
-        .routes(routes!(admin_undo_claim))
-        .routes(routes!(admin_remove_person))
+pub(super) fn routes() -> Routes {
+    routes![admin_list_people, admin_make_claim_links, admin_assign_claim, admin_undo_claim, admin_remove_person]
 }
 
 async fn as_owner(app: &App, id: CommunityId) -> ApiResult<Action> {
@@ -41,7 +36,7 @@ async fn person(app: &App, id: UserId) -> ApiResult<Json<rest::User>> {
 }
 
 /// Lists imported people.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/communities/{c}/people", tag = "admin",
     params(("c" = CommunityId, Path), PeopleQuery),
     responses((status = 200, description = "A page of people", body = Page<rest::ImportedPerson>))
@@ -56,7 +51,7 @@ async fn admin_list_people(
 }
 
 /// Creates personal claim links, replacing earlier ones.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/communities/{c}/claim-links", tag = "admin",
     params(("c" = CommunityId, Path)),
     request_body = rest::NewClaimLinks,
@@ -75,7 +70,7 @@ async fn admin_make_claim_links(
 }
 
 /// Gives an imported person's history to a member.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/communities/{c}/people/{u}/claim", tag = "admin",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     request_body = rest::AssignClaim,
@@ -95,7 +90,7 @@ async fn admin_assign_claim(
 }
 
 /// Undoes a claim.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/communities/{c}/people/{u}/unclaim", tag = "admin",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     responses((status = 200, description = "The imported person", body = rest::User))
@@ -110,7 +105,7 @@ async fn admin_undo_claim(
 }
 
 /// Removes the name or the messages of an imported person.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/communities/{c}/people/{u}/remove", tag = "admin",
     params(("c" = CommunityId, Path), ("u" = UserId, Path)),
     request_body = rest::RemovePerson,

@@ -4,16 +4,19 @@ use axum::{Json, extract::State};
 use hubbub_app::state::App;
 use hubbub_protocol::error::{ErrorCode, Refusal};
 use hubbub_search_service::SearchStatus;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
-use crate::{error::ApiResult, extract::signed_in::Operator};
+use crate::{
+    error::ApiResult,
+    extract::signed_in::Operator,
+    routing::{Routes, route, routes},
+};
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(status)).routes(routes!(rebuild))
+pub(super) fn routes() -> Routes {
+    routes![status, rebuild]
 }
 
 /// The status of this node's search index.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/search", tag = "admin",
     responses((status = 200, description = "Its state", body = SearchStatus))
 )]
@@ -22,7 +25,7 @@ async fn status(State(app): State<App>, _: Operator) -> Json<SearchStatus> {
 }
 
 /// Discards this node's search index and rebuilds it in the background.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/search/rebuild", tag = "admin",
     responses(
         (status = 200, description = "Begun; its state tells how far it is", body = SearchStatus),

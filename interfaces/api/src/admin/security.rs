@@ -4,7 +4,6 @@ use axum::{Json, extract::State, http::request::Parts};
 use hubbub_app::state::App;
 use hubbub_protocol::{error::Refusal, rest};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::users::{Account, account};
 use crate::{
@@ -16,27 +15,23 @@ use crate::{
         signed_in::Operator,
     },
     guard::audited::note,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(security_log))
-        .routes(routes!(newest_security_entry))
-        .routes(routes!(verify_security_log))
-        .routes(routes!(rotate_keys))
-        .routes(routes!(reset_factors))
+pub(super) fn routes() -> Routes {
+    routes![security_log, newest_security_entry, verify_security_log, rotate_keys, reset_factors]
 }
 
 /// An entry that the log must contain.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct HeadQuery {
     /// The `head` of an earlier check.
     head: Option<String>,
 }
 
 /// The security log, oldest first. A cursor is the number of an entry.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/security-log", tag = "admin",
     params(PageQuery),
     responses((status = 200, description = "A page of entries", body = rest::Page<rest::SecurityLogEntry>))
@@ -51,7 +46,7 @@ async fn security_log(
 }
 
 /// The number of the security log's newest entry; 0 if there is none.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/security-log/newest", tag = "admin",
     responses((status = 200, description = "The number", body = u64, content_type = "application/json"))
 )]
@@ -60,7 +55,7 @@ async fn newest_security_entry(State(app): State<App>, _: Operator) -> ApiResult
 }
 
 /// Checks the security log's chain of hashes.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/security-log/verify", tag = "admin",
     params(HeadQuery),
     responses((status = 200, description = "The result", body = rest::SecurityLogCheck))
@@ -81,7 +76,7 @@ async fn verify_security_log(
 }
 
 /// Replaces the keys that sign access tokens. Nobody is signed out.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/keys/rotate", tag = "admin",
     request_body = rest::RotateKeys,
     responses(
@@ -105,7 +100,7 @@ async fn rotate_keys(
 }
 
 /// Removes an account's second factors, and signs its devices out.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/reset-factors", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     responses((status = 200, description = "The account", body = Account))

@@ -1,33 +1,36 @@
 //! `/v1/admin/storage`: disk usage by community, room and person.
 
 use axum::{Json, extract::State};
-use hubbub_app::{state::App, usage, usage::StorageReport};
+use hubbub_app::{
+    state::App,
+    usage::{self, StorageReport},
+};
 use hubbub_protocol::error::Refusal;
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 const LIMIT_DEFAULT: usize = 20;
 const LIMIT_MAX: usize = 1_000;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(storage))
+pub(super) fn routes() -> Routes {
+    routes![storage]
 }
 
 /// How much to list.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct StorageQuery {
     /// Entries of each list, from 1 to 1,000; 20 by default.
     limit: Option<usize>,
 }
 
 /// The communities, rooms and people that take the most space. It reads all logs, which takes a while in a large store.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/storage", tag = "admin", params(StorageQuery),
     responses((status = 200, description = "The sizes", body = StorageReport))
 )]

@@ -17,7 +17,6 @@ use hubbub_protocol::{
     time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 pub use self::account::{Account, account};
 use crate::{
@@ -29,18 +28,16 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list, create))
-        .routes(routes!(one))
-        .routes(routes!(token))
-        .merge(changes::routes())
+pub(super) fn routes() -> Routes {
+    routes![list, create, one, token].merge(changes::routes())
 }
 
 /// `POST /v1/admin/users`.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateUser {
     /// 3–32 of `a-z 0-9 _ . -`.
@@ -78,7 +75,8 @@ impl From<CreateUser> for NewAccount {
 }
 
 /// `POST /v1/admin/users/{id}/token`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
     /// The token's name in listings, 1–100 characters; `api` when absent.
@@ -113,8 +111,8 @@ impl CreateToken {
 }
 
 /// The query of the list of accounts.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct AccountsQuery {
     /// Only the account with this name or id.
     name: Option<String>,
@@ -125,7 +123,7 @@ struct AccountsQuery {
 }
 
 /// Lists accounts by id, including those that represent an archive's authors.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/users", tag = "admin", params(AccountsQuery),
     operation_id = "admin_list_users",
     responses((status = 200, description = "Accounts", body = Page<Account>))
@@ -152,7 +150,7 @@ async fn list(
 }
 
 /// One account.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/users/{id}", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     responses((status = 200, description = "The account", body = Account))
@@ -162,7 +160,7 @@ async fn one(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String>) 
 }
 
 /// Creates an account, regardless of the registration mode.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users", tag = "admin", request_body = CreateUser,
     operation_id = "admin_create_user",
     responses(
@@ -183,7 +181,7 @@ async fn create(
 
 /// Creates a token that lets a program use an account. With `ttl_ms` or `expires_at`, it appears in the token list
 /// and expires at that time. Otherwise it is an ordinary sign-in, which must be refreshed.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/token", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     request_body = CreateToken,

@@ -5,7 +5,6 @@ use hubbub_app::state::App;
 use hubbub_base::config::values::Registration;
 use hubbub_protocol::{ids::RoomId, rest};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::{ApiError, ApiResult},
@@ -14,15 +13,16 @@ use crate::{
         query::{ApiQuery, PageQuery},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_open_communities)).routes(routes!(preview_open_community))
+pub(super) fn routes() -> Routes {
+    routes![list_open_communities, preview_open_community]
 }
 
 /// The query of the directory.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct DirectoryQuery {
     /// Words that the name or the description must contain, ignoring case; at most 100 characters.
     pub q: Option<String>,
@@ -33,7 +33,7 @@ pub struct DirectoryQuery {
 }
 
 /// The communities that anyone may join, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/directory", tag = "communities", params(DirectoryQuery),
     responses((status = 200, description = "A page of open communities", body = rest::Page<rest::OpenCommunity>))
 )]
@@ -48,7 +48,7 @@ async fn list_open_communities(
 }
 
 /// The open community that a link points to. No token is needed if registration is open.
-#[utoipa::path(
+#[route(
     get, path = "/v1/directory/{id}", tag = "communities",
     params(("id" = String, Path, description = "The id of a community, or of one of its rooms or threads")),
     responses(

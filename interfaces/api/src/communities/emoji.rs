@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::CommunityId,
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::ReasonQuery;
 use crate::{
@@ -17,14 +16,15 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_emoji, create_emoji)).routes(routes!(delete_emoji))
+pub(super) fn routes() -> Routes {
+    routes![list_emoji, create_emoji, delete_emoji]
 }
 
 /// The custom emoji, by name.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/emoji", tag = "communities",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of emoji", body = Page<rest::CustomEmoji>))
@@ -39,7 +39,7 @@ async fn list_emoji(
 }
 
 /// Adds an emoji.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/emoji", tag = "communities",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::CreateEmoji,
@@ -61,7 +61,7 @@ async fn create_emoji(
 }
 
 /// Deletes an emoji.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/emoji/{name}", tag = "communities",
     params(("c" = CommunityId, Path), ("name" = String, Path), ReasonQuery),
     responses((status = 204, description = "It is deleted"))

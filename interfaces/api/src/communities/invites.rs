@@ -6,7 +6,6 @@ use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_identity::auth::codes::{generate_invite, read_invite};
 use hubbub_protocol::{ids::CommunityId, rest, time::Timestamp};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -16,14 +15,15 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke)).routes(routes!(preview, accept))
+pub(super) fn routes() -> Routes {
+    routes![create, list, revoke, preview, accept]
 }
 
 /// Creates an invite.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path)),
     operation_id = "create_invite",
     request_body = rest::CreateInvite,
@@ -40,7 +40,7 @@ async fn create(
 }
 
 /// The caller's invites to a community, or all of them if the caller manages invites.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/invites", tag = "invites", params(("c" = CommunityId, Path), PageQuery),
     operation_id = "list_invites",
     responses((status = 200, description = "A page of invites, newest first", body = rest::Page<rest::Invite>))
@@ -76,7 +76,7 @@ impl FromStr for Cursor {
 }
 
 /// Revokes an invite.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/invites/{code}", tag = "invites",
     operation_id = "revoke_invite",
     params(("c" = CommunityId, Path), ("code" = String, Path)),
@@ -92,7 +92,7 @@ async fn revoke(
 }
 
 /// Previews an invite.
-#[utoipa::path(
+#[route(
     get, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(
         (status = 200, description = "The community", body = rest::InvitePreview),
@@ -104,7 +104,7 @@ async fn preview(State(app): State<App>, ApiPath(code): ApiPath<String>) -> ApiR
 }
 
 /// Accepts an invite.
-#[utoipa::path(
+#[route(
     post, path = "/v1/invites/{code}", tag = "invites", params(("code" = String, Path)),
     responses(
         (status = 200, description = "What was joined", body = rest::Joined),

@@ -4,20 +4,20 @@ use axum::{Json, extract::State};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, limits::NAME_CHARS_MAX, rest, text::optional_line};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(member_window)).routes(routes!(suggest_mentions))
+pub(super) fn routes() -> Routes {
+    routes![member_window, suggest_mentions]
 }
 
 /// A window of a list.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct WindowQuery {
     /// The position of its first member, from 0.
     pub from: Option<u64>,
@@ -26,15 +26,15 @@ pub struct WindowQuery {
 }
 
 /// What has been typed after `@`.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct PrefixQuery {
     /// A name prefix, ignoring case.
     pub q: Option<String>,
 }
 
 /// A window of the members who can see a room, grouped by role, with the size of every group.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/member-list", tag = "rooms",
     params(("r" = RoomId, Path), WindowQuery),
     responses(
@@ -54,7 +54,7 @@ async fn member_window(
 }
 
 /// Up to 10 people and 10 roles whose name begins with `q`, and whom the caller can mention in a room.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/mention-suggestions", tag = "rooms",
     params(("r" = RoomId, Path), PrefixQuery),
     responses(

@@ -13,7 +13,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::members::{MemberCursor, MemberFilter};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::params::{ReasonQuery, user_of};
 use crate::{
@@ -24,15 +23,16 @@ use crate::{
         query::{ApiQuery, PageQuery, user_ids},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(members)).routes(routes!(member, update_member))
+pub(super) fn routes() -> Routes {
+    routes![members, member, update_member]
 }
 
 /// The query of a list of members.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct MemberQuery {
     /// A prefix of the name, display name or nickname.
     pub q: Option<String>,
@@ -49,11 +49,11 @@ impl MemberQuery {
 }
 
 /// The order and the filters of a community's members.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct FilterQuery {
     /// The order; by user id when absent.
-    #[param(inline)]
+    #[cfg_attr(feature = "openapi", param(inline))]
     sort: Option<MemberSort>,
     /// Only these users, comma-separated; at most 100. Without `limit` they come on one page.
     ids: Option<String>,
@@ -88,7 +88,7 @@ impl FromStr for SortCursor {
 }
 
 /// Members of a community.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/members", tag = "communities",
     operation_id = "list_community_members",
     params(("c" = CommunityId, Path), MemberQuery, FilterQuery),
@@ -118,7 +118,7 @@ async fn members(
 }
 
 /// One member.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/members/{user}", tag = "communities",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 200, description = "The member", body = rest::Member))
@@ -133,7 +133,7 @@ async fn member(
 }
 
 /// Sets or removes a member's nickname.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/communities/{c}/members/{user}", tag = "communities",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
     request_body = rest::UpdateMember,

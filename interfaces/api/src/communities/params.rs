@@ -9,8 +9,8 @@ use hubbub_protocol::{
 use serde::Deserialize;
 
 /// The query of a change that the audit log records.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct ReasonQuery {
     /// The reason, for the log; at most 512 characters.
     pub reason: Option<String>,

@@ -7,7 +7,6 @@ use hubbub_protocol::{
     rest::{self, Page},
     roles::Role,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{ReasonQuery, user_of};
 use crate::{
@@ -18,20 +17,25 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_roles, create_role))
-        .routes(routes!(update_role, delete_role))
-        .routes(routes!(add_member_role, remove_member_role))
-        .routes(routes!(set_personal_permissions))
-        .routes(routes!(explain_community))
-        .routes(routes!(role_counts))
+pub(super) fn routes() -> Routes {
+    routes![
+        list_roles,
+        create_role,
+        update_role,
+        delete_role,
+        add_member_role,
+        remove_member_role,
+        set_personal_permissions,
+        explain_community,
+        role_counts
+    ]
 }
 
 /// The roles of a community by id, including the role of everyone.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/roles", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of roles", body = Page<Role>))
@@ -46,7 +50,7 @@ async fn list_roles(
 }
 
 /// Creates a role.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/roles", tag = "roles",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::CreateRole,
@@ -66,7 +70,7 @@ async fn create_role(
 }
 
 /// Changes a role.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/communities/{c}/roles/{role}", tag = "roles",
     params(("c" = CommunityId, Path), ("role" = RoleId, Path), ReasonQuery),
     request_body = rest::UpdateRole,
@@ -86,7 +90,7 @@ async fn update_role(
 }
 
 /// Deletes a role.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/roles/{role}", tag = "roles",
     params(("c" = CommunityId, Path), ("role" = RoleId, Path), ReasonQuery),
     responses((status = 204, description = "Deleted"))
@@ -102,7 +106,7 @@ async fn delete_role(
 }
 
 /// Gives a role to a member. Any member may take a self-assignable one.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
     params(
         ("c" = CommunityId, Path),
@@ -126,7 +130,7 @@ async fn add_member_role(
 }
 
 /// Takes a role from a member. Any member may drop a self-assignable one.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/members/{user}/roles/{role}", tag = "roles",
     params(
         ("c" = CommunityId, Path),
@@ -150,7 +154,7 @@ async fn remove_member_role(
 }
 
 /// Replaces a member's personal permissions.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/members/{user}/permissions", tag = "roles",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
     request_body = rest::SetPersonalPermissions,
@@ -171,7 +175,7 @@ async fn set_personal_permissions(
 }
 
 /// What a user may do in a community as a whole, and why.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/permissions/{user}/explain", tag = "roles",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 200, description = "The permissions and where they come from", body = rest::Explained))
@@ -185,7 +189,7 @@ async fn explain_community(
 }
 
 /// How many members each role has, by role id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/role-counts", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of counts", body = Page<rest::RoleCount>))

@@ -3,20 +3,20 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::CommunityId, rest};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::ReasonQuery;
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(welcome, set_welcome)).routes(routes!(accept_rules))
+pub(super) fn routes() -> Routes {
+    routes![welcome, set_welcome, accept_rules]
 }
 
 /// The welcome page; empty if the community has none.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/welcome", tag = "communities",
     params(("c" = CommunityId, Path)),
     responses((status = 200, description = "The page", body = rest::WelcomePage))
@@ -30,7 +30,7 @@ async fn welcome(
 }
 
 /// Replaces the welcome page. Members who joined while there were no rules need not accept new ones.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/welcome", tag = "communities",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::Welcome,
@@ -51,7 +51,7 @@ async fn set_welcome(
 }
 
 /// Accepts the rules.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/welcome/accept", tag = "communities",
     params(("c" = CommunityId, Path)),
     responses((status = 204, description = "They are accepted"))

@@ -18,12 +18,12 @@ use hubbub_protocol::{
 };
 use hubbub_storage::files::File;
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::{ApiError, ApiResult},
     extract::{path::ApiPath, query::ApiQuery, signed_in::SignedIn},
     guard::record_limit,
+    routing::{Routes, route, routes},
 };
 
 const SANDBOX: &str = "sandbox; default-src 'none'; frame-ancestors 'none'";
@@ -37,13 +37,13 @@ const CACHE_PUBLIC: &str = "public, max-age=60";
 /// The redirect's target is valid for at least this long.
 const CACHE_REDIRECT: &str = "private, max-age=20";
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(download)).routes(routes!(download_variant)).routes(routes!(file_link))
+pub(super) fn routes() -> Routes {
+    routes![download, download_variant, file_link]
 }
 
 /// The parameters of a signed URL, which replace a token.
-#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct SignedQuery {
     /// The signature from the signed URL.
     signature: Option<String>,
@@ -52,7 +52,7 @@ struct SignedQuery {
 }
 
 /// A file's content, or a redirect to it. Files in published rooms need no token.
-#[utoipa::path(
+#[route(
     get, path = "/v1/files/{id}", tag = "files", params(("id" = FileId, Path)),
     responses(
         (status = 200, description = "The content", body = Vec<u8>, content_type = "*/*"),
@@ -70,7 +70,7 @@ async fn download(State(app): State<App>, ApiPath(id): ApiPath<FileId>, request:
 }
 
 /// A variant of a file, served like the file itself.
-#[utoipa::path(
+#[route(
     get, path = "/v1/files/{id}/{variant}", tag = "files",
     params(
         ("id" = FileId, Path),
@@ -99,15 +99,15 @@ async fn download_variant(
 }
 
 /// Which variant a link is for.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct LinkQuery {
     /// `original` when absent.
     variant: Option<String>,
 }
 
 /// A signed address of a file, which needs no token. It is valid for at most a minute, or six hours for sound and video.
-#[utoipa::path(
+#[route(
     get, path = "/v1/files/{id}/link", tag = "files", params(("id" = FileId, Path), LinkQuery),
     responses(
         (status = 200, description = "The address", body = FileLink),

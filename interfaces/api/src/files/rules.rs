@@ -9,20 +9,20 @@ use hubbub_protocol::{
     permissions::Permissions,
     rest::{FileRules, FileUsage},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(file_rules, set_file_rules)).routes(routes!(community_file_usage))
+pub(super) fn routes() -> Routes {
+    routes![file_rules, set_file_rules, community_file_usage]
 }
 
 /// The types of files that the community accepts.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path)),
     responses((status = 200, description = "The rules", body = FileRules))
 )]
@@ -35,7 +35,7 @@ async fn file_rules(
 }
 
 /// Replaces the community's file rules. They apply only to new messages.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/file-rules", tag = "files", params(("c" = CommunityId, Path), ReasonQuery),
     request_body = FileRules,
     responses(
@@ -55,7 +55,7 @@ async fn set_file_rules(
 }
 
 /// The storage used by files in the community's messages.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/file-usage", tag = "files", params(("c" = CommunityId, Path)),
     responses((status = 200, description = "The usage and the limits", body = FileUsage))
 )]

@@ -8,7 +8,6 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
@@ -19,16 +18,11 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_bots, create_bot))
-        .routes(routes!(delete_bot))
-        .routes(routes!(reset_bot))
-        .routes(routes!(list_commands))
-        .routes(routes!(put_command, delete_command))
-        .routes(routes!(run_command))
+pub(super) fn routes() -> Routes {
+    routes![list_bots, create_bot, delete_bot, reset_bot, list_commands, put_command, delete_command, run_command]
 }
 
 /// Revokes a bot's tokens, and issues a new one valid for a year.
@@ -40,7 +34,7 @@ async fn with_token(app: &App, (bot, secret): (rest::Bot, String)) -> ApiResult<
 }
 
 /// The bots, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/bots", tag = "bots",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of bots", body = Page<rest::Bot>))
@@ -57,7 +51,7 @@ async fn list_bots(
 }
 
 /// Creates a bot, which is a member from then on.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/bots", tag = "bots",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::CreateBot,
@@ -78,7 +72,7 @@ async fn create_bot(
 }
 
 /// Issues a new token and key for a bot, and revokes the old ones.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/bots/{u}/token", tag = "bots",
     params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
     responses((status = 200, description = "The bot, with its token", body = rest::MadeBot))
@@ -93,7 +87,7 @@ async fn reset_bot(
 }
 
 /// Deletes a bot, its commands and its token. Its messages stay.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/bots/{u}", tag = "bots",
     params(("c" = CommunityId, Path), ("u" = UserId, Path), ReasonQuery),
     responses((status = 204, description = "It is deleted"))
@@ -110,7 +104,7 @@ async fn delete_bot(
 }
 
 /// The slash commands, by name.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/commands", tag = "bots",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of commands", body = Page<rest::Command>))
@@ -127,7 +121,7 @@ async fn list_commands(
 }
 
 /// A bot creates or replaces one of its commands.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/commands/{name}", tag = "bots",
     params(("c" = CommunityId, Path), ("name" = String, Path)),
     request_body = rest::PutCommand,
@@ -150,7 +144,7 @@ async fn put_command(
 }
 
 /// A bot deletes one of its commands.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/commands/{name}", tag = "bots",
     params(("c" = CommunityId, Path), ("name" = String, Path)),
     responses((status = 204, description = "It is deleted"))
@@ -165,7 +159,7 @@ async fn delete_command(
 }
 
 /// Uses a slash command. An answer for the caller alone comes as a `command_answer` push.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/commands", tag = "bots",
     params(("r" = RoomId, Path)),
     request_body = rest::RunCommand,

@@ -15,7 +15,6 @@ use hubbub_protocol::{
     ids::{EntryId, MessageKey, RoomId},
 };
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 use uuid::Uuid;
 
 use crate::{
@@ -26,22 +25,19 @@ use crate::{
         query::ApiQuery,
     },
     guard::record_limit,
+    routing::{Routes, route, routes},
 };
 
 /// The limit for bodies that are mostly discarded: forms with files, and GitHub events.
 const LARGE_BODY_BYTES_MAX: usize = 10 << 20;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(post_to_webhook))
-        .routes(routes!(post_to_webhook_as_slack))
-        .routes(routes!(post_to_webhook_as_github))
-        .routes(routes!(answer_command))
+pub(super) fn routes() -> Routes {
+    routes![post_to_webhook, post_to_webhook_as_slack, post_to_webhook_as_github, answer_command]
 }
 
 /// The query of an incoming webhook.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct HookQuery {
     /// Whether to respond with the message. It is stored before the response either way.
     wait: Option<String>,
@@ -89,7 +85,7 @@ async fn receive(
 }
 
 /// Writes a message through an incoming webhook. With an `Idempotency-Key`, a repeated request writes nothing.
-#[utoipa::path(
+#[route(
     post, path = "/v1/hooks/{id}/{secret}", tag = "webhooks", security(()),
     params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
     request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
@@ -110,7 +106,7 @@ async fn post_to_webhook(
 }
 
 /// The incoming webhook at Discord's Slack-compatible path.
-#[utoipa::path(
+#[route(
     post, path = "/v1/hooks/{id}/{secret}/slack", tag = "webhooks", security(()),
     params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
     request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),
@@ -131,7 +127,7 @@ async fn post_to_webhook_as_slack(
 }
 
 /// Posts a GitHub repository event without notifying anybody. Unsupported events are accepted and ignored.
-#[utoipa::path(
+#[route(
     post, path = "/v1/hooks/{id}/{secret}/github", tag = "webhooks", security(()),
     params(("id" = EntryId, Path), ("secret" = String, Path), HookQuery),
     request_body(content = Object, description = "As GitHub sends it, with the header `X-GitHub-Event`"),
@@ -155,7 +151,7 @@ async fn post_to_webhook_as_github(
 }
 
 /// Answers a slash command. Only its user sees the answer, unless `response_type` is `in_channel`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/commands/{token}", tag = "bots", security(()),
     params(("token" = String, Path)),
     request_body(content = Object, description = "As Slack or Discord take it, or `{\"markdown\"}`"),

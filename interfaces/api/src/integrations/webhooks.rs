@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::{CommunityId, EntryId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
@@ -17,18 +16,15 @@ use crate::{
         query::{ApiQuery, PageQuery, page, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_webhooks, create_webhook))
-        .routes(routes!(update_webhook, delete_webhook))
-        .routes(routes!(list_deliveries))
-        .routes(routes!(resend_delivery))
+pub(super) fn routes() -> Routes {
+    routes![list_webhooks, create_webhook, update_webhook, delete_webhook, list_deliveries, resend_delivery]
 }
 
 /// The webhooks, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/webhooks", tag = "webhooks",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of webhooks", body = Page<rest::Webhook>))
@@ -45,7 +41,7 @@ async fn list_webhooks(
 }
 
 /// Creates an incoming webhook for a `room`, or an outgoing one to a `url`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/webhooks", tag = "webhooks",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::CreateWebhook,
@@ -69,7 +65,7 @@ async fn create_webhook(
 }
 
 /// Pauses or resumes an outgoing webhook. Resuming any webhook whose creator was banned or erased takes it over.
-#[utoipa::path(
+#[route(
     patch, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     request_body = rest::UpdateWebhook,
@@ -88,7 +84,7 @@ async fn update_webhook(
 }
 
 /// Deletes a webhook. The messages of an incoming one stay.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/webhooks/{id}", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     responses((status = 204, description = "It is deleted"))
@@ -104,7 +100,7 @@ async fn delete_webhook(
 }
 
 /// The deliveries of the last seven days, newest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/webhooks/{id}/deliveries", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), PageQuery),
     responses((status = 200, description = "A page of deliveries", body = Page<rest::WebhookDelivery>))
@@ -121,7 +117,7 @@ async fn list_deliveries(
 }
 
 /// Sends a delivery again, with the same `webhook-id`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/webhooks/{id}/deliveries/{delivery}/resend", tag = "webhooks",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ("delivery" = EntryId, Path)),
     responses(

@@ -3,20 +3,20 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, rest};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(move_messages)).routes(routes!(delete_messages))
+pub(super) fn routes() -> Routes {
+    routes![move_messages, delete_messages]
 }
 
 /// Moves messages to another room or into a thread, with their authors, times, files and reactions. It is safe to retry.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/moves", tag = "messages",
     params(("r" = RoomId, Path)),
     request_body = rest::MoveMessages,
@@ -37,7 +37,7 @@ async fn move_messages(
 }
 
 /// Deletes several messages. It is safe to retry.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/deletions", tag = "messages",
     params(("r" = RoomId, Path)),
     request_body = rest::DeleteMessages,

@@ -12,20 +12,20 @@ use hubbub_protocol::{
     rest::limit_of,
 };
 use serde::{Deserialize, Serialize};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(events))
+pub(super) fn routes() -> Routes {
+    routes![events]
 }
 
 /// The query of a log.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct EventQuery {
     /// The seq after which to begin; 0 when absent.
     pub after: Option<u64>,
@@ -34,7 +34,8 @@ pub struct EventQuery {
 }
 
 /// A page of a log.
-#[derive(Debug, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct EventPage {
     /// Events, in the same form as when they are pushed.
     items: Vec<serde_json::Value>,
@@ -43,7 +44,7 @@ pub struct EventPage {
 }
 
 /// The events of a room, in seq order.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/events", tag = "messages", params(("r" = RoomId, Path), EventQuery),
     responses(
         (status = 200, description = "Events as pushes, in seq order", body = EventPage),

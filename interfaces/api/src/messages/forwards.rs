@@ -7,20 +7,20 @@ use axum::{
 };
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, message::Message, rest};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::key_of;
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(forward))
+pub(super) fn routes() -> Routes {
+    routes![forward]
 }
 
 /// Sends a copy of a message that the caller can read. The copy mentions nobody and cannot be edited.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/forwards", tag = "messages",
     params(
         ("r" = RoomId, Path),

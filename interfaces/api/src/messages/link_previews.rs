@@ -6,19 +6,19 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
     rest,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{path::ApiPath, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(link_previews))
+pub(super) fn routes() -> Routes {
+    routes![link_previews]
 }
 
 /// Previews of a message's first three links; none unless its room has `link_previews` and its author may embed.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages/{seq}/previews", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = Seq, Path)),
     responses((status = 200, description = "The previews, on one page", body = rest::Page<rest::LinkPreview>))

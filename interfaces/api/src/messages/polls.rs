@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
     rest,
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -16,14 +15,15 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(vote)).routes(routes!(close_poll)).routes(routes!(voters))
+pub(super) fn routes() -> Routes {
+    routes![vote, close_poll, voters]
 }
 
 /// Chooses answers of a poll, in place of the caller's earlier vote.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/messages/{seq}/vote", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)),
     request_body = rest::Vote,
@@ -44,7 +44,7 @@ async fn vote(
 }
 
 /// Closes a poll before its time; for its author, and for those who manage messages.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/messages/{seq}/close-poll", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses(
@@ -63,7 +63,7 @@ async fn close_poll(
 }
 
 /// Who chose an answer of a poll.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/messages/{seq}/votes/{answer}", tag = "messages",
     params(("r" = RoomId, Path), ("seq" = u64, Path), ("answer" = u32, Path, description = "From 0"), PageQuery),
     responses(

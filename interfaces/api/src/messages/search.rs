@@ -3,19 +3,19 @@
 use axum::{Json, extract::State};
 use hubbub_app::state::App;
 use hubbub_protocol::rest::{SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(search)).routes(routes!(suggest))
+pub(super) fn routes() -> Routes {
+    routes![search, suggest]
 }
 
 /// Searches the messages that the caller may read.
-#[utoipa::path(
+#[route(
     get, path = "/v1/search", tag = "search", params(SearchQuestion),
     responses(
         (status = 200, description = "A page of messages", body = SearchAnswer),
@@ -34,7 +34,7 @@ async fn search(
 }
 
 /// Suggests completions for a partial search query.
-#[utoipa::path(
+#[route(
     get, path = "/v1/search/suggest", tag = "search", params(SuggestQuestion),
     responses(
         (status = 200, description = "Words, filters, people and rooms", body = Suggestions),

@@ -7,7 +7,6 @@ use hubbub_protocol::{
     ids::{CommunityId, EntryId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
@@ -18,17 +17,15 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_automod_rules, create_automod_rule))
-        .routes(routes!(replace_automod_rule, delete_automod_rule))
-        .routes(routes!(try_automod_rule))
+pub(super) fn routes() -> Routes {
+    routes![list_automod_rules, create_automod_rule, replace_automod_rule, delete_automod_rule, try_automod_rule]
 }
 
 /// The automod rules of a community, by id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/automod", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of rules", body = Page<AutomodRule>))
@@ -43,7 +40,7 @@ async fn list_automod_rules(
 }
 
 /// Creates a rule.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/automod", tag = "moderation",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = AutomodSettings,
@@ -66,7 +63,7 @@ async fn create_automod_rule(
 }
 
 /// Replaces the settings of a rule.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/automod/{id}", tag = "moderation",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     request_body = AutomodSettings,
@@ -88,7 +85,7 @@ async fn replace_automod_rule(
 }
 
 /// Deletes a rule.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/automod/{id}", tag = "moderation",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path), ReasonQuery),
     responses((status = 204, description = "Deleted"))
@@ -104,7 +101,7 @@ async fn delete_automod_rule(
 }
 
 /// Checks the newest 1,000 messages against a rule, without any effect.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/automod/trial", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = AutomodSettings,

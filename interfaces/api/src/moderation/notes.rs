@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::{CommunityId, EntryId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::{ReasonQuery, user_of},
@@ -17,20 +16,15 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(member_history))
-        .routes(routes!(add_note))
-        .routes(routes!(warn_member))
-        .routes(routes!(delete_note))
-        .routes(routes!(list_warnings))
-        .routes(routes!(acknowledge_warning))
+pub(super) fn routes() -> Routes {
+    routes![member_history, add_note, warn_member, delete_note, list_warnings, acknowledge_warning]
 }
 
 /// The notes, warnings and sanctions of a present or former member, newest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/members/{user}/history", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), PageQuery),
     responses((status = 200, description = "A page of the history", body = Page<rest::MemberRecord>))
@@ -47,7 +41,7 @@ async fn member_history(
 }
 
 /// Adds a note that only other moderators see.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/members/{user}/notes", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateNote,
@@ -70,7 +64,7 @@ async fn add_note(
 }
 
 /// Warns a member without revealing the moderator.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/members/{user}/warnings", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateNote,
@@ -93,7 +87,7 @@ async fn warn_member(
 }
 
 /// Deletes a note or a warning.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/members/{user}/notes/{id}", tag = "moderation",
     params(
         ("c" = CommunityId, Path),
@@ -117,7 +111,7 @@ async fn delete_note(
 }
 
 /// The warnings that the caller has not acknowledged, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/warnings", tag = "moderation",
     params(PageQuery),
     responses((status = 200, description = "A page of warnings", body = Page<rest::Warning>))
@@ -133,7 +127,7 @@ async fn list_warnings(
 }
 
 /// Records that the caller has read a warning.
-#[utoipa::path(
+#[route(
     post, path = "/v1/users/@me/warnings/{id}/acknowledge", tag = "moderation",
     params(("id" = EntryId, Path)),
     responses((status = 204, description = "Acknowledged"))

@@ -9,7 +9,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::AuditFilter;
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
@@ -20,18 +19,16 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(create_report, list_reports))
-        .routes(routes!(resolve_report))
-        .routes(routes!(audit_log))
+pub(super) fn routes() -> Routes {
+    routes![create_report, list_reports, resolve_report, audit_log]
 }
 
 /// The query of the audit log.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct AuditQuery {
     /// Only what this user did.
     by: Option<UserId>,
@@ -46,7 +43,7 @@ struct AuditQuery {
 }
 
 /// Reports a message or a member to the moderators.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/reports", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = rest::CreateReport,
@@ -66,7 +63,7 @@ async fn create_report(
 }
 
 /// The reports that wait for a moderator, oldest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/reports", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of reports", body = Page<rest::ModerationReport>))
@@ -86,7 +83,7 @@ async fn list_reports(
 }
 
 /// Takes a report off the queue and records the verdict.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/reports/{id}/resolve", tag = "moderation",
     params(("c" = CommunityId, Path), ("id" = EntryId, Path)),
     request_body = rest::ResolveReport,
@@ -104,7 +101,7 @@ async fn resolve_report(
 }
 
 /// The audit log, newest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/audit-log", tag = "moderation",
     params(("c" = CommunityId, Path), AuditQuery),
     responses((status = 200, description = "A page of entries", body = Page<AuditEntry>))

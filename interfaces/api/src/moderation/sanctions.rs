@@ -7,7 +7,6 @@ use hubbub_protocol::{
     rest::{self, Page},
 };
 use hubbub_storage::metadata::SanctionKind;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::{ReasonQuery, user_of},
@@ -18,20 +17,28 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_bans))
-        .routes(routes!(act_on_members))
-        .routes(routes!(get_ban, ban, lift_ban))
-        .routes(routes!(list_timeouts))
-        .routes(routes!(get_timeout, time_out, lift_timeout))
-        .routes(routes!(get_raid_mode, start_raid_mode, end_raid_mode))
+pub(super) fn routes() -> Routes {
+    routes![
+        list_bans,
+        act_on_members,
+        get_ban,
+        ban,
+        lift_ban,
+        list_timeouts,
+        get_timeout,
+        time_out,
+        lift_timeout,
+        get_raid_mode,
+        start_raid_mode,
+        end_raid_mode
+    ]
 }
 
 /// Bans a user and revokes their invites; with `purge_s`, also deletes their recent messages.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateBan,
@@ -51,7 +58,7 @@ async fn ban(
 }
 
 /// The current bans, by user id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/bans", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of bans", body = Page<rest::Sanction>))
@@ -69,7 +76,7 @@ async fn list_bans(
 }
 
 /// A user's current ban.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 200, description = "The ban", body = rest::Sanction))
@@ -85,7 +92,7 @@ async fn get_ban(
 }
 
 /// Lifts a ban.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/bans/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
     responses((status = 204, description = "The user has no ban"))
@@ -104,7 +111,7 @@ async fn lift_ban(
 }
 
 /// Times a member out, leaving only read access.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     request_body = rest::CreateTimeout,
@@ -122,7 +129,7 @@ async fn time_out(
 }
 
 /// The current timeouts, by user id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/timeouts", tag = "moderation",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of timeouts", body = Page<rest::Sanction>))
@@ -143,7 +150,7 @@ async fn list_timeouts(
 }
 
 /// A user's current timeout.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 200, description = "The timeout", body = rest::Sanction))
@@ -162,7 +169,7 @@ async fn get_timeout(
 }
 
 /// Lifts a timeout.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/timeouts/{user}", tag = "moderation",
     params(("c" = CommunityId, Path), ("user" = String, Path, description = "A user's id, or `@me`"), ReasonQuery),
     responses((status = 204, description = "The user has no timeout"))
@@ -181,7 +188,7 @@ async fn lift_timeout(
 }
 
 /// Whether raid mode is on.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
     params(("c" = CommunityId, Path)),
     responses((status = 200, description = "Raid mode", body = rest::RaidMode))
@@ -195,7 +202,7 @@ async fn get_raid_mode(
 }
 
 /// Starts or prolongs raid mode.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = rest::StartRaidMode,
@@ -215,7 +222,7 @@ async fn start_raid_mode(
 }
 
 /// Ends raid mode.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/raid-mode", tag = "moderation",
     params(("c" = CommunityId, Path), ReasonQuery),
     responses((status = 204, description = "Raid mode is off"))
@@ -231,7 +238,7 @@ async fn end_raid_mode(
 }
 
 /// Bans, removes or times out several members, or changes one of their roles.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/member-actions", tag = "moderation",
     params(("c" = CommunityId, Path)),
     request_body = rest::MemberActions,

@@ -3,7 +3,6 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::rest::{self, Page};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::user_of,
@@ -13,14 +12,15 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_blocks)).routes(routes!(block, unblock))
+pub(super) fn routes() -> Routes {
+    routes![list_blocks, block, unblock]
 }
 
 /// The users whom the caller has blocked, by id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/blocks", tag = "users",
     params(PageQuery),
     responses((status = 200, description = "A page of users", body = Page<rest::User>))
@@ -39,7 +39,7 @@ async fn list_blocks(
 }
 
 /// Blocks a user.
-#[utoipa::path(
+#[route(
     put, path = "/v1/users/@me/blocks/{user}", tag = "users",
     params(("user" = String, Path, description = "A user's id, or `@me`")),
     responses(
@@ -57,7 +57,7 @@ async fn block(
 }
 
 /// Unblocks a user.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/users/@me/blocks/{user}", tag = "users",
     params(("user" = String, Path, description = "A user's id, or `@me`")),
     responses((status = 204, description = "Not blocked"))

@@ -4,7 +4,6 @@ use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, rest};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -14,22 +13,23 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(drafts)).routes(routes!(save_draft, delete_draft))
+pub(super) fn routes() -> Routes {
+    routes![drafts, save_draft, delete_draft]
 }
 
 /// Which drafts to list.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct DraftQuery {
     /// Also lists the 20 drafts that were removed last, with an empty text and the time of their removal.
     with_removed: Option<bool>,
 }
 
 /// The caller's drafts, by room.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/drafts", tag = "users",
     params(PageQuery, DraftQuery),
     responses((status = 200, description = "A page of drafts", body = rest::Page<rest::Draft>))
@@ -45,7 +45,7 @@ async fn drafts(
 }
 
 /// Saves the draft of a room or thread, and pushes it to the caller's devices.
-#[utoipa::path(
+#[route(
     put, path = "/v1/users/@me/drafts/{room}", tag = "users",
     params(("room" = RoomId, Path)),
     request_body = rest::SaveDraft,
@@ -66,7 +66,7 @@ async fn save_draft(
 }
 
 /// Removes a draft, if there is one.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/users/@me/drafts/{room}", tag = "users",
     params(("room" = RoomId, Path)),
     responses((status = 204, description = "The room has no draft"))

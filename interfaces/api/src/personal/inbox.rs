@@ -3,7 +3,6 @@
 use axum::{Json, extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::rest::{self, Page};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -12,14 +11,15 @@ use crate::{
         query::{ApiQuery, PageQuery, TimeCursor},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(mentions)).routes(routes!(notification_settings, set_notification_settings))
+pub(super) fn routes() -> Routes {
+    routes![mentions, notification_settings, set_notification_settings]
 }
 
 /// The messages of the last 30 days that mention the caller, reply to them or contain their keywords, newest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/mentions", tag = "users",
     params(PageQuery),
     responses(
@@ -37,7 +37,7 @@ async fn mentions(
 }
 
 /// The keywords and quiet hours.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/notification-settings", tag = "users",
     responses((status = 200, description = "The settings", body = rest::NotificationSettings))
 )]
@@ -49,7 +49,7 @@ async fn notification_settings(
 }
 
 /// Replaces the keywords and quiet hours.
-#[utoipa::path(
+#[route(
     put, path = "/v1/users/@me/notification-settings", tag = "users",
     request_body = rest::NotificationSettings,
     responses((status = 204, description = "They are stored"))

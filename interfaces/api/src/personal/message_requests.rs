@@ -3,19 +3,19 @@
 use axum::{extract::State, http::StatusCode};
 use hubbub_app::state::App;
 use hubbub_protocol::{ids::RoomId, rest};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, path::ApiPath, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(answer_request))
+pub(super) fn routes() -> Routes {
+    routes![answer_request]
 }
 
 /// Accepts or declines a message request. Its sender is not told.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/request", tag = "rooms",
     params(("r" = RoomId, Path)),
     request_body = rest::AnswerRequest,

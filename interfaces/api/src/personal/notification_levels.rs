@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -16,17 +15,21 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(notification_levels))
-        .routes(routes!(set_notification_level, reset_notification_level))
-        .routes(routes!(set_community_level, reset_community_level))
+pub(super) fn routes() -> Routes {
+    routes![
+        notification_levels,
+        set_notification_level,
+        reset_notification_level,
+        set_community_level,
+        reset_community_level
+    ]
 }
 
 /// The notification levels that the caller has chosen, by room or community. The default is `mentions`.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/notification-levels", tag = "users", params(PageQuery),
     responses((status = 200, description = "The chosen levels", body = Page<rest::RoomNotificationLevel>))
 )]
@@ -41,7 +44,7 @@ async fn notification_levels(
 }
 
 /// Sets the caller's notification level for a room or thread, on all devices.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
     request_body = rest::SetNotificationLevel,
     responses(
@@ -60,7 +63,7 @@ async fn set_notification_level(
 }
 
 /// Returns a room to the default notification level. It succeeds whether or not a level was set.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/notification-level", tag = "rooms", params(("r" = RoomId, Path)),
     responses(
         (status = 204, description = "The room has the default level"),
@@ -77,7 +80,7 @@ async fn reset_notification_level(
 }
 
 /// Sets the caller's notification level for those rooms of a community that have none of their own.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/notification-level", tag = "communities",
     params(("c" = CommunityId, Path)),
     request_body = rest::SetNotificationLevel,
@@ -94,7 +97,7 @@ async fn set_community_level(
 }
 
 /// Returns a community to the default notification level.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/notification-level", tag = "communities",
     params(("c" = CommunityId, Path)),
     responses((status = 204, description = "It has the default level"))

@@ -7,22 +7,19 @@ use axum::{
 };
 use hubbub_app::state::App;
 use hubbub_protocol::rest;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(push_status))
-        .routes(routes!(subscribe_to_push, unsubscribe_from_push))
-        .routes(routes!(test_push))
+pub(super) fn routes() -> Routes {
+    routes![push_status, subscribe_to_push, unsubscribe_from_push, test_push]
 }
 
 /// The key that a browser subscribes with, and whether this device has subscribed.
-#[utoipa::path(
+#[route(
     get, path = "/v1/push", tag = "push",
     responses((status = 200, description = "The status", body = rest::PushStatus))
 )]
@@ -31,7 +28,7 @@ async fn push_status(State(app): State<App>, SignedIn(caller): SignedIn) -> ApiR
 }
 
 /// Stores this device's subscription, which ends when the device signs out.
-#[utoipa::path(
+#[route(
     put, path = "/v1/push/subscription", tag = "push",
     request_body = rest::SubscribeToPush,
     responses((status = 204, description = "It is stored"))
@@ -48,7 +45,7 @@ async fn subscribe_to_push(
 }
 
 /// Removes this device's subscription.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/push/subscription", tag = "push",
     responses((status = 204, description = "It has none"))
 )]
@@ -58,7 +55,7 @@ async fn unsubscribe_from_push(State(app): State<App>, SignedIn(caller): SignedI
 }
 
 /// Sends a test notification to this device, and says what went wrong if the push service does not accept it.
-#[utoipa::path(
+#[route(
     post, path = "/v1/push/test", tag = "push",
     responses((status = 200, description = "The result", body = rest::PushTest))
 )]

@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::RoomId,
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -16,17 +15,15 @@ use crate::{
         query::{ApiQuery, PageQuery, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(room_preferences))
-        .routes(routes!(add_favourite, remove_favourite))
-        .routes(routes!(mark_unread, unmark_unread))
+pub(super) fn routes() -> Routes {
+    routes![room_preferences, add_favourite, remove_favourite, mark_unread, unmark_unread]
 }
 
 /// The rooms that are favourites or marked as unread, by id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/room-preferences", tag = "users",
     params(PageQuery),
     responses((status = 200, description = "A page of rooms", body = Page<rest::RoomPreference>))
@@ -42,7 +39,7 @@ async fn room_preferences(
 }
 
 /// Makes a room a favourite, on all devices.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/favourite", tag = "rooms",
     params(("r" = RoomId, Path)),
     responses(
@@ -60,7 +57,7 @@ async fn add_favourite(
 }
 
 /// Removes a room from the favourites.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/favourite", tag = "rooms",
     params(("r" = RoomId, Path)),
     responses((status = 204, description = "It is not a favourite"))
@@ -75,7 +72,7 @@ async fn remove_favourite(
 }
 
 /// Marks a room as unread from a message on. The read marker does not move, and reading does not remove the mark.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/unread", tag = "rooms",
     params(("r" = RoomId, Path)),
     request_body = rest::MarkUnread,
@@ -95,7 +92,7 @@ async fn mark_unread(
 }
 
 /// Removes a room's unread mark.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/unread", tag = "rooms",
     params(("r" = RoomId, Path)),
     responses((status = 204, description = "It is not marked"))

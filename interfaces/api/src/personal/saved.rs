@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::{RoomId, Seq},
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -16,14 +15,15 @@ use crate::{
         query::{ApiQuery, PageQuery, TimeCursor, page},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(saved_messages)).routes(routes!(save_message, unsave_message))
+pub(super) fn routes() -> Routes {
+    routes![saved_messages, save_message, unsave_message]
 }
 
 /// The saved messages, the last saved first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/saved", tag = "users",
     params(PageQuery),
     responses((status = 200, description = "A page of messages", body = Page<rest::SavedMessage>))
@@ -39,7 +39,7 @@ async fn saved_messages(
 }
 
 /// Saves a message, or replaces its reminder.
-#[utoipa::path(
+#[route(
     put, path = "/v1/users/@me/saved/{r}/{seq}", tag = "users",
     params(("r" = RoomId, Path), ("seq" = u64, Path)),
     request_body = Option<rest::SaveMessage>,
@@ -60,7 +60,7 @@ async fn save_message(
 }
 
 /// Removes a saved message with its reminder.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/users/@me/saved/{r}/{seq}", tag = "users",
     params(("r" = RoomId, Path), ("seq" = u64, Path)),
     responses((status = 204, description = "It is not saved"))

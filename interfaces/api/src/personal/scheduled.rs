@@ -6,7 +6,6 @@ use hubbub_protocol::{
     ids::MessageKey,
     rest::{self, Page},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 use uuid::Uuid;
 
 use crate::{
@@ -17,14 +16,15 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(scheduled_messages)).routes(routes!(schedule_message, unschedule_message))
+pub(super) fn routes() -> Routes {
+    routes![scheduled_messages, schedule_message, unschedule_message]
 }
 
 /// Pending and failed scheduled messages, earliest first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/scheduled", tag = "users",
     params(PageQuery),
     responses((status = 200, description = "A page of messages", body = Page<rest::ScheduledMessage>))
@@ -39,7 +39,7 @@ async fn scheduled_messages(
 }
 
 /// Schedules a message under its key, a UUID, or replaces the one that is scheduled under it.
-#[utoipa::path(
+#[route(
     put, path = "/v1/users/@me/scheduled/{key}", tag = "users",
     params(("key" = String, Path)),
     request_body = rest::ScheduleMessage,
@@ -60,7 +60,7 @@ async fn schedule_message(
 }
 
 /// Deletes a scheduled message.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/users/@me/scheduled/{key}", tag = "users",
     params(("key" = String, Path)),
     responses(

@@ -8,7 +8,6 @@ use hubbub_protocol::{
     rest::{self, Page},
     roles::{Category, Overwrite},
 };
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     communities::ReasonQuery,
@@ -19,20 +18,26 @@ use crate::{
         query::{ApiQuery, PageQuery, paginate},
         signed_in::SignedIn,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_overwrites))
-        .routes(routes!(copy_overwrites))
-        .routes(routes!(get_overwrite, set_overwrite, delete_overwrite))
-        .routes(routes!(list_categories, create_category))
-        .routes(routes!(delete_category))
-        .routes(routes!(set_category_overwrite, delete_category_overwrite))
+pub(super) fn routes() -> Routes {
+    routes![
+        list_overwrites,
+        copy_overwrites,
+        get_overwrite,
+        set_overwrite,
+        delete_overwrite,
+        list_categories,
+        create_category,
+        delete_category,
+        set_category_overwrite,
+        delete_category_overwrite
+    ]
 }
 
 /// The overwrites of a room, by id.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/overwrites", tag = "roles",
     params(("r" = RoomId, Path), PageQuery),
     responses((status = 200, description = "A page of overwrites", body = Page<Overwrite>))
@@ -47,7 +52,7 @@ async fn list_overwrites(
 }
 
 /// The overwrite of a role or member in a room.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/overwrites/{subject}", tag = "roles",
     params(("r" = RoomId, Path), ("subject" = SubjectId, Path)),
     responses((status = 200, description = "The overwrite", body = Overwrite))
@@ -62,7 +67,7 @@ async fn get_overwrite(
 }
 
 /// Sets what a role or member gains and loses in a room.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/overwrites/{subject}", tag = "roles",
     params(("r" = RoomId, Path), ("subject" = SubjectId, Path), ReasonQuery),
     request_body = rest::SetOverwrite,
@@ -83,7 +88,7 @@ async fn set_overwrite(
 }
 
 /// Removes the overwrite of a role or member in a room.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/overwrites/{subject}", tag = "roles",
     params(("r" = RoomId, Path), ("subject" = SubjectId, Path), ReasonQuery),
     responses((status = 204, description = "Removed"))
@@ -102,7 +107,7 @@ async fn delete_overwrite(
 }
 
 /// Replaces a room's overwrites with those of its category.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/overwrites/copy", tag = "roles",
     params(("r" = RoomId, Path), ReasonQuery),
     responses(
@@ -121,7 +126,7 @@ async fn copy_overwrites(
 }
 
 /// The categories of a community, by name.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/categories", tag = "roles",
     params(("c" = CommunityId, Path), PageQuery),
     responses((status = 200, description = "A page of categories", body = Page<Category>))
@@ -138,7 +143,7 @@ async fn list_categories(
 }
 
 /// Creates a category.
-#[utoipa::path(
+#[route(
     post, path = "/v1/communities/{c}/categories", tag = "roles",
     params(("c" = CommunityId, Path), ReasonQuery),
     request_body = rest::CreateCategory,
@@ -166,7 +171,7 @@ async fn create_category(
 }
 
 /// Deletes a category that has no rooms.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/categories/{name}", tag = "roles",
     params(("c" = CommunityId, Path), ("name" = String, Path), ReasonQuery),
     responses(
@@ -185,7 +190,7 @@ async fn delete_category(
 }
 
 /// Sets an overwrite in a category and in the rooms that follow it.
-#[utoipa::path(
+#[route(
     put, path = "/v1/communities/{c}/categories/{name}/overwrites/{subject}", tag = "roles",
     params(("c" = CommunityId, Path), ("name" = String, Path), ("subject" = SubjectId, Path), ReasonQuery),
     request_body = rest::SetOverwrite,
@@ -209,7 +214,7 @@ async fn set_category_overwrite(
 }
 
 /// Removes an overwrite from a category and from the rooms that follow it.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/communities/{c}/categories/{name}/overwrites/{subject}", tag = "roles",
     params(("c" = CommunityId, Path), ("name" = String, Path), ("subject" = SubjectId, Path), ReasonQuery),
     responses((status = 204, description = "Removed"))

@@ -7,27 +7,27 @@ use hubbub_protocol::{
     rest::RetentionPreview,
 };
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{path::ApiPath, query::ApiQuery, signed_in::SignedIn},
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(preview_room_retention)).routes(routes!(preview_community_retention))
+pub(super) fn routes() -> Routes {
+    routes![preview_room_retention, preview_community_retention]
 }
 
 /// The retention to try.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct RetentionQuery {
     /// The value of `retention_days`.
     days: u32,
 }
 
 /// What `retention_days` would remove from a room and its threads now. Nothing is changed.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/retention", tag = "rooms", params(("r" = RoomId, Path), RetentionQuery),
     responses((status = 200, description = "The counts", body = RetentionPreview))
 )]
@@ -41,7 +41,7 @@ async fn preview_room_retention(
 }
 
 /// What `retention_days` would remove now from the community's rooms that have none of their own. Nothing is changed.
-#[utoipa::path(
+#[route(
     get, path = "/v1/communities/{c}/retention", tag = "communities", params(("c" = CommunityId, Path), RetentionQuery),
     responses((status = 200, description = "The counts", body = RetentionPreview))
 )]

@@ -15,7 +15,6 @@ use hubbub_protocol::{
 };
 use hubbub_storage::threads::{ThreadCursor, ThreadFilter};
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -26,20 +25,24 @@ use crate::{
         signed_in::SignedIn,
     },
     messages::key_of,
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list_threads))
-        .routes(routes!(followed_threads))
-        .routes(routes!(is_following, follow_thread, unfollow_thread))
-        .routes(routes!(create_post))
-        .routes(routes!(similar_posts))
+pub(super) fn routes() -> Routes {
+    routes![
+        list_threads,
+        followed_threads,
+        is_following,
+        follow_thread,
+        unfollow_thread,
+        create_post,
+        similar_posts
+    ]
 }
 
 /// Which threads to list.
-#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct ThreadQuery {
     /// Only those that are archived or have been idle for the room's `auto_archive_s`, or only the others.
     pub archived: Option<bool>,
@@ -58,7 +61,7 @@ fn shown((items, next): ThreadPage) -> Json<Page<rest::ListedThread>> {
 }
 
 /// The threads of a room or the posts of a forum, the one with the latest message first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/threads", tag = "threads",
     params(("r" = RoomId, Path), ThreadQuery, PageQuery),
     responses(
@@ -86,7 +89,7 @@ async fn list_threads(
 }
 
 /// The threads that the caller follows, the one with the latest message first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/users/@me/threads", tag = "threads",
     params(PageQuery),
     responses(
@@ -102,7 +105,7 @@ async fn followed_threads(
 }
 
 /// Whether the caller follows a thread.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/follow", tag = "threads",
     params(("r" = RoomId, Path)),
     responses(
@@ -119,7 +122,7 @@ async fn is_following(
 }
 
 /// Follows a thread.
-#[utoipa::path(
+#[route(
     put, path = "/v1/rooms/{r}/follow", tag = "threads",
     params(("r" = RoomId, Path)),
     responses(
@@ -137,7 +140,7 @@ async fn follow_thread(
 }
 
 /// Stops following a thread, until the caller next writes or is mentioned there.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/rooms/{r}/follow", tag = "threads",
     params(("r" = RoomId, Path)),
     responses(
@@ -155,7 +158,7 @@ async fn unfollow_thread(
 }
 
 /// Starts a post in a forum. A retry with the same `Idempotency-Key` returns the same post with 200.
-#[utoipa::path(
+#[route(
     post, path = "/v1/rooms/{r}/posts", tag = "threads",
     params(
         ("r" = RoomId, Path),
@@ -184,15 +187,15 @@ async fn create_post(
 }
 
 /// The title to compare.
-#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct SimilarQuery {
     /// The title as typed so far; its first 100 characters count.
     pub title: String,
 }
 
 /// Up to five posts of a forum whose titles share words with a new one, the most similar first.
-#[utoipa::path(
+#[route(
     get, path = "/v1/rooms/{r}/similar-posts", tag = "threads",
     params(("r" = RoomId, Path), SimilarQuery),
     responses(

@@ -1,6 +1,6 @@
 //! The web client's types are generated from the node's, so that the two cannot drift apart.
 
-use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path};
+use std::{collections::BTreeSet, fmt::Write as _};
 
 use hubbub_api::openapi;
 use hubbub_protocol::{
@@ -12,9 +12,7 @@ use hubbub_protocol::{
 use serde_json::{Map, Value};
 use utoipa::OpenApi;
 
-const FILE: &str = "web/packages/sdk/src/gen/server.ts";
-/// When this variable is set, the test rewrites the file.
-const RENEW: &str = "HUBBUB_RENEW";
+use crate::generated::assert_current;
 
 /// The WebSocket's types, other than those it shares with REST.
 #[derive(OpenApi)]
@@ -23,16 +21,7 @@ struct Socket;
 
 #[test]
 fn generated_sdk_types_are_current() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(FILE);
-    let expected = written();
-    if std::env::var_os(RENEW).is_some() {
-        fs::write(&path, &expected).expect("the file can be written");
-    }
-    let there = fs::read_to_string(&path).unwrap_or_default();
-    assert!(
-        there == expected,
-        "{FILE} is out of date; regenerate it with\n  {RENEW}=1 cargo test --workspace --test api typescript"
-    );
+    assert_current("web/packages/sdk/src/gen/server.ts", &written());
 }
 
 /// The whole file.

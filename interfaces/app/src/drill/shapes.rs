@@ -11,7 +11,8 @@ use crate::drill_state::ClientListener;
 pub const DURATION_MAX: Duration = Duration::from_hours(1);
 
 /// `POST /v1/admin/drills`.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct BeginDrill {
     /// Whether it may drain nodes and hand over the leadership.
@@ -19,7 +20,8 @@ pub struct BeginDrill {
 }
 
 /// A drill that has begun.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Drill {
     /// Its id, which is that of its community.
     pub id: CommunityId,
@@ -32,7 +34,7 @@ pub struct Drill {
     /// A member for each node, and at least two.
     pub talkers: Vec<DrillAccount>,
     /// The two rooms of all members.
-    #[schema(value_type = Vec<RoomId>)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<RoomId>))]
     pub rooms: [RoomId; 2],
     /// The private room.
     pub private_room: RoomId,
@@ -49,7 +51,8 @@ impl fmt::Debug for Drill {
 }
 
 /// An account of a drill.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct DrillAccount {
     /// Its id.
     pub user: UserId,
@@ -64,7 +67,8 @@ impl fmt::Debug for DrillAccount {
 }
 
 /// A node that a drill has to talk through.
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct DrillNode {
     /// Its number.
     pub node: NodeId,
@@ -79,7 +83,8 @@ pub struct DrillNode {
 }
 
 /// `POST /v1/admin/drills/{id}/steps`.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(tag = "step", rename_all = "snake_case")]
 pub enum DrillStep {
     /// Keeps the drill alive.
@@ -106,7 +111,8 @@ pub enum DrillStep {
 }
 
 /// The cluster after a step; empty on a single node.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct DrillCluster {
     /// The leader, if known.
     pub leader: Option<NodeId>,

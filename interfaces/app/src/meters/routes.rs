@@ -15,7 +15,6 @@ use std::{
 
 use axum::http::{Method, StatusCode};
 use hubbub_actors::meter::{Histogram, Meters, Stamp};
-use utoipa::openapi::{OpenApi, PathItem};
 
 /// The maximum number of routes; there are about 260.
 pub const ROUTES_MAX: usize = 320;
@@ -59,24 +58,6 @@ pub struct Routes {
     /// One row per route, then one for unmatched requests.
     rows: Vec<RouteMeter>,
     by_path: HashMap<String, Vec<(Method, usize)>>,
-}
-
-fn methods(item: &PathItem) -> impl Iterator<Item = Method> {
-    let named = [
-        (&item.get, Method::GET),
-        (&item.put, Method::PUT),
-        (&item.post, Method::POST),
-        (&item.delete, Method::DELETE),
-        (&item.patch, Method::PATCH),
-        (&item.head, Method::HEAD),
-    ];
-    named.into_iter().filter(|(there, _)| there.is_some()).map(|(_, method)| method)
-}
-
-/// The path and method of each route that `api` describes.
-#[must_use]
-pub fn operations_of(api: &OpenApi) -> Vec<(String, Method)> {
-    api.paths.paths.iter().flat_map(|(path, item)| methods(item).map(|method| (path.clone(), method))).collect()
 }
 
 impl Routes {

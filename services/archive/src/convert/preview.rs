@@ -20,7 +20,8 @@ const NAMED_MAX: usize = 30;
 const REMEMBERED_MAX: usize = 3_500_000;
 
 /// What an import would bring.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Preview {
     /// What the export is, such as `Slack`.
     pub format: String,
@@ -55,7 +56,8 @@ pub struct Preview {
 }
 
 /// A room in a [`Preview`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RoomPreview {
     /// Its name.
     pub name: String,
@@ -66,7 +68,8 @@ pub struct RoomPreview {
 }
 
 /// Something that will not come along.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Omission {
     /// What, and why.
     pub why: String,

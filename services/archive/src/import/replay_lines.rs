@@ -46,8 +46,8 @@ pub enum ReplayLine {
 }
 
 /// A line to send, with its names resolved.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = New)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = New))]
 pub struct NewLine {
     /// Its number.
     pub number: u64,
@@ -66,8 +66,8 @@ pub struct NewLine {
 }
 
 /// The result of checking a batch of lines.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = Answered)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = Answered))]
 pub struct ReplayAnswer {
     /// The community.
     pub community: CommunityId,

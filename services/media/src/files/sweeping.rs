@@ -20,7 +20,8 @@ const PAGE: usize = 500;
 const TEMPORARY_S: i64 = 24 * 3_600;
 
 /// `POST /v1/admin/files/remove-unused`.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct RemoveUnused {
     /// For how many seconds a file must have been unused; `files.unused_for` when absent.
@@ -32,7 +33,8 @@ pub struct RemoveUnused {
 }
 
 /// What was removed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RemovedFiles {
     /// Files.
     pub files: u64,

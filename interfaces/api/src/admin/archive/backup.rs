@@ -26,26 +26,22 @@ use hubbub_protocol::{
 use serde::{Deserialize, Serialize};
 use tokio::{sync::mpsc, task::spawn_blocking};
 use tokio_stream::wrappers::ReceiverStream;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// Maximum number of files listed.
 const FILES_MAX: usize = 100;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(backup))
-        .routes(routes!(standing, note))
-        .routes(routes!(files))
-        .routes(routes!(run))
+pub(super) fn routes() -> Routes {
+    routes![backup, standing, note, files, run]
 }
 
 /// The backup status of this installation.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/backups", tag = "admin",
     responses((status = 200, description = "The last one, and when the next is due", body = BackupStatus))
 )]
@@ -55,7 +51,8 @@ async fn standing(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupS
 }
 
 /// A backup that was made with [`backup`].
-#[derive(Debug, Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewBackup {
     /// The time of the snapshot.
@@ -68,7 +65,7 @@ pub struct NewBackup {
 
 /// Records that a backup is complete and on disk. Available only over the node's own socket. It does not postpone
 /// the schedule.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/backups", tag = "admin", request_body = NewBackup,
     responses((status = 200, description = "How they stand now", body = BackupStatus))
 )]
@@ -89,7 +86,8 @@ async fn note(
 }
 
 /// The backups that the responding node can access.
-#[derive(Debug, Clone, Serialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct BackupFiles {
     /// The node.
     pub node: NodeId,
@@ -100,7 +98,7 @@ pub struct BackupFiles {
 }
 
 /// Lists the responding node's backup folder: `backup.folder`, or else `backups` in its data directory.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/backups/files", tag = "admin",
     responses((status = 200, description = "The newest 100", body = BackupFiles))
 )]
@@ -118,7 +116,7 @@ async fn files(State(app): State<App>, _: Operator) -> ApiResult<Json<BackupFile
 
 /// Makes the responding node create a backup in its own folder, encrypted if `backup.passphrase_file` is set. The
 /// backup is not sent to the caller, and no older one is removed.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/backups/run", tag = "admin",
     responses(
         (status = 202, description = "It has begun", body = BackupStatus),
@@ -147,7 +145,7 @@ pub(super) fn require_socket(operator: Operator) -> Result<(), Refusal> {
 
 /// Streams a backup of the current store. It contains keys and password hashes, so it is available only over the
 /// node's own socket. Used by `hubbub backup create`.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/backup", tag = "admin",
     responses(
         (status = 200, description = "The backup; cut off when the node cannot go on", body = Vec<u8>, content_type = "application/octet-stream"),

@@ -9,23 +9,24 @@ use hubbub_backup::{sealing::Passphrase, writing::FinishedBackup};
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::{backup::require_socket, streaming::stream};
 use crate::{
     error::ApiResult,
     extract::{body::ApiJson, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// How often progress is reported. A failure to send a report shows that the command has disconnected.
 const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(create_backup))
+pub(super) fn routes() -> Routes {
+    routes![create_backup]
 }
 
 /// Overrides of the scheduled backup settings.
-#[derive(Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateBackup {
     /// The passphrase to encrypt with, instead of `backup.passphrase_file`.
@@ -40,7 +41,8 @@ impl fmt::Debug for CreateBackup {
 }
 
 /// A backup that was made.
-#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CreatedBackup {
     /// Its file.
     pub file: String,
@@ -76,7 +78,8 @@ impl From<&FinishedBackup> for CreatedBackup {
 }
 
 /// One line of the response.
-#[derive(Debug, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum BackupReport {
     /// The backup is in progress.
@@ -100,7 +103,7 @@ fn line(report: &BackupReport) -> Bytes {
 
 /// Makes the node create a backup like a scheduled one, and waits for it. Available only over the node's own
 /// socket. Closing the connection abandons the backup.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/backups/create", tag = "admin", request_body = CreateBackup,
     responses(
         (status = 200, description = "Reports, one a line; the last is `done` or `error`", body = BackupReport, content_type = "application/x-ndjson"),

@@ -8,7 +8,6 @@ use hubbub_app::{
 };
 use hubbub_archive::import::community;
 use serde::Deserialize;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
@@ -17,17 +16,15 @@ use crate::{
         query::ApiQuery,
         signed_in::Operator,
     },
+    routing::{Routes, route, routes},
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(import_upload, begin_import_upload, discard_import_upload))
-        .routes(routes!(append_to_import_upload))
-        .routes(routes!(read_import_upload))
+pub(super) fn routes() -> Routes {
+    routes![import_upload, begin_import_upload, discard_import_upload, append_to_import_upload, read_import_upload]
 }
 
 /// The state of this node's upload.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/import/upload", tag = "admin",
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
@@ -39,7 +36,7 @@ async fn import_upload(State(app): State<App>, _: Operator) -> ApiResult<Json<Im
 }
 
 /// Begins the upload of an export in any known format, or continues that of the same file.
-#[utoipa::path(
+#[route(
     put, path = "/v1/admin/import/upload", tag = "admin",
     request_body = ImportFile,
     responses(
@@ -56,7 +53,7 @@ async fn begin_import_upload(
 }
 
 /// Deletes the upload. What has been imported stays.
-#[utoipa::path(
+#[route(
     delete, path = "/v1/admin/import/upload", tag = "admin",
     responses(
         (status = 204, description = "It is deleted"),
@@ -69,15 +66,15 @@ async fn discard_import_upload(State(app): State<App>, _: Operator) -> ApiResult
 }
 
 /// The position of a chunk.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct OffsetQuery {
     /// The upload's `received`.
     offset: u64,
 }
 
 /// Appends a chunk to the upload.
-#[utoipa::path(
+#[route(
     put, path = "/v1/admin/import/upload/content", tag = "admin",
     params(OffsetQuery),
     request_body(content = String, content_type = "application/octet-stream"),
@@ -96,7 +93,7 @@ async fn append_to_import_upload(
 }
 
 /// Reads the upload for a preview, and imports it if a community is named. The work goes on after the response.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/import/upload/read", tag = "admin",
     request_body = ReadImport,
     responses(

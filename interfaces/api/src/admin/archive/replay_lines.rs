@@ -17,19 +17,19 @@ use hubbub_archive::import::{
 };
 use hubbub_protocol::error::Refusal;
 use serde::de::DeserializeOwned;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::streaming::ImportQuery;
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// Maximum body size: an 8 MiB batch of lines, plus the longest line, plus their metadata.
 const BODY_BYTES_MAX: usize = 32 * 1024 * 1024;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(known)).routes(routes!(sent))
+pub(super) fn routes() -> Routes {
+    routes![known, sent]
 }
 
 async fn lines<T: DeserializeOwned>(body: Body) -> Result<Vec<T>, Refusal> {
@@ -42,7 +42,7 @@ async fn lines<T: DeserializeOwned>(body: Body) -> Result<Vec<T>, Refusal> {
 
 /// Reports which lines of an archive are new, and applies changes to the messages that are already stored. For
 /// programs that send an archive's messages as clients.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/import/known", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its number"),
     responses((status = 200, description = "What is to be sent, and what was done", body = ReplayAnswer))
@@ -60,7 +60,7 @@ async fn known(
 }
 
 /// Records where the messages of an archive's lines were stored, so that they are recognised later.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/import/sent", tag = "admin", params(ImportQuery),
     request_body(content = String, content_type = "application/x-ndjson", description = "Lines, each with its place"),
     responses((status = 204, description = "Noted"))

@@ -13,8 +13,8 @@ use tokio_stream::wrappers::ReceiverStream;
 const LINES: &str = "application/x-ndjson";
 
 /// Which community.
-#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Clone, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct ImportQuery {
     /// Its name. The community is created if it does not exist.
     pub community: String,

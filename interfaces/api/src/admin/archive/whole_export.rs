@@ -14,24 +14,24 @@ use hubbub_storage::{
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
     error::ApiResult,
     extract::{query::ApiQuery, signed_in::Operator},
+    routing::{Routes, route, routes},
     zipped,
 };
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(export_whole))
+pub(super) fn routes() -> Routes {
+    routes![export_whole]
 }
 
 /// Entries of the audit log that are read at once.
 const PAGE: usize = 1_000;
 
 /// What to export.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 struct WholeExportQuery {
     /// The community's name or id.
     community: String,
@@ -114,7 +114,7 @@ async fn write_export(
 }
 
 /// Exports everything that a community owns, with a manifest of hashes and pages for a browser.
-#[utoipa::path(
+#[route(
     get, path = "/v1/admin/export/zip", tag = "admin",
     params(WholeExportQuery),
     responses(

@@ -36,7 +36,8 @@ pub async fn account(app: &App, named: &str) -> Result<User, Refusal> {
 }
 
 /// An account, as an operator sees it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Account {
     /// What everyone sees.
     #[serde(flatten)]

@@ -12,28 +12,24 @@ use hubbub_protocol::{
 use hubbub_storage::{metadata::User, placeholder_owner};
 use serde::{Deserialize, Serialize};
 use serde_json::Map;
-use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::account::{Account, account};
 use crate::{
     error::ApiResult,
     extract::{body::MaybeJson, path::ApiPath, signed_in::Operator},
+    routing::{Routes, route, routes},
 };
 
 /// Communities handed over per batch.
 const COMMUNITIES: usize = 100;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(disable))
-        .routes(routes!(enable))
-        .routes(routes!(promote))
-        .routes(routes!(demote))
-        .routes(routes!(reset_password))
+pub(super) fn routes() -> Routes {
+    routes![disable, enable, promote, demote, reset_password]
 }
 
 /// `POST /v1/admin/users/{id}/disable` and `…/demote`.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Leave {
     /// The successor, by id or name. Takes over the account's communities, and the installation if it has no other
@@ -52,7 +48,8 @@ impl Leave {
 }
 
 /// `POST /v1/admin/users/{id}/reset-password`.
-#[derive(Clone, Default, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResetPassword {
     /// The new password, at least 10 characters. When absent, a one-time password is generated.
@@ -67,22 +64,23 @@ impl std::fmt::Debug for ResetPassword {
 }
 
 /// An account whose password was reset.
-#[derive(Clone, Serialize, Deserialize, utoipa::ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PasswordReset {
     /// The account.
     #[serde(flatten)]
     pub account: Account,
     /// The one-time password, unless a password was given. It is shown only once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub one_time_password: Option<String>,
     /// When it expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub expires_at: Option<Timestamp>,
     /// The path, on any node, of the page where the user chooses a new password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub path: Option<String>,
 }
 
@@ -117,7 +115,7 @@ async fn hand_over_communities(app: &App, from: UserId, to: UserId) -> Result<()
 
 /// Disables an account: it can no longer sign in, and its sessions end at once. A `successor` takes over its
 /// communities, and is required if the account is the installation's only owner.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/disable", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
@@ -142,7 +140,7 @@ async fn disable(
 }
 
 /// Re-enables a disabled account, with its previous password.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/enable", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     responses(
@@ -158,7 +156,7 @@ async fn enable(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<String
 
 /// Makes an account an owner of the installation, with an operator's permissions. The first owner inherits anything
 /// imported while there was no owner.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/promote", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")),
     responses(
@@ -177,7 +175,7 @@ async fn promote(State(app): State<App>, _: Operator, ApiPath(id): ApiPath<Strin
 }
 
 /// Revokes an account's ownership of the installation. Demoting the only owner requires a `successor`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/demote", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = Leave,
     responses(
@@ -200,7 +198,7 @@ async fn demote(
 /// Resets an account's password and ends its sessions, including programs' tokens. If the body has no password, a
 /// one-time password valid for a day is generated. The user then chooses a new password with it, or on the page at
 /// `path`.
-#[utoipa::path(
+#[route(
     post, path = "/v1/admin/users/{id}/reset-password", tag = "admin",
     params(("id" = String, Path, description = "An id or a name")), request_body = ResetPassword,
     responses(
