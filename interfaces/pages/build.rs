@@ -1,10 +1,7 @@
-//! Puts the web client into the program, so that a node serves it without any file beside itself.
+//! Embeds the web client in the binary.
 //!
-//! `HUBBUB_WEB` says when it is built: `auto` for release builds on a machine with Node.js, which is the default;
-//! `require` always, and the build fails without it; `skip` never.
-//! `HUBBUB_WEB_DIST` names a folder with a client that is built already, for packagers whose builds have no network.
-//!
-//! Debug builds, documentation and editors never wait for npm: they embed nothing.
+//! `HUBBUB_WEB` decides whether it is built: `auto` (the default) if Node.js is installed, `require` always, `skip`
+//! never. `HUBBUB_WEB_DIST` names a client that is already built, for packagers whose builds have no network.
 
 use std::{
     env,
@@ -15,7 +12,7 @@ use std::{
     process::Command,
 };
 
-/// What the client is made of, below `web/`.
+/// The client's sources, relative to `web/`.
 const SOURCES: [&str; 10] = [
     "../Cargo.lock",
     "../deploy/licences",
@@ -38,6 +35,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     if let Some(folder) = client(&out)? {
         list(&folder, "", &mut files)?;
     }
+    // The node inflates these on request.
+    files.retain(|(_, path)| !path.with_added_extension("gz").exists());
     files.sort();
     let lines: String =
         files.iter().map(|(name, path)| format!("    ({name:?}, include_bytes!({path:?})),\n")).collect();
@@ -45,7 +44,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(fs::write(out.join("client.rs"), text)?)
 }
 
-/// The folder of the built client, if there is to be one.
+/// The folder of the built client, if this build includes it.
 fn client(out: &Path) -> Result<Option<PathBuf>, Box<dyn Error>> {
     if let Some(folder) = env::var_os("HUBBUB_WEB_DIST").filter(|folder| !folder.is_empty()).map(PathBuf::from) {
         println!("cargo::rerun-if-changed={}", folder.display());
@@ -55,10 +54,9 @@ fn client(out: &Path) -> Result<Option<PathBuf>, Box<dyn Error>> {
         return Err(format!("HUBBUB_WEB_DIST: there is no index.html in {}", folder.display()).into());
     }
     let mode = env::var("HUBBUB_WEB").unwrap_or_default();
-    let is_release = env::var("PROFILE")? == "release" && env::var_os("DOCS_RS").is_none();
     match mode.as_str() {
         "skip" => return Ok(None),
-        "" | "auto" if !is_release => return Ok(None),
+        "" | "auto" if env::var_os("DOCS_RS").is_some() => return Ok(None),
         "" | "auto" | "require" => {}
         other => return Err(format!("HUBBUB_WEB is auto, require or skip, not {other:?}").into()),
     }
@@ -74,8 +72,8 @@ fn client(out: &Path) -> Result<Option<PathBuf>, Box<dyn Error>> {
             for line in reason.lines() {
                 println!("cargo::warning=  {line}");
             }
-            println!("cargo::warning=HUBBUB_WEB=require tries again, HUBBUB_WEB=skip leaves it out without a word");
-            // Whoever installs Node.js then builds again, and gets it.
+            println!("cargo::warning=HUBBUB_WEB=require tries again, HUBBUB_WEB=skip leaves it out silently");
+            // Installing Node.js then triggers a rebuild.
             for folder in env::split_paths(&env::var_os("PATH").unwrap_or_default()).filter(|path| path.is_dir()) {
                 println!("cargo::rerun-if-changed={}", folder.display());
             }
@@ -95,17 +93,18 @@ fn build(web: &Path, to: &Path) -> Result<PathBuf, String> {
     }
     let lock = File::open(web.join("package-lock.json")).and_then(|file| file.lock().map(|()| file));
     let _lock = lock.map_err(|error| format!("web/package-lock.json: {error}"))?;
-    let done = Command::new("node").arg("tools/embed.mjs").arg(to).current_dir(web).output();
+    let options = env::var("PROFILE").is_ok_and(|profile| profile == "debug").then_some("--uncompressed");
+    let done = Command::new("node").arg("tools/embed.mjs").arg(to).args(options).current_dir(web).output();
     let done = done.map_err(|error| format!("node: {error}"))?;
     if done.status.success() {
         return Ok(to.to_owned());
     }
-    let said = String::from_utf8_lossy(&done.stdout).into_owned() + &String::from_utf8_lossy(&done.stderr);
-    let said: Vec<&str> = said.lines().filter(|line| !line.trim().is_empty()).collect();
-    Err(said[said.len().saturating_sub(12)..].join("\n"))
+    let output = String::from_utf8_lossy(&done.stdout).into_owned() + &String::from_utf8_lossy(&done.stderr);
+    let output: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
+    Err(output[output.len().saturating_sub(12)..].join("\n"))
 }
 
-/// Vite takes 20.19 and later, but of 21 none, and of 22 those from 22.12.
+/// Vite needs Node.js 20.19, or 22.12 and later.
 fn is_new_enough(version: &str) -> bool {
     let mut parts = version.trim_start_matches('v').split('.').map_while(|part| part.parse::<u32>().ok());
     match (parts.next().unwrap_or(0), parts.next().unwrap_or(0)) {
@@ -115,7 +114,7 @@ fn is_new_enough(version: &str) -> bool {
     }
 }
 
-/// Every file below `folder`, by its name with `/` between the parts. Those that begin with a dot are notes of the build.
+/// Lists the files below `folder` by relative path, without the build's hidden files.
 fn list(folder: &Path, prefix: &str, files: &mut Vec<(String, PathBuf)>) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;

@@ -1,6 +1,6 @@
 /**
- * `node tools/embed.mjs FOLDER`: builds the client as a node serves it, with every text compressed beside it, and the
- * licences of all that is in it and in the program.
+ * `node tools/embed.mjs FOLDER [--uncompressed]`: builds the client as a node serves it, with compressed copies of its
+ * text files and the licences of all dependencies.
  */
 
 import { execFileSync } from "node:child_process";
@@ -26,7 +26,8 @@ await build({
 
 writeFileSync(join(outDir, "licences.txt"), licences());
 
-for (const name of readdirSync(outDir, { recursive: true }).filter((file) => TEXTS.test(file))) {
+const files = process.argv[3] === "--uncompressed" ? [] : readdirSync(outDir, { recursive: true });
+for (const name of files.filter((file) => TEXTS.test(file))) {
     const text = readFileSync(join(outDir, name));
     if (text.length < BYTES_MIN) continue;
     const params = {

@@ -1,8 +1,8 @@
 //! Serves browsers: the web client, and the plain fallback page.
 //!
-//! The client is embedded when a release is built on a machine with Node.js (`build.rs`). A debug build serves the
-//! current contents of `web/dist`. Without a client, the plain page in `web/first` is served at the client's
-//! addresses; it is always available under `/first/`.
+//! The client is embedded if the build machine has Node.js (`build.rs`). A debug build without it serves the current
+//! contents of `web/dist`. Without any client, the plain page in `web/first` is served at the client's addresses; it is
+//! always available under `/first/`.
 //!
 //! # Invariants
 //!

@@ -146,6 +146,9 @@ impl Listeners {
         // Last, so that a node which says that it is ready also serves.
         self.readiness.set_started(app.clone(), metrics);
         tokio::spawn(self.readiness.clone().settle());
+        if cfg!(debug_assertions) {
+            output::to_stderr("this build is not optimised: for real use, run `cargo run --release -- serve`");
+        }
         announce(app, self.startup.config.listen.public, &edge.stopping, output::to_stderr).await
     }
 

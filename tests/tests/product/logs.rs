@@ -123,8 +123,8 @@ async fn logs_contain_no_user_text_or_credentials() {
             assert_eq!(line, None, "a secret is in the log");
         }
         if format == "json" {
-            let lines =
-                log.lines().filter(|line| !line.starts_with("listening on") && !line.starts_with("make the owner"));
+            let announcements = ["listening on", "make the owner", "this build is not optimised"];
+            let lines = log.lines().filter(|line| !announcements.iter().any(|start| line.starts_with(start)));
             for line in lines {
                 let line: Value = serde_json::from_str(line).unwrap_or_else(|_| panic!("no JSON: {line}"));
                 assert!(line["timestamp"].is_string() && line["level"].is_string() && line["target"].is_string());

@@ -3,11 +3,13 @@
 use std::{
     collections::HashMap,
     env, fs,
+    io::Read as _,
     path::{Component, Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
 
 use bytes::Bytes;
+use flate2::read::GzDecoder;
 
 use super::asset::{Asset, CODINGS};
 
@@ -28,8 +30,11 @@ mod embedded {
 /// Where the client's files are.
 #[derive(Debug)]
 pub(super) enum Client {
-    /// In the binary.
-    Embedded(HashMap<&'static str, Arc<Asset>>),
+    /// In the binary. Each asset is prepared when it is first requested.
+    Embedded {
+        files: HashMap<&'static str, &'static [u8]>,
+        assets: HashMap<&'static str, OnceLock<Option<Arc<Asset>>>>,
+    },
     /// In a folder that may be missing or rebuilt at any time.
     Folder(PathBuf),
 }
@@ -46,10 +51,10 @@ impl Client {
 
     pub(super) fn embedded(files: &[(&'static str, &'static [u8])]) -> Self {
         let files: HashMap<_, _> = files.iter().copied().collect();
-        let form = |name: &str| files.get(name).map(|bytes| Bytes::from_static(bytes));
-        let is_whole = |name: &&&'static str| CODINGS.iter().all(|(_, ending)| !name.ends_with(ending));
-        let whole = files.keys().filter(is_whole);
-        Self::Embedded(whole.filter_map(|name| Some((*name, Arc::new(asset(name, form)?)))).collect())
+        let plain_name =
+            |name: &'static str| CODINGS.iter().find_map(|(_, ending)| name.strip_suffix(ending)).unwrap_or(name);
+        let assets = files.keys().map(|name| (plain_name(name), OnceLock::new())).collect();
+        Self::Embedded { files, assets }
     }
 
     /// The file at `path`, or the index page if `path` may be a client route.
@@ -60,7 +65,10 @@ impl Client {
 
     fn file(&self, name: &str) -> Option<Arc<Asset>> {
         match self {
-            Self::Embedded(assets) => assets.get(name).cloned(),
+            Self::Embedded { files, assets } => {
+                let read = |name: &str| files.get(name).map(|bytes| Bytes::from_static(bytes));
+                assets.get(name)?.get_or_init(|| asset(name, read).map(Arc::new)).clone()
+            }
             Self::Folder(folder) => {
                 let is_below = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
                 let read = |name: &str| fs::read(folder.join(name)).ok().map(Bytes::from);
@@ -73,7 +81,15 @@ impl Client {
 /// Loads the file `name` and its precompressed siblings.
 fn asset(name: &str, read: impl Fn(&str) -> Option<Bytes>) -> Option<Asset> {
     let compressed = CODINGS.map(|(_, ending)| read(&format!("{name}{ending}")));
-    Some(Asset::new(name, POLICY, read(name)?, compressed))
+    // The binary leaves out the plain form of files that it has gzipped.
+    let plain = read(name).or_else(|| gunzip(&read(&format!("{name}.gz"))?))?;
+    Some(Asset::new(name, POLICY, plain, compressed))
+}
+
+fn gunzip(compressed: &[u8]) -> Option<Bytes> {
+    let mut plain = Vec::new();
+    GzDecoder::new(compressed).read_to_end(&mut plain).ok()?;
+    Some(plain.into_boxed_slice().into())
 }
 
 /// Whether the path may be a client route. Routes never have a file extension.

@@ -100,3 +100,18 @@ async fn smallest_accepted_encoding_is_sent_and_cached() {
     let (_, length, body) = ask(&routes, "HEAD /", &[], "content-length").await;
     assert_eq!((&*length, &*body), ("25", ""));
 }
+
+#[tokio::test]
+async fn file_embedded_only_as_gzip_is_inflated_on_request() {
+    let [_, gzipped] = super::Asset::packed("script");
+    let routes = routes(Client::embedded(&[("assets/a.js.gz", gzipped.expect("gzip").to_vec().leak())])).await;
+    assert_eq!(
+        ask(&routes, "GET /assets/a.js", &[], "content-encoding").await,
+        (200, String::new(), "script".into())
+    );
+    assert_eq!(
+        ask(&routes, "GET /assets/a.js", &[("accept-encoding", "gzip")], "content-encoding").await.1,
+        "gzip"
+    );
+    assert_eq!(ask(&routes, "GET /assets/a.js.gz", &[], "").await.0, 404);
+}
