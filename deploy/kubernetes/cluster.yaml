@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   podSelector:
     matchLabels:
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -58,7 +58,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -69,7 +69,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 data:
   hubbub.toml: |
     [files]
@@ -90,7 +90,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   type: ClusterIP
   selector:
@@ -109,7 +109,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
     app.kubernetes.io/component: peers
 spec:
   clusterIP: None
@@ -133,7 +133,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   serviceName: hubbub-peers
   replicas: 3
@@ -148,7 +148,7 @@ spec:
       labels:
         app.kubernetes.io/name: hubbub
         app.kubernetes.io/instance: hubbub
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.13.0"
       annotations:
         checksum/config: b76ffe2050f9398a7d580f1139c213f1ffa1e157800576479e15035cf846f53c
     spec:
@@ -181,7 +181,7 @@ spec:
               app.kubernetes.io/instance: hubbub
       containers:
         - name: hubbub
-          image: "hubbub:0.1.0"
+          image: "hubbub:0.13.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             readOnlyRootFilesystem: true
@@ -305,7 +305,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   tls:
     - hosts: ["chat.example"]
