@@ -2,6 +2,7 @@
 
 mod described;
 pub mod logged;
+mod response;
 
 use std::{
     net::SocketAddr,
@@ -12,7 +13,7 @@ use axum::{
     Router,
     body::{Body, to_bytes},
     extract::ConnectInfo,
-    http::{HeaderMap, Request, StatusCode, header},
+    http::{Request, StatusCode, header},
 };
 use hubbub_actors::{
     Hub, HubConfig,
@@ -60,6 +61,8 @@ use tempfile::TempDir;
 use tokio::sync::Semaphore;
 use tower::ServiceExt;
 
+pub use self::response::Answer;
+
 use crate::admin::nodes::ClusterView;
 
 /// A password that is long enough.
@@ -97,48 +100,6 @@ pub struct World {
     pub folder: Arc<TempDir>,
     /// The configuration of the next start.
     pub config: NodeConfig,
-}
-
-/// A fully read response.
-#[derive(Debug)]
-pub struct Answer {
-    pub status: StatusCode,
-    pub headers: HeaderMap,
-    /// Null for the content of a file.
-    pub body: Value,
-    pub bytes: Vec<u8>,
-}
-
-impl Answer {
-    /// The error code, or an empty string.
-    pub fn code(&self) -> &str {
-        self.body["error"]["code"].as_str().unwrap_or_default()
-    }
-
-    /// The error's field, or an empty string.
-    pub fn field(&self) -> &str {
-        self.body["error"]["field"].as_str().unwrap_or_default()
-    }
-
-    /// A string field of the body, or an empty string.
-    pub fn text(&self, name: &str) -> &str {
-        self.body[name].as_str().unwrap_or_default()
-    }
-
-    /// A header's value, or an empty string.
-    pub fn header(&self, name: &str) -> &str {
-        let value = self.headers.get(name).map(|value| value.to_str());
-        value.and_then(Result::ok).unwrap_or_default()
-    }
-
-    /// What the cookie `name` was set to.
-    pub fn cookie(&self, name: &str) -> Option<String> {
-        let set = self.headers.get_all(header::SET_COOKIE).iter();
-        set.filter_map(|line| line.to_str().ok())
-            .find_map(|line| line.strip_prefix(&format!("{name}=")))
-            .and_then(|rest| rest.split(';').next())
-            .map(str::to_owned)
-    }
 }
 
 impl World {

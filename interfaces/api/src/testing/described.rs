@@ -5,8 +5,9 @@ use std::sync::LazyLock;
 use axum::http::{Method, header, response::Parts};
 use serde_json::Value;
 
-static API: LazyLock<Value> =
-    LazyLock::new(|| serde_json::from_slice(&crate::BUILT.description.0).expect("plain data"));
+use crate::accounts::well_known::DESCRIPTION;
+
+static API: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(DESCRIPTION).expect("plain data"));
 
 fn matches(template: &str, path: &str) -> bool {
     let fits = |(wanted, given): (&str, &str)| wanted == given || wanted.starts_with('{') && !given.is_empty();
