@@ -16,7 +16,6 @@ pub mod reference;
 use prometheus::{
     Encoder, Registry, TextEncoder,
     core::{Collector, Desc},
-    process_collector::ProcessCollector,
     proto::MetricFamily,
 };
 
@@ -55,7 +54,6 @@ impl Metrics {
         });
         let descriptions = described.collect::<Result<Vec<_>, _>>()?;
         registry.register(Box::new(MetricCollector { parts, descriptions }))?;
-        registry.register(Box::new(ProcessCollector::for_self()))?;
         Ok(Self(registry))
     }
 

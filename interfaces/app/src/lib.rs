@@ -10,5 +10,6 @@ pub mod erasure;
 pub mod import_upload;
 pub mod meters;
 pub mod node_status;
+pub mod process;
 pub mod state;
 pub mod usage;

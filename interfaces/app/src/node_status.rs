@@ -2,18 +2,16 @@
 //!
 //! Nodes exchange it as JSON, so that a release can add fields. Fields that an older node omits read as 0.
 
-use std::{fs, sync::Arc};
+use std::sync::Arc;
 
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
     drill_state::ClientListener,
+    process::ProcessUsage,
     state::{App, AppState},
 };
-
-/// The length of a Linux clock tick (`USER_HZ` is 100).
-const TICK_MS: u64 = 10;
 
 /// A node's self-reported status. Counters start at 0 with the process.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +52,7 @@ impl NodeStatus {
     pub fn of(app: &AppState, connections: usize) -> Self {
         let observed = app.hub.observe();
         let count = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
-        let read = |file| fs::read_to_string(file).unwrap_or_default();
+        let usage = ProcessUsage::read().unwrap_or_default();
         Self {
             version: app.settings.version.clone(),
             at: app.now(),
@@ -67,8 +65,8 @@ impl NodeStatus {
             delivered: observed.delivered,
             appends_waiting: count(observed.lanes_queued),
             actors_failed: observed.actors_failed,
-            memory_bytes: memory_bytes(&read("/proc/self/status")).unwrap_or_default(),
-            cpu_ms: cpu_ms(&read("/proc/self/stat")).unwrap_or_default(),
+            memory_bytes: usage.resident_bytes,
+            cpu_ms: usage.cpu_ms,
         }
     }
 
@@ -98,32 +96,4 @@ pub fn publish(app: &App, connections: impl Fn() -> usize + Send + Sync + 'stati
         });
         standing.and_then(|standing| serde_json::to_vec(&standing).ok()).unwrap_or_default().into()
     }));
-}
-
-/// Parses resident memory from `/proc/PID/status`.
-fn memory_bytes(status: &str) -> Option<u64> {
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-    Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? * 1_024)
-}
-
-/// Parses user plus system CPU time from `/proc/PID/stat`.
-fn cpu_ms(stat: &str) -> Option<u64> {
-    // The program name is in parentheses and may contain any character.
-    let (_, fields) = stat.rsplit_once(')')?;
-    let mut fields = fields.split_whitespace().skip(11);
-    let (user, system): (u64, u64) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
-    Some((user + system) * TICK_MS)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn memory_and_cpu_time_are_parsed_from_proc() {
-        assert_eq!(memory_bytes("VmHWM:\t  999 kB\nVmRSS:\t   12340 kB\nThreads:\t4\n"), Some(12_636_160));
-        let stat = "4242 (a (bad) name) S 1 2 3 0 -1 4194304 100 0 0 0 1234 66 0 0 20 0 4 0 12345 1 2 3";
-        assert_eq!(cpu_ms(stat), Some(13_000));
-        assert_eq!((memory_bytes(""), cpu_ms("no process")), (None, None));
-    }
 }

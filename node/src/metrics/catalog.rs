@@ -215,11 +215,15 @@ catalog! {
     "Process" {
         UPTIME: Gauge "hubbub_uptime_seconds", "time since the start";
         INFO: Gauge "hubbub_info" ["version"] up to 1, "1, with the version that runs";
+        PROCESS_CPU: Counter "process_cpu_seconds_total", "user and system CPU time";
+        PROCESS_RESIDENT: Gauge "process_resident_memory_bytes", "resident memory";
+        PROCESS_VIRTUAL: Gauge "process_virtual_memory_bytes", "virtual memory";
+        PROCESS_THREADS: Gauge "process_threads", "operating system threads";
+        PROCESS_OPEN_FILES: Gauge "process_open_fds", "open file descriptors";
+        PROCESS_OPEN_FILES_MAX: Gauge "process_max_fds", "the limit on open file descriptors";
+        PROCESS_STARTED: Gauge "process_start_time_seconds", "the time of the start, since the Unix epoch";
     }
 }
-
-/// The number of `process_…` series.
-pub const PROCESS_SERIES: usize = 7;
 
 pub fn all() -> impl Iterator<Item = &'static Metric> {
     SECTIONS.iter().flat_map(|section| section.metrics)
@@ -231,7 +235,7 @@ mod tests {
 
     #[test]
     fn total_series_stay_below_limit() {
-        let sum = all().map(Metric::series_max).sum::<usize>() + PROCESS_SERIES;
+        let sum = all().map(Metric::series_max).sum::<usize>();
         assert!(sum <= SERIES_MAX, "{sum}");
     }
 

@@ -13,6 +13,7 @@ use hubbub_app::{
         ops::{EdgeMeters, LEFT_OUT, code_names, op_names},
         routes::{CLASSES, Routes},
     },
+    process::{ProcessUsage, open_files},
     state::App,
 };
 use hubbub_base::net::ConnectionLimit;
@@ -23,6 +24,7 @@ use hubbub_cluster::{
 };
 use hubbub_operations::member::Member;
 use hubbub_protocol::{peer::Class, time::Timestamp};
+use rustix::process::{Resource, getrlimit};
 
 use super::{
     catalog as name,
@@ -68,6 +70,7 @@ impl Parts {
             cluster(&mut page, member);
         }
         page.count(name::UPTIME, &[], self.app.now().ms_since(self.started) / 1_000);
+        process(&mut page, self.started);
         page.count(name::INFO, &[&self.app.settings.version], 1);
         page
     }
@@ -75,6 +78,22 @@ impl Parts {
 
 fn load(count: &AtomicU64) -> u64 {
     count.load(Ordering::Relaxed)
+}
+
+fn process(page: &mut Page, started: Timestamp) {
+    page.count(name::PROCESS_STARTED, &[], started.ms_since(Timestamp(0)) / 1_000);
+    if let Some(usage) = ProcessUsage::read() {
+        page.put(name::PROCESS_CPU, &[], seconds(usage.cpu_ms * 1_000));
+        page.count(name::PROCESS_RESIDENT, &[], usage.resident_bytes);
+        page.count(name::PROCESS_VIRTUAL, &[], usage.virtual_bytes);
+        page.count(name::PROCESS_THREADS, &[], usage.threads);
+    }
+    if let Some(open) = open_files() {
+        page.count(name::PROCESS_OPEN_FILES, &[], open);
+    }
+    if let Some(limit) = getrlimit(Resource::Nofile).current {
+        page.count(name::PROCESS_OPEN_FILES_MAX, &[], limit);
+    }
 }
 
 fn actors(page: &mut Page, hub: &Hub) {

@@ -13,8 +13,6 @@ No metric has a label for a room or a user, or for anything else that a client m
 ";
 
 const TAIL: &str = "
-`process_…` tells of memory, CPU, open files and threads of the process.
-
 Histograms, `hubbub_ops_total`, `hubbub_op_errors_total` and `hubbub_http_requests_total` are counted while `metrics.enabled` is on, as it is by default.
 A row shows once there is something to count: an op or a route that nobody has asked for has none.
 

@@ -90,7 +90,13 @@ async fn metrics_count_traffic_and_pass_promtool() {
         ("hubbub_http_requests_total{path=\"/v1/auth/register\",method=\"POST\",status=\"2xx\"}", 1.0),
         ("hubbub_http_request_seconds_count{path=\"/v1/auth/register\",method=\"POST\"}", 1.0),
         ("hubbub_outbox_dropped_total{class=\"event\"}", 0.0),
+        ("process_cpu_seconds_total", 0.01),
         ("process_resident_memory_bytes", 1.0),
+        ("process_virtual_memory_bytes", 1.0),
+        ("process_threads", 1.0),
+        ("process_open_fds", 1.0),
+        ("process_max_fds", 1.0),
+        ("process_start_time_seconds", 1.0),
     ] {
         assert!(value(&metrics, name) >= least, "{name} is {}", value(&metrics, name));
     }
