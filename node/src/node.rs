@@ -155,7 +155,7 @@ impl Node {
         let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
         let mail =
             Mailer::new(&config.for_mail(), auth.clone(), hub.clone(), communities.clone(), notifications.clone())?;
-        let app = Arc::new(AppState {
+        let app = App::new(AppState {
             oidc: Oidc::new(
                 &config.for_oidc(),
                 auth.clone(),

@@ -191,7 +191,7 @@ impl World {
         let mail =
             Mailer::new(&node.for_mail(), auth.clone(), hub.clone(), communities.clone(), notifications.clone())
                 .expect("the settings are complete");
-        let app = Arc::new(AppState {
+        let app = App::new(AppState {
             oidc: Oidc::new(
                 &node.for_oidc(),
                 auth.clone(),

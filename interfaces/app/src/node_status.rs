@@ -2,8 +2,6 @@
 //!
 //! Nodes exchange it as JSON, so that a release can add fields. Fields that an older node omits read as 0.
 
-use std::sync::Arc;
-
 use hubbub_protocol::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -88,9 +86,9 @@ pub(crate) struct Published {
 /// Answers other nodes' requests for this status from now on. `connections` counts the open WebSockets.
 pub fn publish(app: &App, connections: impl Fn() -> usize + Send + Sync + 'static) {
     // A weak reference avoids a cycle: the app owns the actors, which own this callback.
-    let parts = Arc::downgrade(app);
+    let upgrade = app.downgrade();
     app.hub.set_node_status(Box::new(move || {
-        let standing = parts.upgrade().map(|app| Published {
+        let standing = upgrade().map(|app| Published {
             status: NodeStatus::of(&app, connections()),
             listener: app.drills.listener(&app.settings.listen),
         });

@@ -1,6 +1,9 @@
 //! The state shared by all of a node's request handlers.
 
 use std::{
+    borrow::Borrow,
+    fmt,
+    ops::Deref,
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
 };
@@ -147,7 +150,37 @@ pub struct AppState {
 pub const PERSONAL_DATA_MAX: usize = 2;
 
 /// A node's parts, shared by its handlers.
-pub type App = Arc<AppState>;
+///
+/// The trait object hides the deep type of [`AppState`], which the compiler would otherwise traverse for each handler.
+#[derive(Clone)]
+pub struct App(Arc<dyn Borrow<AppState> + Send + Sync>);
+
+impl App {
+    #[must_use]
+    pub fn new(state: AppState) -> Self {
+        Self(Arc::new(state))
+    }
+
+    /// Returns a function that gives this state back while it exists, without keeping it alive.
+    pub fn downgrade(&self) -> impl Fn() -> Option<Self> + use<> {
+        let weak = Arc::downgrade(&self.0);
+        move || weak.upgrade().map(Self)
+    }
+}
+
+impl Deref for App {
+    type Target = AppState;
+
+    fn deref(&self) -> &AppState {
+        (*self.0).borrow()
+    }
+}
+
+impl fmt::Debug for App {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("App").finish_non_exhaustive()
+    }
+}
 
 impl AppState {
     /// The store.
