@@ -142,7 +142,7 @@ pub struct Violation {
 
 impl Violation {
     /// The job for its report and timeout, unless the rule only blocks.
-    pub(crate) fn into_job(self, env: &Env) -> Option<Job> {
+    pub fn into_job(self, env: &Env) -> Option<Job> {
         let Self { room, user, seq, action, .. } = self;
         // A flood from one member makes one job for each room.
         let key = format!("{room} {user} {} {action:?}", seq.unwrap_or_default());
@@ -163,12 +163,12 @@ impl Violation {
 
 /// The job that files the report and imposes the timeout for a violation.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Enforcement {
-    pub(crate) violation: Violation,
+pub struct Enforcement {
+    pub violation: Violation,
     /// The id for the report.
-    pub(crate) report: EntryId,
+    pub report: EntryId,
     /// When it happened. The timeout counts from then.
-    pub(crate) at: Timestamp,
+    pub at: Timestamp,
 }
 
 impl Payload for Enforcement {

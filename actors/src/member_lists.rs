@@ -72,13 +72,13 @@ struct Watched {
 
 /// The lists that sessions here watch.
 #[derive(Debug)]
-pub(crate) struct MemberLists {
+pub struct MemberLists {
     env: Arc<Env>,
     metadata_cache: Arc<MetadataCache>,
     watched: Mutex<Watched>,
     news: Notify,
     /// All members of communities, with their roles.
-    pub(crate) rosters: Rosters,
+    pub rosters: Rosters,
 }
 
 impl MemberLists {

@@ -17,7 +17,7 @@
 //!
 //! * The store is the source of truth: a node that misses a message recovers from the stored log and metadata.
 
-pub(crate) mod first_markers;
+pub mod first_markers;
 pub mod forward;
 pub mod homes;
 pub mod inbox;

@@ -111,7 +111,7 @@ impl Tails {
     }
 
     /// Writes changed tails to the cache.
-    pub(crate) async fn put(&self, cache: &dyn HintCache) {
+    pub async fn put(&self, cache: &dyn HintCache) {
         let mut waiting = self.dirty_rooms();
         for _ in 0..PUTS_MAX {
             if waiting.is_empty() || cache.status().open {

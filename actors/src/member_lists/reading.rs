@@ -20,7 +20,7 @@ impl MemberLists {
     }
 
     /// The members in a range of positions, ordered by id.
-    pub(crate) async fn window(&self, list: MemberList, from: u64, to: u64) -> Result<Vec<UserId>, Refusal> {
+    pub async fn window(&self, list: MemberList, from: u64, to: u64) -> Result<Vec<UserId>, Refusal> {
         let limit = usize::try_from(to).map_err(|_| Refusal::field("window", "`window` is beyond any list"))?;
         if limit > WINDOW_MAX {
             let message = format!("only the first {WINDOW_MAX} members can be watched by place");

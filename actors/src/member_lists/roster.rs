@@ -23,7 +23,7 @@ use crate::permissions::MemberContext;
 
 /// The members of one community.
 #[derive(Debug, Default)]
-pub(crate) struct Roster {
+pub struct Roster {
     /// Sorted by user, each with an index into `classes`.
     members: Vec<(UserId, usize)>,
     classes: Vec<Grants>,
@@ -65,7 +65,7 @@ impl Roster {
     }
 
     /// How many members each role has, without that of everyone.
-    pub(crate) fn role_counts(&self) -> HashMap<RoleId, u64> {
+    pub fn role_counts(&self) -> HashMap<RoleId, u64> {
         let mut sizes = vec![0; self.classes.len()];
         self.members.iter().for_each(|(_, class)| sizes[*class] += 1);
         let mut counts = HashMap::new();
@@ -76,7 +76,7 @@ impl Roster {
     }
 
     /// The members who have one of `roles`.
-    pub(crate) fn holders(&self, roles: &[RoleId]) -> Vec<UserId> {
+    pub fn holders(&self, roles: &[RoleId]) -> Vec<UserId> {
         let holds: Vec<bool> =
             self.classes.iter().map(|class| class.roles.iter().any(|role| roles.contains(role))).collect();
         self.members.iter().filter(|(_, class)| holds[*class]).map(|(user, _)| *user).collect()

@@ -37,7 +37,7 @@ struct Entry {
 
 /// The rosters of the communities whose member lists are in use.
 #[derive(Debug)]
-pub(crate) struct Rosters {
+pub struct Rosters {
     store: Arc<dyn Store>,
     entries: Mutex<BoundedCache<CommunityId, Arc<Entry>>>,
     /// The communities that may have an entry, to find them when a change names only the user.
@@ -80,11 +80,7 @@ impl Rosters {
     }
 
     /// Calls `read` with the current roster of a community.
-    pub(crate) async fn with<T>(
-        &self,
-        community: CommunityId,
-        read: impl FnOnce(&Roster) -> T,
-    ) -> Result<T, Refusal> {
+    pub async fn with<T>(&self, community: CommunityId, read: impl FnOnce(&Roster) -> T) -> Result<T, Refusal> {
         let entry = self.entry(community);
         let mut slot = entry.roster.lock().await;
         let changed: Vec<UserId> = std::mem::take(&mut *entry.changed.lock()).into_iter().collect();

@@ -98,7 +98,7 @@ impl MetadataCache {
     }
 
     /// [`MetadataCache::context`] for a membership that the caller has just stored.
-    pub(crate) async fn context_of_member(&self, member: Arc<Member>) -> Result<MemberContext, Refusal> {
+    pub async fn context_of_member(&self, member: Arc<Member>) -> Result<MemberContext, Refusal> {
         let community = self.community(member.community).await?.ok_or_else(|| Refusal::not_found("community"))?;
         let policy = self.policy(member.community).await?;
         Ok(self.context_of(community, &policy, member.user, Some(member)))

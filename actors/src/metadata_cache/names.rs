@@ -17,7 +17,7 @@ const NAMES_MAX: usize = 50;
 impl MetadataCache {
     /// Reads the names in `text` into the cache, for [`MetadataCache::cached_name`]. One that cannot be read stays
     /// unknown.
-    pub(crate) async fn read_names(&self, text: &str) {
+    pub async fn read_names(&self, text: &str) {
         if !text.contains("<@") && !text.contains("<#") {
             return;
         }
@@ -32,7 +32,7 @@ impl MetadataCache {
 
     /// A name as every reader of `room` may know it, if it is cached. Threads, rooms of other communities and rooms
     /// that not all members see have none.
-    pub(crate) fn cached_name(&self, room: RoomId, named: Named) -> Option<String> {
+    pub fn cached_name(&self, room: RoomId, named: Named) -> Option<String> {
         match named {
             Named::User(user) => Some(self.users.get(&user)??.display.clone()),
             Named::Room(other) => {

@@ -108,7 +108,7 @@ impl MetadataCache {
     }
 
     /// The ids of the same rooms, sorted.
-    pub(crate) async fn own_room_ids(&self, user: UserId) -> Result<Vec<RoomId>, Refusal> {
+    pub async fn own_room_ids(&self, user: UserId) -> Result<Vec<RoomId>, Refusal> {
         Ok(self.memberships(user).await?.rooms.clone())
     }
 

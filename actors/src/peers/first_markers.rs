@@ -36,7 +36,7 @@ const WRITE_MAX: usize = 10_000;
 type Join = (UserId, RoomId, Seq);
 
 #[derive(Debug)]
-pub(crate) struct FirstMarkers {
+pub struct FirstMarkers {
     batches: BatchLoader<Join, ()>,
     markers: Arc<Markers>,
 }
@@ -61,7 +61,7 @@ impl FirstMarkers {
     }
 
     /// Sets a new member's markers: to the join event `seq` in a room, or to the heads of all rooms in a community.
-    pub(crate) async fn joined(&self, user: UserId, log: RoomId, seq: Seq) {
+    pub async fn joined(&self, user: UserId, log: RoomId, seq: Seq) {
         if let Err(error) = self.batches.get((user, log, seq)).await {
             tracing::warn!(user.id = %user, %error, "could not mark rooms as read for a new member");
         }

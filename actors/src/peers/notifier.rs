@@ -56,7 +56,7 @@ pub struct Notifier {
     pub(crate) users: Arc<UserRegistry>,
     pub(crate) sessions: Arc<SessionRegistry>,
     pub(crate) markers: Arc<Markers>,
-    pub(crate) first_markers: FirstMarkers,
+    pub first_markers: FirstMarkers,
     pub(crate) metadata_cache: Arc<MetadataCache>,
     pub(crate) slots: Arc<Slots>,
 }
@@ -73,7 +73,7 @@ impl Notifier {
     }
 
     /// Sends a `user` push with one field.
-    pub(crate) fn push_user_field(&self, users: &[UserId], field: &str, value: serde_json::Value) {
+    pub fn push_user_field(&self, users: &[UserId], field: &str, value: serde_json::Value) {
         self.push(users, &Push::User { changed: serde_json::Map::from_iter([(field.to_owned(), value)]) }, None);
     }
 
@@ -98,7 +98,7 @@ impl Notifier {
     }
 
     /// The same after the relay has passed the event `seq` on: for a purge, and for decisions about notifications.
-    pub(crate) fn mentions_changed_late(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
+    pub fn mentions_changed_late(self: &Arc<Self>, mention_change: &MentionChange, seq: Seq) {
         self.mentions_changed(mention_change, seq);
         self.slots
             .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());

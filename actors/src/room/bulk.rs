@@ -40,7 +40,7 @@ const MOVES_FOLLOWED_MAX: usize = 8;
 
 impl Rooms {
     /// The messages `seqs` of a room, each once and in order.
-    pub(crate) async fn selected(&self, room: RoomId, seqs: &[Seq]) -> Result<Vec<MessageState>, Refusal> {
+    pub async fn selected(&self, room: RoomId, seqs: &[Seq]) -> Result<Vec<MessageState>, Refusal> {
         if !(1..=SELECTED_MESSAGES_MAX).contains(&seqs.len()) {
             return Err(Refusal::field("seqs", format!("`seqs` names from 1 to {SELECTED_MESSAGES_MAX} messages")));
         }
@@ -98,7 +98,7 @@ impl Rooms {
     }
 
     /// Moves one message, whose copy gets `key`. Returns its new place, or `None` if it was deleted instead.
-    pub(crate) async fn move_message(
+    pub async fn move_message(
         &self,
         by: UserId,
         (room, seq): (RoomId, Seq),

@@ -120,7 +120,7 @@ impl Rooms {
 
     /// Sends a message to a forum and starts its thread, whose `title` and `tags` are valid. A retry with the same key
     /// completes a post that was interrupted between the two.
-    pub(crate) async fn start_post(
+    pub async fn start_post(
         &self,
         caller: Caller,
         access: Access,
@@ -141,7 +141,7 @@ impl Rooms {
 
     /// Makes the copy in `parent` agree with a reply that was also sent there. The copy has the reply's key, so it is
     /// sent once however often this is called. `by` has caused the change; only a new reply creates a copy.
-    pub(crate) async fn mirror(
+    pub async fn mirror(
         &self,
         parent: RoomId,
         reply: MessageState,

@@ -347,12 +347,7 @@ impl Rooms {
     }
 
     /// The same in a community's log, if neither rooms nor permissions changed after `record.as_of`.
-    pub(crate) async fn record_as_of(
-        &self,
-        room: RoomId,
-        record: Record,
-        effects: Vec<Effect>,
-    ) -> Result<Seq, Refusal> {
+    pub async fn record_as_of(&self, room: RoomId, record: Record, effects: Vec<Effect>) -> Result<Seq, Refusal> {
         let request = RoomRequest::Record { record: Json::Value(record), effects: Json::Value(effects) };
         self.ask(room, request, None).await?.seq()
     }

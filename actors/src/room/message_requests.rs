@@ -21,7 +21,7 @@ const ATTEMPTS_MAX: usize = 10;
 impl Rooms {
     /// Whether `sender` is a stranger to `recipient`: they share no conversation that the recipient has accepted, and
     /// the sender moderates none of the recipient's communities. Bots neither send requests nor get them.
-    pub(crate) async fn is_stranger(&self, sender: UserId, recipient: UserId) -> Result<bool, Refusal> {
+    pub async fn is_stranger(&self, sender: UserId, recipient: UserId) -> Result<bool, Refusal> {
         let metadata_cache = self.metadata_cache();
         for user in [sender, recipient] {
             if metadata_cache.user(user).await?.is_some_and(|account| account.bot) {
@@ -57,7 +57,7 @@ impl Rooms {
     }
 
     /// Sets the state of the request to `user`, or removes it.
-    pub(crate) async fn set_request(
+    pub async fn set_request(
         &self,
         user: UserId,
         room: RoomId,

@@ -67,7 +67,7 @@ impl MessageCopy {
 }
 
 /// The key of a reply's copy. It follows from the key of the thread's first message, so every attempt uses the same.
-pub(crate) fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
+pub fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
     // The low 62 bits of a version 7 UUID are random, and a seq is far smaller.
     MessageKey(uuid::Uuid::from_u128(first.0.as_u128() ^ u128::from(reply.0)))
 }

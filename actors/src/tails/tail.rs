@@ -17,14 +17,14 @@ const LENGTH_BYTES: usize = 4;
 
 /// A non-empty run of consecutive events, as stored pushes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Tail {
+pub struct Tail {
     last: Seq,
     pushes: VecDeque<Bytes>,
     bytes: usize,
 }
 
 impl Tail {
-    pub(crate) fn of(seq: Seq, push: Bytes) -> Self {
+    pub fn of(seq: Seq, push: Bytes) -> Self {
         Self { last: seq, bytes: HEAD_BYTES + LENGTH_BYTES + push.len(), pushes: VecDeque::from([push]) }
     }
 
@@ -34,7 +34,7 @@ impl Tail {
     }
 
     /// The cursor for reading the tail's last event and all later ones from the store.
-    pub(crate) fn before_last(&self) -> Seq {
+    pub fn before_last(&self) -> Seq {
         Seq(self.last.0.saturating_sub(1))
     }
 
@@ -44,7 +44,7 @@ impl Tail {
 
     /// Appends an event, evicting the oldest beyond the limits. A non-consecutive event restarts the tail and returns
     /// `false`.
-    pub(crate) fn push(&mut self, seq: Seq, push: Bytes) -> bool {
+    pub fn push(&mut self, seq: Seq, push: Bytes) -> bool {
         if seq != self.last.next() {
             *self = Self::of(seq, push);
             return false;
@@ -85,7 +85,7 @@ impl Tail {
     }
 
     /// Encodes the tail for the cache.
-    pub(crate) fn encode(&self) -> Bytes {
+    pub fn encode(&self) -> Bytes {
         let mut bytes = BytesMut::with_capacity(self.bytes);
         bytes.put_u64(self.last.0);
         for push in &self.pushes {
@@ -95,7 +95,7 @@ impl Tail {
         bytes.freeze()
     }
 
-    pub(crate) fn decode(bytes: &Bytes) -> Option<Self> {
+    pub fn decode(bytes: &Bytes) -> Option<Self> {
         let mut left = bytes.clone();
         let last = Seq(left.try_get_u64().ok()?);
         let mut pushes = VecDeque::new();

@@ -44,18 +44,18 @@ fn covers(scope: Scope, room: &Room) -> bool {
 impl Invalidator {
     /// Returns once nothing more of the rooms in `scope` reaches those who cannot see them, on any node. `user` is the
     /// only one whose permissions have changed, if there is one. Call it after [`Invalidator::metadata_changed`].
-    pub(crate) async fn recheck(self: &Arc<Self>, scope: Scope, user: Option<UserId>) {
+    pub async fn recheck(self: &Arc<Self>, scope: Scope, user: Option<UserId>) {
         self.recheck_everywhere(Recheck { scope, user, has_left: false }, Vec::new()).await;
     }
 
     /// The same for a user who is no longer a member, and whose sessions are told so.
-    pub(crate) async fn member_removed(self: &Arc<Self>, community: CommunityId, user: UserId) {
+    pub async fn member_removed(self: &Arc<Self>, community: CommunityId, user: UserId) {
         let recheck = Recheck { scope: Scope::Community(community), user: Some(user), has_left: true };
         self.recheck_everywhere(recheck, Vec::new()).await;
     }
 
     /// The same for a room that was deleted with these threads.
-    pub(crate) async fn room_deleted(self: &Arc<Self>, room: RoomId, threads: Vec<RoomId>) {
+    pub async fn room_deleted(self: &Arc<Self>, room: RoomId, threads: Vec<RoomId>) {
         self.recheck_everywhere(Recheck { scope: Scope::Room(room), user: None, has_left: false }, threads).await;
     }
 
@@ -148,7 +148,7 @@ impl Invalidator {
 
     /// Removes `users` from the `rooms` of a deleted community on every node. No metadata is left to recheck them
     /// against.
-    pub(crate) async fn community_deleted(&self, id: CommunityId, users: Vec<UserId>, rooms: Vec<RoomId>) {
+    pub async fn community_deleted(&self, id: CommunityId, users: Vec<UserId>, rooms: Vec<RoomId>) {
         let revoke = Revoke { users, rooms, community: Some(id) };
         let (_, _) = tokio::join!(self.revoke_here(&revoke), self.peers.request_all::<Ack>(&revoke));
     }

@@ -10,12 +10,12 @@ use crate::peers::wire::{ConnectedUsers, GetAudience, Who};
 
 impl Notifier {
     /// The members with a session on any node.
-    pub(crate) async fn connected_members(&self, community: CommunityId) -> Vec<UserId> {
+    pub async fn connected_members(&self, community: CommunityId) -> Vec<UserId> {
         self.audience(GetAudience { community, who: Who::Members, without_sync: false }).await
     }
 
     /// The users on all nodes that `request` describes, each once.
-    pub(crate) async fn audience(&self, request: GetAudience) -> Vec<UserId> {
+    pub async fn audience(&self, request: GetAudience) -> Vec<UserId> {
         let (mut users, (answers, older)) =
             tokio::join!(self.audience_here(&request), self.peers.request_all_or_older::<ConnectedUsers>(&request));
         users.extend(answers.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));

@@ -71,7 +71,7 @@ impl Notifier {
     }
 
     /// Marks a room that was opened to the `community` as read for its new viewers. On failure it shows as unread.
-    pub(crate) async fn room_opened(&self, community: CommunityId, room: RoomId) {
+    pub async fn room_opened(&self, community: CommunityId, room: RoomId) {
         let Ok(Some(seq)) = self.metadata_cache.heads(&[room]).await.map(|heads| heads.first().copied()) else {
             return;
         };
@@ -100,7 +100,7 @@ impl Notifier {
     }
 
     /// All read markers of a user, who need not have a session here, with those that are not stored yet.
-    pub(crate) async fn read_markers(&self, user: UserId) -> Result<HashMap<RoomId, Seq>, Refusal> {
+    pub async fn read_markers(&self, user: UserId) -> Result<HashMap<RoomId, Seq>, Refusal> {
         let mut moved = self.markers_moved_elsewhere(user).await;
         moved.extend(self.markers.recently_moved(user));
         let mut markers = self.env.store.markers(user).await.or_unavailable()?;

@@ -23,13 +23,7 @@ pub(crate) struct Replies {
 
 impl Rooms {
     /// The replies of a thread that ends at `head`, for a caller who has read it up to `read`.
-    pub(crate) async fn replies(
-        &self,
-        caller: Caller,
-        thread: RoomId,
-        read: Seq,
-        head: Seq,
-    ) -> Result<Replies, Refusal> {
+    pub async fn replies(&self, caller: Caller, thread: RoomId, read: Seq, head: Seq) -> Result<Replies, Refusal> {
         if head == Seq(0) {
             return Ok(Replies::default());
         }

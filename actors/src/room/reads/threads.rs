@@ -16,13 +16,13 @@ const PAGE: usize = 500;
 
 impl Rooms {
     /// The thread of a message, unless it has been deleted.
-    pub(crate) async fn thread_of(&self, message: &MessageState) -> Result<Option<Room>, Refusal> {
+    pub async fn thread_of(&self, message: &MessageState) -> Result<Option<Room>, Refusal> {
         let Some((thread, _)) = message.thread else { return Ok(None) };
         self.store().room(thread).await.or_unavailable()
     }
 
     /// Who last renamed a thread or group. Reads its whole log.
-    pub(crate) async fn renamed_by(&self, room: RoomId) -> Result<Option<UserId>, Refusal> {
+    pub async fn renamed_by(&self, room: RoomId) -> Result<Option<UserId>, Refusal> {
         let renames = |event: &Event| matches!(&event.body, EventBody::RoomUpdated { changed } if changed.contains_key("name"));
         let (mut after, mut by) = (Seq(0), None);
         loop {
