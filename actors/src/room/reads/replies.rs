@@ -14,7 +14,7 @@ use crate::{answer::OrUnavailable as _, caller::Caller};
 const SCAN_MAX: u8 = 99;
 
 #[derive(Debug, Default)]
-pub(crate) struct Replies {
+pub struct Replies {
     /// The newest message that is not deleted.
     pub last: Option<Message>,
     /// How many messages of others are unread.
