@@ -17,7 +17,7 @@ use ractor::ActorRef;
 
 use crate::{
     env::{Counters, Env},
-    observed::{Observed, ask},
+    observed::{Observed, query_actor},
     room::RoomMessage,
     session::{SessionMessage, SessionRegistry},
     slots::Slots,
@@ -100,7 +100,7 @@ impl Budget {
 /// Stops an evicted room once its appends have settled and been acknowledged.
 async fn end_settled(room: RoomId, actor: ActorRef<RoomMessage>) {
     for _ in 0..SETTLE_POLLS_MAX {
-        match ask(Some(actor.clone()), RoomMessage::Observe).await {
+        match query_actor(Some(actor.clone()), RoomMessage::Observe).await {
             Observed::NotHere => return,
             Observed::Here(status) if status.in_flight == 0 => break,
             Observed::Here(_) => tokio::time::sleep(SETTLE_POLL_INTERVAL).await,

@@ -64,7 +64,7 @@ pub struct HubConfig {
     pub detached_for: Duration,
     /// How often read markers and resume states are flushed. A crash loses at most one interval of them, and never a
     /// message.
-    pub write_behind_every: Duration,
+    pub write_behind_interval: Duration,
     /// How long after the last device has gone a user is shown as offline.
     pub offline_after: Duration,
     /// Limit on rooms, relays, users and sessions in memory, a few KB each while idle. From 80 % of it, unused ones are
@@ -83,7 +83,7 @@ impl Default for HubConfig {
         Self {
             passivate_after: Duration::from_secs(600),
             detached_for: Duration::from_secs(120),
-            write_behind_every: Duration::from_millis(500),
+            write_behind_interval: Duration::from_millis(500),
             offline_after: Duration::from_secs(30),
             actors_max: 250_000,
             appenders: 1,

@@ -145,9 +145,10 @@ impl Heads {
     /// Catches up with the owners of these rooms, and returns those with whom that failed.
     async fn silent_owners(&self, rooms: &[RoomId]) -> BTreeSet<NodeId> {
         let mut owners: BTreeSet<NodeId> = rooms.iter().filter_map(|room| self.exchange.owner_of(*room)).collect();
-        let heard: Vec<NodeId> = owners.iter().copied().filter(|owner| self.exchange.is_heard(*owner)).collect();
-        let answers = self.caught_up.get_all(heard.iter().copied()).await.unwrap_or_default();
-        for (owner, _) in heard.iter().zip(answers).filter(|(_, is_current)| *is_current == Some(true)) {
+        let reachable: Vec<NodeId> =
+            owners.iter().copied().filter(|owner| self.exchange.is_reachable(*owner)).collect();
+        let answers = self.caught_up.get_all(reachable.iter().copied()).await.unwrap_or_default();
+        for (owner, _) in reachable.iter().zip(answers).filter(|(_, is_current)| *is_current == Some(true)) {
             owners.remove(owner);
         }
         owners

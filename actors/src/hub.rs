@@ -281,7 +281,7 @@ fn cannot_start(error: ractor::SpawnErr) -> StoreError {
 
 async fn write_behind(parts: Arc<Parts>) {
     loop {
-        tokio::time::sleep(parts.env.config.write_behind_every).await;
+        tokio::time::sleep(parts.env.config.write_behind_interval).await;
         flush(&parts).await;
     }
 }

@@ -1,13 +1,13 @@
 //! Read markers and unread mentions, kept in memory for local users and written behind.
 //!
-//! A marker is acknowledged immediately and stored within [`HubConfig::write_behind_every`]; a crash in between only
+//! A marker is acknowledged immediately and stored within [`HubConfig::write_behind_interval`]; a crash in between only
 //! makes a room look unread again. A user's own message advances the marker only if it was at the preceding event, so
 //! reading is never assumed.
 //!
 //! A `read` is answered once the user's home and the nodes with the user's other sessions have the marker; a node to
 //! which the user comes a moment later asks the home ([`crate::peers`]).
 //!
-//! [`HubConfig::write_behind_every`]: crate::env::HubConfig::write_behind_every
+//! [`HubConfig::write_behind_interval`]: crate::env::HubConfig::write_behind_interval
 
 mod everyone;
 mod loading;

@@ -19,7 +19,7 @@ pub enum Observed<T> {
 }
 
 /// Asks one actor.
-pub(crate) async fn ask<M: Message, T: Send + 'static>(
+pub(crate) async fn query_actor<M: Message, T: Send + 'static>(
     actor: Option<ActorRef<M>>,
     observe: impl FnOnce(RpcReplyPort<T>) -> M,
 ) -> Observed<T> {

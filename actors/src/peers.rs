@@ -132,10 +132,10 @@ impl Peers {
         }
         let Some(envelope) = self.pack(question) else { return Answers::default() };
         let asks = nodes.iter().map(|node| {
-            let asked = self.bus.request(*node, CONTROL, envelope.clone(), REPLY_TIMEOUT);
+            let request = self.bus.request(*node, CONTROL, envelope.clone(), REPLY_TIMEOUT);
             let node = *node;
             async move {
-                match asked.await {
+                match request.await {
                     Ok(answer) => answer.open::<A>().ok().map(|answer| Either::Left((node, answer))),
                     Err(RequestError::Rejected(Rejection::UnknownKind)) => Some(Either::Right(node)),
                     // The loss of the link was already logged.

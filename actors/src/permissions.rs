@@ -270,11 +270,11 @@ pub const fn in_conversation(is_participant: bool, is_blocked: bool) -> Permissi
     }
 }
 
-/// Whether a member without roles or overwrites has the `wanted` permissions in a room that is not a thread.
+/// Whether a member without roles or overwrites has the `required` permissions in a room that is not a thread.
 #[must_use]
-pub fn is_open(room: &Room, community: &Community, wanted: Permissions) -> bool {
+pub fn is_open(room: &Room, community: &Community, required: Permissions) -> bool {
     let permissions = with_everyone_overwrite(community.member_permissions, community, room);
-    !room.private && permissions.has(wanted | Permissions::VIEW)
+    !room.private && permissions.has(required | Permissions::VIEW)
 }
 
 /// Whether a room is publicly readable on the web. A setting that hides it from new members also hides it there.

@@ -234,7 +234,7 @@ impl<M: ActorMessage> Registry<M> {
             Ok(status) => return status,
             Err(actor) => actor,
         };
-        match observed::ask(Some(actor), |reply| Queued::uncounted(M::observe(reply))).await {
+        match observed::query_actor(Some(actor), |reply| Queued::uncounted(M::observe(reply))).await {
             // The actor stopped or went to rest during the query.
             Observed::NotHere => self.status_or_actor(key).unwrap_or(Observed::Silent),
             status => status,

@@ -3,7 +3,7 @@
 //! Failures are isolated: a failed actor's slot is cleared, so that the next message starts a successor. A relay's
 //! followers pass to its successor.
 //!
-//! A room that fails [`FAILURES_MAX`] times in [`FAILURES_WITHIN_MS`] is quarantined for a minute, during which
+//! A room that fails [`FAILURES_MAX`] times in [`FAILURE_WINDOW_MS`] is quarantined for a minute, during which
 //! requests get `unavailable`. Store failures do not count, so rooms recover as soon as the store does.
 
 use std::{
@@ -36,7 +36,7 @@ use crate::{
 /// Failures after which a room is quarantined.
 pub const FAILURES_MAX: usize = 3;
 /// The window for counting failures, in milliseconds.
-pub const FAILURES_WITHIN_MS: u64 = 60_000;
+pub const FAILURE_WINDOW_MS: u64 = 60_000;
 /// Time for a failed relay's state to be dropped, before its followers are taken over.
 const ORPHANS_AFTER: Duration = Duration::from_millis(50);
 
@@ -62,7 +62,7 @@ pub enum ShardMessage {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShardStatus {
-    /// Rooms that failed within [`FAILURES_WITHIN_MS`], by id, and how often.
+    /// Rooms that failed within [`FAILURE_WINDOW_MS`], by id, and how often.
     pub failing: Vec<(RoomId, usize)>,
 }
 
@@ -163,7 +163,7 @@ impl ShardState {
     fn forget_old(&mut self) {
         let now = self.deps.env.now();
         self.failures.retain(|_, failures| {
-            failures.retain(|at| at.age_at(now) <= FAILURES_WITHIN_MS);
+            failures.retain(|at| at.age_at(now) <= FAILURE_WINDOW_MS);
             !failures.is_empty()
         });
     }

@@ -147,11 +147,11 @@ impl Reader {
     }
 
     fn enter(&self, opcode: u8, payload: &[u8]) {
-        let heard = match opcode {
+        let incoming = match opcode {
             ws::TEXT => self.peer.hear(payload, &self.room),
             _ => Incoming::Other,
         };
-        let entry = lock(&self.ledger).enter(heard, &self.schedule);
+        let entry = lock(&self.ledger).enter(incoming, &self.schedule);
         let now = Instant::now();
         match entry {
             Entry::Delivery { number } => {

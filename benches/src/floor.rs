@@ -86,13 +86,13 @@ async fn serve_client(mut stream: TcpStream, rooms: &Rooms) -> Result<()> {
     let mut early = handshake::accept(&mut stream, None).await?;
     let member = Rc::new(Member::new(stream));
     let mut inbox = Inbox::default();
-    let mut heard = inbox.drain(&mut early, |opcode, payload| {
+    let mut received = inbox.drain(&mut early, |opcode, payload| {
         handle_request(opcode, payload, &member, rooms);
     });
     drop(early);
-    while heard.is_ok() && !member.is_gone() {
+    while received.is_ok() && !member.is_gone() {
         member.stream().readable().await?;
-        heard = match scratch::read(member.stream(), |fresh| {
+        received = match scratch::read(member.stream(), |fresh| {
             inbox.drain(fresh, |opcode, payload| handle_request(opcode, payload, &member, rooms))
         }) {
             Ok(Some(outcome)) => outcome,

@@ -98,8 +98,8 @@ fn watch(command: &mut Command) -> Result<ProcessUsage> {
         child.kill()?;
     }
     let status = child.wait()?;
-    let said = std::fs::read_to_string(log.path()).unwrap_or_default();
-    ensure!(status.success(), "it ended with {status}: {said}");
+    let log_text = std::fs::read_to_string(log.path()).unwrap_or_default();
+    ensure!(status.success(), "it ended with {status}: {log_text}");
     watched
 }
 

@@ -57,8 +57,8 @@ pub(crate) enum Entry {
 }
 
 impl Ledger {
-    pub(crate) fn enter(&mut self, heard: Incoming, schedule: &Schedule) -> Entry {
-        match heard {
+    pub(crate) fn enter(&mut self, incoming: Incoming, schedule: &Schedule) -> Entry {
+        match incoming {
             Incoming::Message { own_room: false, .. } => self.faults.strays += 1,
             Incoming::Message { seq, number, .. } => {
                 if number < schedule.total() {

@@ -150,7 +150,7 @@ impl Link {
         is_match: impl Fn(&[u8]) -> bool,
     ) -> Result<BytesMut> {
         let mut last = BytesMut::new();
-        let heard = timeout(RESPONSE_TIMEOUT, async {
+        let received = timeout(RESPONSE_TIMEOUT, async {
             loop {
                 let text = self.next_text(inbox).await?;
                 if is_match(&text) {
@@ -159,8 +159,8 @@ impl Link {
                 last = text;
             }
         });
-        let heard = heard.await.context("no answer in time").flatten();
-        heard.with_context(|| format!("waiting for an answer after `{}`", String::from_utf8_lossy(&last)))
+        let received = received.await.context("no answer in time").flatten();
+        received.with_context(|| format!("waiting for an answer after `{}`", String::from_utf8_lossy(&last)))
     }
 
     async fn next_text(&self, inbox: &mut Inbox) -> Result<BytesMut> {

@@ -154,8 +154,8 @@ mod tests {
             .stdout(Stdio::piped())
             .spawn()
             .expect("a shell");
-        let mut said = std::io::BufReader::new(parent.stdout.take().expect("piped"));
-        std::io::BufRead::read_line(&mut said, &mut String::new()).expect("it says that the child has ended");
+        let mut output = std::io::BufReader::new(parent.stdout.take().expect("piped"));
+        std::io::BufRead::read_line(&mut output, &mut String::new()).expect("it says that the child has ended");
         let own = procfs::stat(parent.id()).expect("the parent is running").cpu;
         let usage = Usage::of(&[Part::node(parent.id())]).expect("the parent is running");
         assert!(usage.cpu() >= own + Duration::from_millis(10), "{usage:?} lacks the child's CPU time");

@@ -178,11 +178,11 @@ impl ResumingClient {
     }
 
     fn enter(&mut self, payload: &[u8]) {
-        let mut heard = self.shared.peer.hear(payload, &self.room);
-        if let Incoming::Reply { id, ok } = heard {
-            heard = self.answered(id, ok, payload);
+        let mut incoming = self.shared.peer.hear(payload, &self.room);
+        if let Incoming::Reply { id, ok } = incoming {
+            incoming = self.answered(id, ok, payload);
         }
-        let entry = lock(&self.ledger).enter(heard, &self.shared.schedule);
+        let entry = lock(&self.ledger).enter(incoming, &self.shared.schedule);
         let now = Instant::now();
         match entry {
             Entry::Delivery { number } => lock(&self.shared.recorder).delivery(number, now, &self.shared.schedule),

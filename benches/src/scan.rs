@@ -127,9 +127,9 @@ mod tests {
         let text = text_of(41, 120);
         assert_eq!(text.len(), 120);
         let frame = push("R1", 17, "message.created", &text);
-        let heard = |room| hear(frame.as_bytes(), room);
-        assert_eq!(heard("R1"), Incoming::Message { seq: Some(17), number: 41, own_room: true });
-        assert_eq!(heard("R2"), Incoming::Message { seq: Some(17), number: 41, own_room: false });
+        let parsed = |room| hear(frame.as_bytes(), room);
+        assert_eq!(parsed("R1"), Incoming::Message { seq: Some(17), number: 41, own_room: true });
+        assert_eq!(parsed("R2"), Incoming::Message { seq: Some(17), number: 41, own_room: false });
     }
 
     #[test]
@@ -160,8 +160,8 @@ mod tests {
             ("", Incoming::Other),
             ("\"re\":", Incoming::Other),
         ];
-        for (text, heard) in cases {
-            assert_eq!(hear(text.as_bytes(), "R"), heard, "{text}");
+        for (text, parsed) in cases {
+            assert_eq!(hear(text.as_bytes(), "R"), parsed, "{text}");
         }
     }
 }

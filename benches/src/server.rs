@@ -64,7 +64,7 @@ impl Server {
         let mut lines = BufReader::new(stderr).lines();
         let listening = async {
             tokio::select! {
-                said = until_listening(&mut lines, &tail) => said,
+                tail_text = until_listening(&mut lines, &tail) => tail_text,
                 () = until_connected(address) => Ok(()),
             }
         };
@@ -72,7 +72,7 @@ impl Server {
             .await
             .map_err(|_| anyhow::anyhow!("not listening after {START_TIMEOUT:?}"))
             .flatten()
-            .with_context(|| format!("{name} did not start; its log:\n{}", said(&tail)))?;
+            .with_context(|| format!("{name} did not start; its log:\n{}", tail_text(&tail)))?;
         tokio::spawn(keep_reading(lines, Arc::clone(&tail)));
         Ok(Self { name: name.to_owned(), pid, child: Mutex::new(Some(child)), tail })
     }
@@ -105,7 +105,7 @@ impl Server {
             status.success() || status.code().is_none(),
             "{} ended with {status}; its log:\n{}",
             self.name,
-            said(&self.tail)
+            tail_text(&self.tail)
         );
         Ok(())
     }
@@ -113,7 +113,7 @@ impl Server {
 
 async fn until_listening(lines: &mut Lines<BufReader<ChildStderr>>, tail: &Tail) -> Result<()> {
     while let Some(line) = lines.next_line().await? {
-        let listening = LISTENING.iter().any(|said| line.contains(said));
+        let listening = LISTENING.iter().any(|tail_text| line.contains(tail_text));
         keep(tail, line);
         if listening {
             return Ok(());
@@ -144,7 +144,7 @@ fn keep(tail: &Tail, line: String) {
     tail.push_back(line);
 }
 
-fn said(tail: &Tail) -> String {
+fn tail_text(tail: &Tail) -> String {
     let tail = tail.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
     Vec::from_iter(tail.iter().cloned()).join("\n")
 }

@@ -181,13 +181,13 @@ mod tests {
         for length in [0, 1, 125, 126, 65_535, 65_536, 70_000] {
             let text = vec![b'a'; length];
             for mut frame in [server_text(&text).to_vec(), client_frame(TEXT, &text, [1, 2, 3, 4]).to_vec()] {
-                let mut heard = Vec::new();
+                let mut received = Vec::new();
                 Inbox::default()
                     .drain(&mut frame, |opcode, payload| {
-                        heard.push((opcode, payload.to_vec()));
+                        received.push((opcode, payload.to_vec()));
                     })
                     .expect("a well-formed frame is understood");
-                assert_eq!(heard, [(TEXT, text.clone())]);
+                assert_eq!(received, [(TEXT, text.clone())]);
             }
         }
     }

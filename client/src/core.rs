@@ -241,7 +241,7 @@ impl Core {
     }
 
     fn tell(&self, room: RoomId, steps: Vec<Step>) -> Vec<Effect> {
-        let wanted = |step: &Step| match step {
+        let is_match = |step: &Step| match step {
             Step::Event(received) => self.wants(received),
             Step::Lost { .. } => true,
         };
@@ -250,7 +250,7 @@ impl Core {
             Step::Event(RoomEvent { room, seq, json, .. }) => Update::LaterEvent { room, seq, json },
             Step::Lost { from, to } => Update::Lost { room, from, to },
         };
-        steps.into_iter().filter(wanted).map(|step| Effect::Notify(update(step))).collect()
+        steps.into_iter().filter(is_match).map(|step| Effect::Notify(update(step))).collect()
     }
 }
 

@@ -155,18 +155,18 @@ pub fn next_change(
     max: usize,
     rested: bool,
 ) -> Option<Change> {
-    let wanted = wanted(candidates, voters, max);
-    if !rested || wanted.is_empty() {
+    let desired = wanted(candidates, voters, max);
+    if !rested || desired.is_empty() {
         return None;
     }
     let known = |node: &NodeId| voters.contains(node) || learners.contains(node);
     let of = |node: &NodeId| candidates.iter().find(|candidate| candidate.node == *node);
-    if let Some(candidate) = wanted.iter().find(|node| !known(node)).and_then(of) {
+    if let Some(candidate) = desired.iter().find(|node| !known(node)).and_then(of) {
         return Some(Change::AddLearner { node: candidate.node, peer: candidate.peer.clone() });
     }
-    if wanted != *voters {
-        let ready = wanted.iter().all(|node| of(node).is_some_and(Candidate::has_caught_up));
-        return ready.then_some(Change::SetVoters { voters: wanted });
+    if desired != *voters {
+        let ready = desired.iter().all(|node| of(node).is_some_and(Candidate::has_caught_up));
+        return ready.then_some(Change::SetVoters { voters: desired });
     }
     let standbys = standbys(candidates, voters, learners);
     if let Some(node) = learners.difference(&standbys).next() {

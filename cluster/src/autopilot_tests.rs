@@ -66,16 +66,16 @@ fn standby_replaces_dead_voter_and_group_never_shrinks() {
 #[test]
 fn voters_are_spread_across_zones() {
     let members: Vec<_> = [(1, 0), (2, 0), (3, 0), (4, 1), (5, 2)].map(|(node, zone)| candidate(node, zone)).into();
-    assert_eq!(wanted(&members, &nodes(&[1, 2, 3]), 3), nodes(&[1, 4, 5]));
+    assert_eq!(expected(&members, &nodes(&[1, 2, 3]), 3), nodes(&[1, 4, 5]));
 }
 
 #[test]
 fn two_standbys_are_added_and_replace_lost_voters() {
     let (mut members, voters, mut learners) = (group(6, 1), nodes(&[1, 2, 3]), nodes(&[]));
-    for wanted in [4, 5] {
+    for expected in [4, 5] {
         let change = next_change(&members, &voters, &learners, 3, true);
-        assert!(matches!(change, Some(Change::AddLearner { node: NodeId(n), .. }) if n == wanted), "{change:?}");
-        assert!(learners.insert(NodeId(wanted)));
+        assert!(matches!(change, Some(Change::AddLearner { node: NodeId(n), .. }) if n == expected), "{change:?}");
+        assert!(learners.insert(NodeId(expected)));
     }
     assert_eq!(next_change(&members, &voters, &learners, 3, true), None, "node 6 only hears of the map");
     assert_eq!(next_change(&members, &voters, &nodes(&[4]), 3, false), None, "one change, then a rest");
@@ -136,7 +136,7 @@ proptest! {
             match change {
                 None => {
                     let stable = |node: &NodeId| members.iter().any(|member| member.node == *node && member.stable);
-                    if wanted(&members, &voters, max) == voters {
+                    if expected(&members, &voters, max) == voters {
                         let others = members.iter().filter(|m| m.stable && !voters.contains(&m.node)).count();
                         prop_assert!(learners.iter().all(stable) && learners.is_disjoint(&voters));
                         prop_assert_eq!(learners.len(), others.min(STANDBYS_MAX));

@@ -34,7 +34,7 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct Traces(Option<SdkTracerProvider>);
 
 /// Whether the variables enable traces, or why they are invalid.
-fn is_wanted(variable: impl Fn(&str) -> Option<String>) -> Result<bool, String> {
+fn is_enabled(variable: impl Fn(&str) -> Option<String>) -> Result<bool, String> {
     let value =
         |name: &str| variable(name).map(|value| value.trim().to_lowercase()).filter(|value| !value.is_empty());
     let of_traces = |name: &str| {
@@ -74,8 +74,8 @@ impl Traces {
     /// Starts the exporter if it is enabled. Invalid variables are logged, and do not stop the node.
     #[must_use]
     pub fn start(config: &NodeConfig) -> Self {
-        let exporter = is_wanted(|name| env::var(name).ok()).and_then(|is_wanted| {
-            is_wanted
+        let exporter = is_enabled(|name| env::var(name).ok()).and_then(|is_enabled| {
+            is_enabled
                 .then(|| SpanExporter::builder().with_http().build())
                 .transpose()
                 .map_err(|error| error.to_string())
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     fn with(variables: &[(&str, &str)]) -> Result<bool, String> {
-        is_wanted(|name| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned()))
+        is_enabled(|name| variables.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned()))
     }
 
     #[test]

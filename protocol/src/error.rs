@@ -248,8 +248,8 @@ mod tests {
     fn refusal_has_documented_shape() {
         let refusal = Refusal::new(ErrorCode::RateLimited, "slow down").after_ms(1200);
         let json = serde_json::to_string(&refusal).expect("plain data");
-        let wanted = r#"{"code":"rate_limited","message":"slow down","retryable":true,"retry_after_ms":1200}"#;
-        assert_eq!(json, wanted);
+        let expected = r#"{"code":"rate_limited","message":"slow down","retryable":true,"retry_after_ms":1200}"#;
+        assert_eq!(json, expected);
     }
 
     #[test]

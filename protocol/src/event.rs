@@ -134,14 +134,14 @@ mod tests {
             MessageContent { text: "hi **all**".into(), reply_to: Some(Seq(1040)), ..MessageContent::default() };
         let key = MessageKey(uuid::Uuid::from_u128(1));
         let event = Event { key: Some(key), ..event(EventBody::MessageCreated(Box::new(created))) };
-        let wanted = concat!(
+        let expected = concat!(
             r#"{"ev":"room","room":"0000000000005","seq":1042,"ts":"2026-11-23T12:00:00.007Z","#,
             r#""type":"message.created","by":"0000000000009","key":"00000000-0000-0000-0000-000000000001","#,
             r#""data":{"text":"hi **all**","reply_to":1040,"files":[],"#,
             r#""mentions":{"users":[],"roles":[],"everyone":false}}}"#
         );
-        assert_eq!(std::str::from_utf8(&event.encode()).expect("JSON"), wanted);
-        assert_eq!(Event::decode(wanted.as_bytes()).expect("our own form"), event);
+        assert_eq!(std::str::from_utf8(&event.encode()).expect("JSON"), expected);
+        assert_eq!(Event::decode(expected.as_bytes()).expect("our own form"), event);
     }
 
     #[test]

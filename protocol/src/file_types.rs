@@ -81,8 +81,8 @@ pub fn matches(file: &Attachment, rule: &str) -> bool {
         contents.iter().any(|content| file.media_type.starts_with(content))
             && extensions.iter().any(|extension| has_extension(&file.name, extension))
     };
-    let has = |wanted: &str| {
-        file.media_type == wanted || BY_EXTENSION.iter().filter(fits).any(|(name, ..)| *name == wanted)
+    let has = |pattern: &str| {
+        file.media_type == pattern || BY_EXTENSION.iter().filter(fits).any(|(name, ..)| *name == pattern)
     };
     match rule.strip_suffix('*') {
         // Content detection never yields a `font/` type.

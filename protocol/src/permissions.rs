@@ -119,10 +119,10 @@ impl Permissions {
     /// None.
     pub const NONE: Self = Self(0);
 
-    /// Whether the set includes all of `wanted`; always true for an administrator.
+    /// Whether the set includes all of `required`; always true for an administrator.
     #[must_use]
-    pub const fn has(self, wanted: Self) -> bool {
-        self.0 & Self::ADMINISTRATOR.0 != 0 || self.0 & wanted.0 == wanted.0
+    pub const fn has(self, required: Self) -> bool {
+        self.0 & Self::ADMINISTRATOR.0 != 0 || self.0 & required.0 == required.0
     }
 
     /// The intersection with `other`.

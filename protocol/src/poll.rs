@@ -145,8 +145,8 @@ mod tests {
     proptest! {
         #[test]
         fn counts_reflect_latest_votes(votes in prop::collection::vec((0..6u64, 0..8u32), 0..60)) {
-            let wanted = NewPoll { answers: ["a", "b", "c"].map(str::to_owned).into(), multiple: true, for_s: None };
-            let mut state = PollState::new(wanted.opened(Timestamp(0)).expect("a valid poll"));
+            let new_poll = NewPoll { answers: ["a", "b", "c"].map(str::to_owned).into(), multiple: true, for_s: None };
+            let mut state = PollState::new(new_poll.opened(Timestamp(0)).expect("a valid poll"));
             let mut last = BTreeMap::new();
             for (user, bits) in votes {
                 let answers: Vec<u32> = (0..3).filter(|at| bits >> at & 1 == 1).collect();

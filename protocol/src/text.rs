@@ -95,11 +95,11 @@ impl Mentions {
         mentions
     }
 
-    /// Those that count when somebody with these `rights` has written the text.
+    /// Those that count when somebody with these `permissions` has written the text.
     #[must_use]
-    pub fn allowed(text: &str, rights: Permissions) -> Self {
+    pub fn allowed(text: &str, permissions: Permissions) -> Self {
         let mut mentions = Self::of(text);
-        mentions.everyone &= rights.has(Permissions::MENTION_EVERYONE);
+        mentions.everyone &= permissions.has(Permissions::MENTION_EVERYONE);
         mentions.here &= mentions.everyone;
         mentions
     }

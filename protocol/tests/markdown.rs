@@ -176,8 +176,8 @@ proptest! {
         let tree = Value::from(blocks(&parse(&text)));
         let mut shown = Vec::new();
         mentions_in(&tree, &mut shown);
-        let told: Vec<String> = Mentions::of(&text).users.iter().map(ToString::to_string).collect();
-        prop_assert_eq!(shown, told);
+        let mentioned: Vec<String> = Mentions::of(&text).users.iter().map(ToString::to_string).collect();
+        prop_assert_eq!(shown, mentioned);
     }
 
     #[test]

@@ -306,13 +306,13 @@ mod tests {
     async fn sustained_burst_is_read_ten_times_a_second() {
         let (permits, sizes) = (Arc::new(Semaphore::new(1_000)), Arc::default());
         let loader = Arc::new(doubles(permits, sizes, READ_DURATION));
-        let mut asked = Vec::new();
+        let mut requests = Vec::new();
         for key in 0..4_000 {
             let loader = loader.clone();
-            asked.push(tokio::spawn(async move { loader.get(key).await }));
+            requests.push(tokio::spawn(async move { loader.get(key).await }));
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        for reply in asked {
+        for reply in requests {
             reply.await.expect("a task").expect("a value");
         }
         assert!(loader.reads() <= 45, "{} reads in 4 s", loader.reads());
@@ -323,14 +323,14 @@ mod tests {
         let loader = Arc::new(BatchLoader::patient(|keys: Vec<u32>| {
             tokio::time::sleep(READ_DURATION).map(|()| Ok(keys.into_iter().map(|key| (key, key)).collect())).boxed()
         }));
-        let mut asked = tokio::task::JoinSet::new();
+        let mut requests = tokio::task::JoinSet::new();
         for key in 0..400 {
             let loader = loader.clone();
-            asked.spawn(async move { loader.get(key).await.expect("a value") });
+            requests.spawn(async move { loader.get(key).await.expect("a value") });
             // The first two overlap; the others would each find a plain loader idle.
             tokio::time::sleep(Duration::from_millis(if key == 0 { 1 } else { 7 })).await;
         }
-        asked.join_all().await;
+        requests.join_all().await;
         assert!(loader.reads() <= 35, "{} reads in 2.8 s", loader.reads());
     }
 

@@ -33,12 +33,12 @@ pub struct Claim {
     pub joined: bool,
     /// The rights that the claimant got through the claim.
     #[serde(default)]
-    pub rights: Rights,
+    pub rights: Grants,
 }
 
 /// Rights that a claim has handed over.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Rights {
+pub struct Grants {
     pub roles: BTreeSet<RoleId>,
     /// Personal permissions.
     pub permissions: Permissions,

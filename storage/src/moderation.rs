@@ -85,7 +85,7 @@ pub trait ModerationStore: Send + Sync + Debug {
         self.sanctions_of_all(&[(community, user)]).await
     }
     /// The same for several distinct pairs of community and user.
-    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError>;
+    async fn sanctions_of_all(&self, pairs: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError>;
     /// Sanctions of one kind that apply at `now`, by user id after `after`, at most `limit`.
     async fn sanctions(
         &self,

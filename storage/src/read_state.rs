@@ -42,15 +42,15 @@ pub trait ReadStateStore: Send + Sync + Debug {
     async fn markers_of(&self, users: &[UserId]) -> Result<HashMap<(UserId, RoomId), Seq>, StoreError>;
     /// The number of unread mentions of the user, by name or by `@everyone`, in each of `rooms` that has any.
     async fn mention_counts(&self, user: UserId, rooms: &[RoomId]) -> Result<HashMap<RoomId, u64>, StoreError> {
-        let asked: Vec<_> = rooms.iter().map(|room| (user, *room)).collect();
-        Ok(self.mentions_of(&asked).await?.into_iter().map(|((_, room), count)| (room, count)).collect())
+        let pairs: Vec<_> = rooms.iter().map(|room| (user, *room)).collect();
+        Ok(self.mentions_of(&pairs).await?.into_iter().map(|((_, room), count)| (room, count)).collect())
     }
     /// The same for several pairs of user and room.
-    async fn mentions_of(&self, asked: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError> {
-        Ok(self.unread_mentions(asked).await?.into_iter().map(|(of, seqs)| (of, seqs.len() as u64)).collect())
+    async fn mentions_of(&self, pairs: &[(UserId, RoomId)]) -> Result<HashMap<(UserId, RoomId), u64>, StoreError> {
+        Ok(self.unread_mentions(pairs).await?.into_iter().map(|(of, seqs)| (of, seqs.len() as u64)).collect())
     }
     /// The seqs of the events behind those mentions, in order.
-    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError>;
+    async fn unread_mentions(&self, pairs: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError>;
     /// Moves markers like [`Effect::PutMarker`]. Faster if none of them exists yet, and slower
     /// otherwise.
     async fn put_new_markers(&self, markers: &[(UserId, RoomId, Seq)]) -> Result<(), StoreError>;

@@ -16,16 +16,16 @@ pub fn corpora() -> Option<PathBuf> {
     [folder.join("chat"), folder].into_iter().find(|folder| folder.join("small.jsonl.gz").is_file())
 }
 
-/// Up to `most` lines of a real archive that match `wanted`; `None` without corpora.
+/// Up to `most` lines of a real archive that match `predicate`; `None` without corpora.
 ///
 /// # Panics
 /// When the archive is there and cannot be read.
 #[must_use]
-pub fn real(name: &str, most: usize, wanted: impl Fn(&Value) -> bool) -> Option<Vec<Value>> {
+pub fn real(name: &str, most: usize, predicate: impl Fn(&Value) -> bool) -> Option<Vec<Value>> {
     let file = File::open(corpora()?.join(name)).expect("a readable archive");
     let lines = BufReader::new(MultiGzDecoder::new(file)).lines();
     let lines = lines.map(|line| serde_json::from_str(&line.expect("UTF-8")).expect("JSON"));
-    Some(lines.filter(wanted).take(most).collect())
+    Some(lines.filter(predicate).take(most).collect())
 }
 
 /// A synthetic archive with four rooms, twenty users, replies, threads, reactions and oversized texts.

@@ -62,11 +62,11 @@ async fn relay(mut client: TcpStream, mut node: TcpStream, mut cut: watch::Recei
     let ((mut from_client, mut to_client), (mut from_node, mut to_node)) = (client.split(), node.split());
     let mut sent = 0;
     let mut bytes = [0; 4 * 1024];
-    let asking = copy(&mut from_client, &mut to_node);
-    tokio::pin!(asking);
+    let upstream = copy(&mut from_client, &mut to_node);
+    tokio::pin!(upstream);
     loop {
         tokio::select! {
-            _ = &mut asking => return,
+            _ = &mut upstream => return,
             read = from_node.read(&mut bytes) => match read {
                 Ok(read) if read > 0 && to_client.write_all(&bytes[..read]).await.is_ok() => sent += read,
                 _ => return,

@@ -56,7 +56,7 @@ pub struct Node {
     child: Child,
     port: u16,
     folder: PathBuf,
-    said: Vec<String>,
+    startup_lines: Vec<String>,
     log: Arc<Mutex<String>>,
     /// The temporary folder, if this node created it.
     owned: Option<TempDir>,
@@ -167,11 +167,11 @@ impl Node {
     }
 
     fn start(folder: &Path, port: u16, flags: &[&str], levels: Option<&str>) -> Self {
-        let (mut node, told) = Self::spawn(folder, port, flags, levels, &[]);
-        while !node.said.iter().any(|line| line.starts_with("listening on http")) {
-            match told.recv_timeout(START_TIMEOUT) {
-                Ok(line) => node.said.push(line),
-                Err(_) => panic!("the node did not start; it said {:#?}", node.said),
+        let (mut node, receiver) = Self::spawn(folder, port, flags, levels, &[]);
+        while !node.startup_lines.iter().any(|line| line.starts_with("listening on http")) {
+            match receiver.recv_timeout(START_TIMEOUT) {
+                Ok(line) => node.startup_lines.push(line),
+                Err(_) => panic!("the node did not start; it said {:#?}", node.startup_lines),
             }
         }
         node
@@ -196,12 +196,12 @@ impl Node {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the program starts");
-        let (tell, told) = mpsc::sync_channel(LINES_MAX);
-        let said = child.stderr.take().expect("standard error is piped");
+        let (sender, receiver) = mpsc::sync_channel(LINES_MAX);
+        let stderr = child.stderr.take().expect("standard error is piped");
         let (log, mut file) = (Arc::<Mutex<String>>::default(), secrets::log());
         let keep = Arc::clone(&log);
         thread::spawn(move || {
-            for line in BufReader::new(said).lines().map_while(Result::ok) {
+            for line in BufReader::new(stderr).lines().map_while(Result::ok) {
                 if let Some(file) = &mut file {
                     // A full disk fails elsewhere.
                     let _ = writeln!(file, "{line}");
@@ -213,15 +213,15 @@ impl Node {
                 }
                 drop(kept);
                 // The receiver is dropped after startup.
-                let _ = tell.try_send(line);
+                let _ = sender.try_send(line);
             }
         });
-        (Self { child, port, folder: folder.to_owned(), said: Vec::new(), log, owned: None }, told)
+        (Self { child, port, folder: folder.to_owned(), startup_lines: Vec::new(), log, owned: None }, receiver)
     }
 
     #[must_use]
     pub fn url(&self) -> String {
-        let tls = self.said.iter().any(|line| line.starts_with("listening on https://"));
+        let tls = self.startup_lines.iter().any(|line| line.starts_with("listening on https://"));
         format!("{}://127.0.0.1:{}", if tls { "https" } else { "http" }, self.port)
     }
 
@@ -232,8 +232,8 @@ impl Node {
 
     /// The lines that it printed before it began listening.
     #[must_use]
-    pub fn said(&self) -> &[String] {
-        &self.said
+    pub fn startup_log(&self) -> &[String] {
+        &self.startup_lines
     }
 
     /// Its log so far.
@@ -262,7 +262,7 @@ impl Node {
     /// The address of its admin listener.
     #[must_use]
     pub fn admin(&self) -> &str {
-        let announced = self.said.iter().find_map(|line| line.split_once("health and metrics on http://"));
+        let announced = self.startup_lines.iter().find_map(|line| line.split_once("health and metrics on http://"));
         announced.expect("the node logs its admin address").1
     }
 

@@ -127,14 +127,14 @@ impl Server {
         Self::start_in(folder, None)
     }
 
-    /// Waits until `query` gives `wanted`.
+    /// Waits until `query` gives `expected`.
     ///
     /// # Panics
     /// On timeout.
-    pub fn wait_for(&self, query: &str, wanted: &str) {
+    pub fn wait_for(&self, query: &str, expected: &str) {
         let begun = Instant::now();
-        while self.sql(query) != wanted {
-            assert!(begun.elapsed() < SETTING_TIMEOUT, "`{query}` does not give `{wanted}`");
+        while self.sql(query) != expected {
+            assert!(begun.elapsed() < SETTING_TIMEOUT, "`{query}` does not give `{expected}`");
             self.sql("SELECT pg_sleep(0.02)");
         }
     }

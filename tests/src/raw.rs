@@ -24,7 +24,7 @@ pub struct Raw {
 
 /// A frame from the node, or the end of the stream.
 #[derive(Debug, PartialEq)]
-pub enum Said {
+pub enum Received {
     /// A text message.
     Json(Value),
     /// A binary message.
@@ -165,7 +165,7 @@ impl Raw {
     /// # Panics
     /// When something else comes.
     pub fn hello(&mut self) {
-        let Said::Json(hello) = self.hear() else { panic!("no hello") };
+        let Received::Json(hello) = self.hear() else { panic!("no hello") };
         assert_eq!(hello["ev"], "hello");
     }
 
@@ -185,7 +185,9 @@ impl Raw {
     /// # Panics
     /// When the node refuses.
     pub fn identify(&mut self, person: &Person) -> String {
-        self.ask(&json!({"id": 1, "op": "identify", "token": person.signed.access_token, "device": "raw"}));
+        self.send_request(
+            &json!({"id": 1, "op": "identify", "token": person.signed.access_token, "device": "raw"}),
+        );
         let answer = self.answer(1);
         assert_eq!(answer["ok"]["user"]["id"], person.signed.user.id.to_string());
         let session = answer["ok"]["session"].as_str().expect("a session").to_owned();
@@ -238,7 +240,7 @@ impl Raw {
     }
 
     /// Sends a request.
-    pub fn ask(&mut self, request: &Value) {
+    pub fn send_request(&mut self, request: &Value) {
         self.send(&asking(request));
     }
 
@@ -246,18 +248,18 @@ impl Raw {
     ///
     /// # Panics
     /// When it does not speak JSON in a text message.
-    pub fn hear(&mut self) -> Said {
+    pub fn hear(&mut self) -> Received {
         loop {
             if let Some((opcode, payload)) = self.whole() {
                 return match opcode {
-                    0x8 => Said::Close(u16::from_be_bytes([payload[0], payload[1]])),
-                    0xA => Said::Pong(payload),
-                    0x1 => Said::Json(serde_json::from_slice(&payload).expect("the node speaks JSON")),
-                    _ => Said::Binary(payload),
+                    0x8 => Received::Close(u16::from_be_bytes([payload[0], payload[1]])),
+                    0xA => Received::Pong(payload),
+                    0x1 => Received::Json(serde_json::from_slice(&payload).expect("the node speaks JSON")),
+                    _ => Received::Binary(payload),
                 };
             }
             if !self.fill() {
-                return Said::End;
+                return Received::End;
             }
         }
     }
@@ -283,8 +285,8 @@ impl Raw {
     pub fn answer(&mut self, re: u64) -> Value {
         loop {
             match self.hear() {
-                Said::Json(value) if value["re"] == re => return value,
-                Said::Json(_) => {}
+                Received::Json(value) if value["re"] == re => return value,
+                Received::Json(_) => {}
                 other => panic!("no answer to {re} but {other:?}"),
             }
         }
@@ -297,8 +299,8 @@ impl Raw {
     pub fn push(&mut self, ev: &str) -> Value {
         loop {
             match self.hear() {
-                Said::Json(value) if value["ev"] == ev => return value,
-                Said::Json(_) => {}
+                Received::Json(value) if value["ev"] == ev => return value,
+                Received::Json(_) => {}
                 other => panic!("no push {ev} but {other:?}"),
             }
         }
@@ -308,9 +310,9 @@ impl Raw {
     pub fn code(&mut self) -> Option<u16> {
         loop {
             match self.hear() {
-                Said::Close(code) => return Some(code),
-                Said::End => return None,
-                Said::Json(_) | Said::Binary(_) | Said::Pong(_) => {}
+                Received::Close(code) => return Some(code),
+                Received::End => return None,
+                Received::Json(_) | Received::Binary(_) | Received::Pong(_) => {}
             }
         }
     }

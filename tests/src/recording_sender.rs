@@ -62,9 +62,11 @@ impl RecordingSender {
         (self.acknowledged.len(), self.refused.len())
     }
 
-    fn ask(&mut self, key: MessageKey, text: &str) -> Value {
+    fn send_request(&mut self, key: MessageKey, text: &str) -> Value {
         let begun = Instant::now();
-        self.raw.ask(&json!({"id": 9, "op": "send", "room": self.room, "key": key.0, "text": text, "retry": true}));
+        self.raw.send_request(
+            &json!({"id": 9, "op": "send", "room": self.room, "key": key.0, "text": text, "retry": true}),
+        );
         let answer = self.raw.answer(9);
         assert!(begun.elapsed() < SEND_TIMEOUT, "answered after {:?}: {answer}", begun.elapsed());
         if let Some(seq) = answer["ok"]["seq"].as_u64() {
@@ -79,7 +81,7 @@ impl RecordingSender {
     /// On a timeout, or any error but a retryable `unavailable`.
     pub fn sends(&mut self, text: &str) -> bool {
         let key = MessageKey(Uuid::now_v7());
-        let answer = self.ask(key, text);
+        let answer = self.send_request(key, text);
         if answer["ok"].is_object() {
             return true;
         }
@@ -95,8 +97,8 @@ impl RecordingSender {
     /// If more than `max` sends succeed first.
     pub fn sends_until_refused(&mut self, text: &str, refusals: usize, max: usize) {
         let before = self.acknowledged.len();
-        let wanted = self.refused.len() + refusals;
-        while self.refused.len() < wanted {
+        let expected = self.refused.len() + refusals;
+        while self.refused.len() < expected {
             assert!(self.acknowledged.len() - before <= max, "more than {max} sends succeeded during the outage");
             self.sends(text);
         }
@@ -110,7 +112,7 @@ impl RecordingSender {
         let begun = Instant::now();
         for key in std::mem::take(&mut self.refused) {
             loop {
-                let answer = self.ask(key, text);
+                let answer = self.send_request(key, text);
                 if answer["ok"].is_object() {
                     break;
                 }
@@ -139,9 +141,9 @@ impl RecordingSender {
             }
         }
         assert!(self.refused.is_empty(), "what was refused is repeated first");
-        let wanted: BTreeMap<_, _> = self.acknowledged.iter().map(|(key, seq)| (*key, vec![*seq])).collect();
-        assert_eq!(wanted.len(), self.acknowledged.len(), "each key is acknowledged once");
-        assert_eq!(stored, wanted, "stored and acknowledged");
+        let expected: BTreeMap<_, _> = self.acknowledged.iter().map(|(key, seq)| (*key, vec![*seq])).collect();
+        assert_eq!(expected.len(), self.acknowledged.len(), "each key is acknowledged once");
+        assert_eq!(stored, expected, "stored and acknowledged");
     }
 }
 

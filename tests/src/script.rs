@@ -16,8 +16,8 @@ pub(crate) fn run(name: &str, arguments: &[&str], variable: Option<(&str, String
 
 /// The standard output of `command`, which must have succeeded.
 pub(crate) fn stdout_of(command: &str, done: &Output) -> String {
-    let said = String::from_utf8_lossy(&done.stderr);
-    assert!(done.status.success(), "{command} failed: {said}");
+    let stderr = String::from_utf8_lossy(&done.stderr);
+    assert!(done.status.success(), "{command} failed: {stderr}");
     String::from_utf8_lossy(&done.stdout).trim().to_owned()
 }
 

@@ -4,7 +4,7 @@ use std::{process::Command, time::Duration};
 
 use hubbub_tests::{
     Node, program,
-    raw::{Raw, Said, frame},
+    raw::{Raw, Received, frame},
 };
 use serde_json::{Value, json};
 
@@ -37,9 +37,9 @@ async fn malformed_frames_close_only_their_connection() {
     }
     let session = json!({"id": 1, "op": "resume", "token": person.signed.access_token, "session": "made-up"});
     let mut raw = Raw::greeted(&node);
-    raw.ask(&session);
+    raw.send_request(&session);
     assert_eq!(raw.code(), Some(4007), "a session nobody began");
-    bystander.ask(&json!({"id": 9, "op": "heartbeat"}));
+    bystander.send_request(&json!({"id": 9, "op": "heartbeat"}));
     assert!(bystander.answer(9)["ok"]["time"].is_string(), "somebody else noticed");
 }
 
@@ -56,7 +56,7 @@ async fn longest_text_is_accepted_with_json_escapes() {
     let send = format!(r#"{{"id":2,"op":"send","room":"{room}","key":"{key}","text":"{text}"}}"#);
     raw.send(&frame(0x81, send.as_bytes()));
     assert_eq!(raw.answer(2)["ok"]["seq"], 1);
-    raw.ask(&json!({"id": 3, "op": "history", "room": room}));
+    raw.send_request(&json!({"id": 3, "op": "history", "room": room}));
     assert_eq!(raw.answer(3)["ok"]["messages"][0]["text"], "😀".repeat(8_000));
 }
 
@@ -91,7 +91,7 @@ async fn invalid_requests_get_documented_codes() {
     ];
     for (id, (mut request, code, field)) in (10..).zip(cases) {
         request["id"] = id.into();
-        raw.ask(&request);
+        raw.send_request(&request);
         let answer = raw.answer(id);
         assert_eq!(answer["error"]["code"], code, "{request}");
         assert!(answer["error"]["retryable"].is_boolean());
@@ -101,12 +101,12 @@ async fn invalid_requests_get_documented_codes() {
     }
     for (id, text) in (100..).zip(["a".repeat(8_000), "\u{202e}right to left".into(), "\u{200b}zero".into()]) {
         let key = uuid::Uuid::now_v7();
-        raw.ask(&json!({"id": id, "op": "send", "room": room, "key": key, "text": text}));
+        raw.send_request(&json!({"id": id, "op": "send", "room": room, "key": key, "text": text}));
         let seq = raw.answer(id)["ok"]["seq"].as_u64().expect("sent");
-        raw.ask(&json!({"id": id + 50, "op": "history", "room": room, "around": seq, "limit": 1}));
+        raw.send_request(&json!({"id": id + 50, "op": "history", "room": room, "around": seq, "limit": 1}));
         assert_eq!(raw.answer(id + 50)["ok"]["messages"][0]["text"], text, "kept byte for byte");
     }
-    raw.ask(&json!({"id": 300, "op": "subscribe", "room": room, "after": 1_u64 << 63}));
+    raw.send_request(&json!({"id": 300, "op": "subscribe", "room": room, "after": 1_u64 << 63}));
     assert_eq!(raw.answer(300)["ok"]["gap"], true, "a cursor beyond the head");
 }
 
@@ -126,7 +126,7 @@ async fn expired_token_is_distinguished_from_invalid() {
     let person = node.person("ada").await;
     tokio::time::sleep(Duration::from_millis(2_100)).await;
     let mut raw = Raw::greeted(&node);
-    raw.ask(&json!({"id": 1, "op": "identify", "token": person.signed.access_token}));
+    raw.send_request(&json!({"id": 1, "op": "identify", "token": person.signed.access_token}));
     assert_eq!(raw.code(), Some(4005));
 }
 
@@ -135,17 +135,17 @@ async fn sign_out_and_second_resume_close_older_connection() {
     let node = Node::fresh(&[]);
     let person = node.person("ada").await;
     let mut first = Raw::greeted(&node);
-    first.ask(&json!({"id": 1, "op": "identify", "token": person.signed.access_token}));
+    first.send_request(&json!({"id": 1, "op": "identify", "token": person.signed.access_token}));
     let session = first.answer(1)["ok"]["session"].as_str().expect("a session").to_owned();
     let mut second = Raw::greeted(&node);
     let resume = json!({"id": 1, "op": "resume", "token": person.signed.access_token, "session": session});
-    second.ask(&resume);
+    second.send_request(&resume);
     assert_eq!(second.answer(1)["ok"]["session"], session);
     assert_eq!(first.code(), Some(4011));
     person.rest.post::<Value>("/v1/auth/logout", &json!({})).await.expect_err("the response has no body");
     assert_eq!(second.code(), Some(4010));
     let mut third = Raw::greeted(&node);
-    third.ask(&resume);
+    third.send_request(&resume);
     assert_eq!(third.code(), Some(4004), "a signed-out session's token is refused");
 }
 
@@ -166,12 +166,12 @@ async fn request_flood_is_answered_in_bounded_memory() {
     let (mut served, mut limited) = (0, 0);
     while served + limited < 2_000 {
         match raw.hear() {
-            Said::Json(value) if value["ok"].is_object() => served += 1,
-            Said::Json(value) if value["error"]["code"] == "rate_limited" => {
+            Received::Json(value) if value["ok"].is_object() => served += 1,
+            Received::Json(value) if value["error"]["code"] == "rate_limited" => {
                 assert_eq!(value["error"]["retryable"], true);
                 limited += 1;
             }
-            Said::Json(_) => {}
+            Received::Json(_) => {}
             other => panic!("the connection ended: {other:?}"),
         }
     }
@@ -188,8 +188,8 @@ fn second_node_on_same_data_is_refused() {
         .args(["serve", "--data-dir", &folder, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"])
         .output()
         .expect("the program starts");
-    let said = String::from_utf8_lossy(&second.stderr);
-    assert_eq!(second.status.code(), Some(6), "{said}");
-    assert!(said.contains("in use by process") && said.contains(&node.pid().to_string()), "{said}");
-    assert_eq!(said.lines().count(), 1, "{said}");
+    let stderr = String::from_utf8_lossy(&second.stderr);
+    assert_eq!(second.status.code(), Some(6), "{stderr}");
+    assert!(stderr.contains("in use by process") && stderr.contains(&node.pid().to_string()), "{stderr}");
+    assert_eq!(stderr.lines().count(), 1, "{stderr}");
 }

@@ -130,8 +130,8 @@ impl Task {
 
     /// Runs the between-batches jobs, combining all activations.
     async fn finish(&mut self, after: Vec<BetweenBatches>) {
-        let wanted: Vec<ShardId> = after.iter().filter_map(BetweenBatches::activates).collect();
-        let activated = if wanted.is_empty() { Ok(()) } else { self.activate(wanted).await };
+        let shard_ids: Vec<ShardId> = after.iter().filter_map(BetweenBatches::activates).collect();
+        let activated = if shard_ids.is_empty() { Ok(()) } else { self.activate(shard_ids).await };
         if let Err(error) = &activated {
             error!(error = %ErrorChain(error), "could not activate shards; their rooms cannot be loaded");
         }
@@ -170,13 +170,13 @@ impl Task {
         }
         self.store.check_continuity().await?;
         let stored = self.store.fences(&shards).await?;
-        let asked = shards.iter().zip(stored).map(|(shard, (epoch, _))| {
+        let requests = shards.iter().zip(stored).map(|(shard, (epoch, _))| {
             let fresh = self.placement.fresh_epoch(*shard, epoch);
             async move { fresh.await.map(|fresh| (*shard, fresh)) }
         });
-        let wanted: Vec<_> = futures_util::future::join_all(asked).await.into_iter().flatten().collect();
-        let activations = self.store.activate(&wanted, self.placement.this_node()).await?;
-        for ((shard, epoch), activation) in wanted.into_iter().zip(activations) {
+        let shard_ids: Vec<_> = futures_util::future::join_all(requests).await.into_iter().flatten().collect();
+        let activations = self.store.activate(&shard_ids, self.placement.this_node()).await?;
+        for ((shard, epoch), activation) in shard_ids.into_iter().zip(activations) {
             match activation {
                 Activation::Active { head } => {
                     self.fences.insert(shard, Fence { epoch, head });

@@ -92,7 +92,7 @@ impl Exchange {
         self.owner_of_shard(self.shard_of(room))
     }
 
-    pub(super) fn is_heard(&self, node: NodeId) -> bool {
+    pub(super) fn is_reachable(&self, node: NodeId) -> bool {
         self.positions.lock().contains_key(&node)
     }
 
@@ -154,7 +154,7 @@ impl Exchange {
     }
 
     /// Fetches what `node` has committed so far; returns whether the heads of its rooms are current then.
-    async fn ask(&self, node: NodeId) -> bool {
+    async fn fetch_from(&self, node: NodeId) -> bool {
         let position = self.positions.lock().get(&node).copied();
         let Some(question) = self.peers.pack(&GetCommits { position }) else { return false };
         let reply = self.peers.bus().request(node, STREAM, question, REPLY_TIMEOUT).await.ok();
@@ -170,12 +170,13 @@ impl Exchange {
         map_version == self.peers.map_version()
     }
 
-    /// [`Exchange::ask`] for several nodes, at a limited rate.
+    /// [`Exchange::fetch_from`] for several nodes, at a limited rate.
     pub(super) async fn request_all(&self, nodes: Vec<NodeId>) -> Vec<(NodeId, bool)> {
         let now = Instant::now();
         let next = self.next_round.lock().map_or(now, |next| next.max(now)) + REQUEST_INTERVAL;
         *self.next_round.lock() = Some(next);
-        let answers = join_all(nodes.into_iter().map(|node| async move { (node, self.ask(node).await) })).await;
+        let answers =
+            join_all(nodes.into_iter().map(|node| async move { (node, self.fetch_from(node).await) })).await;
         if let Some(due) = next.checked_sub(REQUEST_INTERVAL * REQUEST_BURST).filter(|due| *due > now) {
             // Wait after the responses rather than before the requests, so that callers arriving meanwhile share one
             // round.
@@ -207,9 +208,9 @@ impl Exchange {
         let mut pause = RETRY_MIN;
         loop {
             let owners = (0..self.placement.shard_bits().count()).filter_map(|at| self.owner_of_shard(ShardId(at)));
-            let mut unheard: BTreeSet<NodeId> = owners.filter(|owner| !self.is_heard(*owner)).collect();
-            join_all(unheard.iter().map(|node| self.ask(*node))).await;
-            unheard.retain(|node| !self.is_heard(*node));
+            let mut unheard: BTreeSet<NodeId> = owners.filter(|owner| !self.is_reachable(*owner)).collect();
+            join_all(unheard.iter().map(|node| self.fetch_from(*node))).await;
+            unheard.retain(|node| !self.is_reachable(*node));
             if unheard.is_empty() {
                 pause = RETRY_MIN;
                 self.owners_changed.notified().await;

@@ -24,9 +24,9 @@ impl Hub {
     /// Each node's most expensive rooms, among those that it owns or relays.
     pub async fn hot_rooms(&self, by: Measure) -> Vec<(NodeId, Option<HotReport>)> {
         let parts = &self.parts;
-        let asked = parts.peers.request_all::<HotRoomsReport>(&GetHotRooms { by }).await;
-        let told = asked.into_iter().map(|(node, HotRoomsReport { report })| (node, report)).collect();
-        with_silent_nodes(parts, parts.hot.report(by, Instant::now()), told)
+        let responses = parts.peers.request_all::<HotRoomsReport>(&GetHotRooms { by }).await;
+        let reports = responses.into_iter().map(|(node, HotRoomsReport { report })| (node, report)).collect();
+        with_silent_nodes(parts, parts.hot.report(by, Instant::now()), reports)
     }
 
     /// The recent cost of this node's shards, in microseconds of work per second. Local deliveries are excluded, since
@@ -49,9 +49,9 @@ impl Hub {
     /// Each node's status, as JSON from its [`Hub::set_node_status`].
     pub async fn node_statuses(&self) -> Vec<(NodeId, Option<Bytes>)> {
         let parts = &self.parts;
-        let asked = parts.peers.request_all::<NodeStatus>(&GetNodeStatus {}).await;
-        let told = asked.into_iter().map(|(node, NodeStatus { json })| (node, json)).collect();
-        with_silent_nodes(parts, parts.callbacks.node_status(), told)
+        let responses = parts.peers.request_all::<NodeStatus>(&GetNodeStatus {}).await;
+        let reports = responses.into_iter().map(|(node, NodeStatus { json })| (node, json)).collect();
+        with_silent_nodes(parts, parts.callbacks.node_status(), reports)
     }
 
     /// Sets the source of this node's status. Only the first call takes effect.
@@ -67,11 +67,11 @@ fn work_per_s(cost: Cost, period: Duration) -> u32 {
 }
 
 /// The responses by node, with `None` for nodes that did not respond.
-fn with_silent_nodes<T>(parts: &Parts, here: T, told: Vec<(NodeId, T)>) -> Vec<(NodeId, Option<T>)> {
+fn with_silent_nodes<T>(parts: &Parts, here: T, reports: Vec<(NodeId, T)>) -> Vec<(NodeId, Option<T>)> {
     let silent: Vec<NodeId> =
-        parts.peers.live().iter().copied().filter(|node| !told.iter().any(|(known, _)| known == node)).collect();
+        parts.peers.live().iter().copied().filter(|node| !reports.iter().any(|(known, _)| known == node)).collect();
     let mut all = vec![(parts.env.this_node(), Some(here))];
-    all.extend(told.into_iter().map(|(node, told)| (node, Some(told))));
+    all.extend(reports.into_iter().map(|(node, reports)| (node, Some(reports))));
     all.extend(silent.into_iter().map(|node| (node, None)));
     all.sort_by_key(|(node, _)| *node);
     all

@@ -16,7 +16,7 @@ use ractor::ActorRef;
 use super::Hub;
 use crate::{
     markers::Markers,
-    observed::{Observed, ask},
+    observed::{Observed, query_actor},
     people::{PeopleMessage, PeopleStatus},
     relay::{RelayMessage, RelayStatus},
     room::{RoomMessage, RoomStatus},
@@ -54,7 +54,8 @@ impl Hub {
     pub async fn observe_room(&self, room: RoomId) -> RoomObserved {
         let slots = &self.parts.slots;
         let (actor, relay) = (slots.with_room(room, Clone::clone), slots.with_relay(room, Clone::clone));
-        let (room, relay) = tokio::join!(ask(actor, RoomMessage::Observe), ask(relay, RelayMessage::Observe));
+        let (room, relay) =
+            tokio::join!(query_actor(actor, RoomMessage::Observe), query_actor(relay, RelayMessage::Observe));
         RoomObserved { room, relay }
     }
 
@@ -71,8 +72,8 @@ impl Hub {
         let supervisors = &self.parts.supervisors;
         let people = Some(ActorRef::<PeopleMessage>::from(supervisors.people()));
         let shards: Vec<_> = supervisors.shards().iter().cloned().map(ActorRef::<ShardMessage>::from).collect();
-        let shards = shards.into_iter().map(|shard| ask(Some(shard), ShardMessage::Observe));
-        let (people, shards) = tokio::join!(ask(people, PeopleMessage::Observe), join_all(shards));
+        let shards = shards.into_iter().map(|shard| query_actor(Some(shard), ShardMessage::Observe));
+        let (people, shards) = tokio::join!(query_actor(people, PeopleMessage::Observe), join_all(shards));
         SupervisorsObserved { people, shards: (0..).map(ShardId).zip(shards).collect() }
     }
 }

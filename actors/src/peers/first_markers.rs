@@ -86,11 +86,11 @@ impl Parts {
         let groups: Vec<BeganToRead> = groups.into_iter().flatten().collect();
         self.store(&groups, &states).await;
         groups.iter().for_each(|began| note(&self.markers, began));
-        let (nodes, mut told) = (self.peers.live(), Vec::new());
+        let (nodes, mut notified) = (self.peers.live(), Vec::new());
         for began in &groups {
-            told.extend(nodes.iter().map(|node| self.tell(*node, began)));
+            notified.extend(nodes.iter().map(|node| self.notify(*node, began)));
         }
-        join_all(told).await;
+        join_all(notified).await;
     }
 
     /// The markers of those who joined one log. In a community they are the same for nearly everyone.
@@ -146,7 +146,7 @@ impl Parts {
         }
     }
 
-    async fn tell(&self, node: NodeId, began: &BeganToRead) {
+    async fn notify(&self, node: NodeId, began: &BeganToRead) {
         let Some(envelope) = self.peers.pack(began) else { return };
         let answer = self.peers.bus().request(node, CONTROL, envelope, REPLY_TIMEOUT).await;
         if !answer.is_err_and(|error| error.is_safe_to_retry()) {

@@ -86,12 +86,12 @@ impl HubInbox {
         if !self.deps.rooms.is_local(room) {
             return ready(self.packed(&Subscribed { head: None, elsewhere: 0 }));
         }
-        let (reply, told) = oneshot::channel();
+        let (reply, receiver) = oneshot::channel();
         // Done synchronously, so that a later unsubscribe cannot overtake it.
         self.deps.rooms.subscribe_node(room, from, people, reply);
         let inbox = self.clone();
         Box::pin(async move {
-            let head = told.await.ok();
+            let head = receiver.await.ok();
             let elsewhere = inbox.deps.rooms.people_elsewhere(room, from);
             inbox.packed(&Subscribed { head, elsewhere })
         })

@@ -307,9 +307,9 @@ impl RelayState {
         let pending = pending.chain(self.checking.values());
         let all = self.live.iter().chain(self.unread.values().map(|unread| &*unread.follower));
         let all = all.chain(pending.map(|pending| &*pending.follower));
-        let mut wanted = all.filter(|follower| only.is_none_or(|user| user == follower.user)).peekable();
-        let room = wanted.peek()?.access.room.clone();
-        Some((room, wanted.map(|follower| follower.user).collect()))
+        let mut recipients = all.filter(|follower| only.is_none_or(|user| user == follower.user)).peekable();
+        let room = recipients.peek()?.access.room.clone();
+        Some((room, recipients.map(|follower| follower.user).collect()))
     }
 
     pub(super) fn revoke(&mut self, user: UserId, done: oneshot::Sender<()>) {

@@ -112,7 +112,7 @@ impl Rooms {
             }
             let place = self.copy(by, &original, to, key).await?;
             let request = RoomRequest::MoveOut { by, seq, to: place, copied: Fingerprint::of(&original) };
-            if matches!(self.ask(room, request, None).await?.changed()?, Changed::Event { .. }) {
+            if matches!(self.call(room, request, None).await?.changed()?, Changed::Event { .. }) {
                 return Ok(Some(place));
             }
             tokio::time::sleep(ROUND_PAUSE).await;
@@ -135,7 +135,7 @@ impl Rooms {
         let reply_to = answered.filter(|place| place.room == to).map(|place| place.seq);
         let thread = self.thread_copy(original, to).await?;
         let copy = Json::Value(Box::new(MessageCopy::of(original, by, reply_to, thread)));
-        let seq = self.ask(to, RoomRequest::MoveIn { author: original.by, key, copy }, None).await?.sent()?.seq;
+        let seq = self.call(to, RoomRequest::MoveIn { author: original.by, key, copy }, None).await?.sent()?.seq;
         let missing = self.stored(to, seq).await?.map(|copy| missing_events(original, &copy)).unwrap_or_default();
         for events in missing.chunks(EVENTS_AT_ONCE) {
             let adding: Vec<_> =

@@ -133,10 +133,10 @@ impl Rooms {
             self.shared().deps.check_title(screening, forum, &title).await?;
         }
         let post = self.with_files(caller.user, &access, post).await?;
-        let seq = self.ask(forum, RoomRequest::Post { caller, post }, Some(access.clone())).await?.sent()?.seq;
+        let seq = self.call(forum, RoomRequest::Post { caller, post }, Some(access.clone())).await?.sent()?.seq;
         let room = metadata::Room { tags, ..self.new_thread(&access.room, seq, title) };
         let thread = Json::Value(Box::new(NewThread { room, is_untitled: false, replaces: None }));
-        self.ask(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
+        self.call(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
     }
 
     /// Makes the copy in `parent` agree with a reply that was also sent there. The copy has the reply's key, so it is

@@ -108,7 +108,7 @@ impl Rooms {
     }
 
     /// Sends a request and waits for the reply.
-    pub(super) async fn ask(
+    pub(super) async fn call(
         &self,
         room: RoomId,
         request: RoomRequest,
@@ -171,7 +171,7 @@ impl Rooms {
     pub async fn post(&self, caller: Caller, room: RoomId, post: NewPost) -> Result<Sent, Refusal> {
         let access = self.access(caller, room).await?;
         let post = self.prepared(caller.user, &access, post).await?;
-        self.ask(room, RoomRequest::Post { caller, post }, Some(access)).await?.sent()
+        self.call(room, RoomRequest::Post { caller, post }, Some(access)).await?.sent()
     }
 
     pub(super) async fn change(
@@ -184,7 +184,7 @@ impl Rooms {
         let access = self.access(caller, room).await?;
         let request = RoomRequest::Change { caller, seq, change };
         self.read_names_for(&request).await;
-        self.ask(room, request, Some(access)).await?.changed()
+        self.call(room, request, Some(access)).await?.changed()
     }
 
     /// An edit may change a thread's title, and the room's actor cannot wait for the names in it to be loaded.
@@ -288,7 +288,7 @@ impl Rooms {
         let thread = self.new_thread(&access.room, seq, title.unwrap_or_else(beginning));
         let thread = NewThread { room: thread, is_untitled, replaces: earlier };
         let request = RoomRequest::Thread { by: caller.user, seq, thread: Json::Value(Box::new(thread)) };
-        self.ask(room, request, Some(access)).await?.thread()
+        self.call(room, request, Some(access)).await?.thread()
     }
 
     /// The metadata for a new thread on message `seq` of `room`.
@@ -349,7 +349,7 @@ impl Rooms {
     /// The same in a community's log, if neither rooms nor permissions changed after `record.as_of`.
     pub async fn record_as_of(&self, room: RoomId, record: Record, effects: Vec<Effect>) -> Result<Seq, Refusal> {
         let request = RoomRequest::Record { record: Json::Value(record), effects: Json::Value(effects) };
-        self.ask(room, request, None).await?.seq()
+        self.call(room, request, None).await?.seq()
     }
 
     /// Atomically stores archive events and their metadata. `build` creates them given the first event's seq, which is
@@ -362,7 +362,7 @@ impl Rooms {
         room: RoomId,
         build: impl Fn(Seq) -> (Vec<ImportedEvent>, Vec<Effect>) + Send + Sync + 'static,
     ) -> Result<Seq, Refusal> {
-        self.ask(room, RoomRequest::ImportNext(ImportBuilder::new(build)), None).await?.seq()
+        self.call(room, RoomRequest::ImportNext(ImportBuilder::new(build)), None).await?.seq()
     }
 
     /// Call after the settings of a room or its parent have changed.

@@ -140,11 +140,11 @@ mod tests {
                 parent: None,
             })
             .collect();
-        let said = answer(rooms, markers);
-        assert_eq!((&said["re"], &said["ok"]["session"]), (&json!(42), &json!("token")));
-        assert_eq!(said["ok"]["rooms"], serde_json::to_value(&expected).expect("plain data"));
-        assert_eq!(said["ok"]["communities"][0]["name"], "\"Ünder\\ground\"");
-        assert_eq!(said["ok"]["communities"][0]["permissions"], "2");
+        let response = answer(rooms, markers);
+        assert_eq!((&response["re"], &response["ok"]["session"]), (&json!(42), &json!("token")));
+        assert_eq!(response["ok"]["rooms"], serde_json::to_value(&expected).expect("plain data"));
+        assert_eq!(response["ok"]["communities"][0]["name"], "\"Ünder\\ground\"");
+        assert_eq!(response["ok"]["communities"][0]["permissions"], "2");
         assert_eq!(answer(Vec::new(), Vec::new())["ok"]["rooms"], json!([]));
     }
 }

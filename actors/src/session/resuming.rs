@@ -139,7 +139,7 @@ impl SessionState {
         let (user, known) = (self.caller.user, &self.deps.markers);
         let is_counted = |room: &RoomId| self.snapshot.rooms.get(room) == Some(&Mode::Unread);
         let heads =
-            resumed.rooms.iter().filter(|(room, _)| is_counted(room)).map(|(room, told)| (*room, told.head));
+            resumed.rooms.iter().filter(|(room, _)| is_counted(room)).map(|(room, entry)| (*room, entry.head));
         let marked = heads.map(|(room, head)| (room, head, known.of(user, room)));
         let further: Vec<_> = marked.filter(|(_, head, (read, _))| head > read).collect();
         let rooms: Vec<RoomId> = further.iter().map(|(room, ..)| *room).collect();

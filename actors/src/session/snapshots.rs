@@ -1,9 +1,9 @@
 //! The snapshots of sessions: written behind, in one transaction for all sessions that have changed.
 //!
-//! A crash loses at most the last [`HubConfig::write_behind_every`] of subscription changes. Such a room is missing
+//! A crash loses at most the last [`HubConfig::write_behind_interval`] of subscription changes. Such a room is missing
 //! until the client resubscribes or names it in its cursors; no event is lost.
 //!
-//! [`HubConfig::write_behind_every`]: crate::env::HubConfig::write_behind_every
+//! [`HubConfig::write_behind_interval`]: crate::env::HubConfig::write_behind_interval
 
 use std::{
     collections::{BTreeMap, HashMap},

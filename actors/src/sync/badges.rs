@@ -137,7 +137,7 @@ impl Followers {
             let badge = match thread.activity {
                 Some(activity) => badge(user, marker, activity, Seq(0)),
                 None => {
-                    let head = follower.mentions.iter().find(|told| told.room == thread.id)?.head;
+                    let head = follower.mentions.iter().find(|entry| entry.room == thread.id)?.head;
                     Badge { head, read: head, mentions: 0 }
                 }
             };
@@ -168,7 +168,7 @@ impl Followers {
     pub(super) fn told(&mut self, slot: Slot, badges: &[Checked]) {
         let Some(follower) = self.slots[slot].as_mut() else { return };
         for &Checked { room, listed, badge } in badges {
-            follower.tell_mentions(PushedMentions { room, listed, head: badge.head, mentions: badge.mentions });
+            follower.push_mentions(PushedMentions { room, listed, head: badge.head, mentions: badge.mentions });
             if let Some(audience) = self.audiences.get_mut(&room) {
                 let Follower { client, .. } = &*follower;
                 audience.unread.set(slot, badge.is_unread() || !client.wants_badges || client.live.contains(&room));

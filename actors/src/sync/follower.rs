@@ -98,12 +98,12 @@ impl Follower {
     }
 
     pub(super) fn mentions_in(&self, room: RoomId) -> u64 {
-        self.mentions.iter().find(|told| told.room == room).map_or(0, |told| told.mentions)
+        self.mentions.iter().find(|entry| entry.room == room).map_or(0, |entry| entry.mentions)
     }
 
-    pub(super) fn tell_mentions(&mut self, told: PushedMentions) {
-        self.mentions.retain(|other| other.room != told.room);
-        self.mentions.extend((told.mentions > 0).then_some(told));
+    pub(super) fn push_mentions(&mut self, entry: PushedMentions) {
+        self.mentions.retain(|other| other.room != entry.room);
+        self.mentions.extend((entry.mentions > 0).then_some(entry));
     }
 
     /// When a badge of this urgency is pushed. `origin` is any fixed moment in the past.

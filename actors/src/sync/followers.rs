@@ -120,7 +120,7 @@ impl Followers {
         for view in &old {
             let successor = counterpart(&follower.views, view);
             for room in view.rooms_beyond(successor) {
-                follower.mentions.retain(|told| told.listed != room);
+                follower.mentions.retain(|entry| entry.listed != room);
                 let Some(audience) = self.audiences.get_mut(&room) else { continue };
                 for set in [&mut audience.all, &mut audience.unread, &mut audience.due] {
                     set.remove(slot);

@@ -30,32 +30,32 @@ impl Shared {
     pub(super) async fn look_up(&self) {
         loop {
             self.has_lookups.notified().await;
-            let wanted = std::mem::take(&mut self.state.lock().lookups);
-            if self.read(&wanted).await.is_ok() {
+            let pending = std::mem::take(&mut self.state.lock().lookups);
+            if self.read(&pending).await.is_ok() {
                 self.changes.wake();
                 sleep(PAUSE).await;
                 continue;
             }
             sleep(RETRY_AFTER).await;
             let lookups = &mut self.state.lock().lookups;
-            lookups.activity.extend(wanted.activity);
-            lookups.metadata.extend(wanted.metadata);
-            wanted.mentions.into_iter().for_each(|(of, seq)| _ = lookups.mentions.entry(of).or_insert(seq));
+            lookups.activity.extend(pending.activity);
+            lookups.metadata.extend(pending.metadata);
+            pending.mentions.into_iter().for_each(|(of, seq)| _ = lookups.mentions.entry(of).or_insert(seq));
             self.has_lookups.notify_one();
         }
     }
 
-    async fn read(&self, wanted: &Lookups) -> Result<(), Refusal> {
+    async fn read(&self, pending: &Lookups) -> Result<(), Refusal> {
         // The results arrive as badge changes.
-        self.heads.recent_activity(&wanted.activity.iter().copied().collect::<Vec<_>>()).await?;
-        self.changes.rooms(wanted.activity.iter().copied());
-        self.read_metadata(&wanted.metadata).await?;
+        self.heads.recent_activity(&pending.activity.iter().copied().collect::<Vec<_>>()).await?;
+        self.changes.rooms(pending.activity.iter().copied());
+        self.read_metadata(&pending.metadata).await?;
 
-        let rooms: HashSet<RoomId> = wanted.mentions.keys().map(|(_, room)| *room).collect();
+        let rooms: HashSet<RoomId> = pending.mentions.keys().map(|(_, room)| *room).collect();
         let mut threads = self.threads(&Vec::from_iter(rooms)).await?;
         threads.sort_unstable_by_key(|thread| thread.id);
         let (followers, now) = (&mut self.state.lock().followers, Instant::now());
-        for (&(whom, room), &seq) in &wanted.mentions {
+        for (&(whom, room), &seq) in &pending.mentions {
             let Ok(at) = threads.binary_search_by_key(&room, |thread| thread.id) else { continue };
             let mut thread = threads[at];
             thread.activity.iter_mut().for_each(|activity| activity.head = activity.head.max(seq));

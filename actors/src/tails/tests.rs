@@ -17,7 +17,7 @@ use super::*;
 /// A generated operation: a new message, or a change to an earlier one.
 #[derive(Debug, Clone, Copy)]
 enum Operation {
-    Said,
+    Posted,
     Edited(usize),
     Deleted(usize),
     Reacted(usize),
@@ -28,7 +28,7 @@ enum Operation {
 fn operation() -> impl Strategy<Value = Operation> {
     let back = 0..12_usize;
     prop_oneof![
-        4 => Just(Operation::Said),
+        4 => Just(Operation::Posted),
         1 => back.clone().prop_map(Operation::Edited),
         1 => back.clone().prop_map(Operation::Deleted),
         1 => back.clone().prop_map(Operation::Reacted),
@@ -39,11 +39,11 @@ fn operation() -> impl Strategy<Value = Operation> {
 
 const ROOM: RoomId = RoomId::from_raw(5);
 
-fn body(operation: Operation, said: &[Seq]) -> EventBody {
-    let at = |back: usize| said.iter().rev().nth(back).copied().unwrap_or(Seq(1));
+fn body(operation: Operation, messages: &[Seq]) -> EventBody {
+    let at = |back: usize| messages.iter().rev().nth(back).copied().unwrap_or(Seq(1));
     let emoji = || Emoji::parse("👍").expect("an emoji");
     match operation {
-        Operation::Said => {
+        Operation::Posted => {
             EventBody::MessageCreated(Box::new(MessageContent { text: "hi".into(), ..MessageContent::default() }))
         }
         Operation::Edited(back) => {
@@ -61,14 +61,14 @@ fn body(operation: Operation, said: &[Seq]) -> EventBody {
 async fn pages_agree(all: Vec<Operation>, from: usize, limit: usize) {
     let store = MemStore::new();
     store.activate(&[(ShardId(0), Epoch(1))], NodeId(1)).await.expect("a write");
-    let (mut said, mut events) = (Vec::new(), Vec::new());
+    let (mut messages, mut events) = (Vec::new(), Vec::new());
     for (seq, operation) in (1..).map(Seq).zip(all) {
-        let body = body(operation, &said);
-        if matches!(operation, Operation::Said) {
-            said.push(seq);
+        let body = body(operation, &messages);
+        if matches!(operation, Operation::Posted) {
+            messages.push(seq);
         }
         let ts = Timestamp(i64::try_from(seq.0).expect("few"));
-        let key = Some(MessageKey(uuid::Uuid::now_v7())).filter(|_| matches!(operation, Operation::Said));
+        let key = Some(MessageKey(uuid::Uuid::now_v7())).filter(|_| matches!(operation, Operation::Posted));
         let event = Event { room: ROOM, seq, ts, by: UserId::from_raw(1), key, body };
         let push = Frame::event(&event).payload_bytes();
         events.push((seq, push.clone()));
@@ -88,7 +88,7 @@ async fn pages_agree(all: Vec<Operation>, from: usize, limit: usize) {
     if let Some(page) = page::newest(&events[from..], limit) {
         assert_eq!(page, store.messages(ROOM, Window::Newest, limit).await.expect("a read"));
     } else {
-        assert!(said.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough events for a page");
+        assert!(messages.iter().filter(|seq| seq.0 > from as u64).count() <= limit, "enough events for a page");
     }
 }
 

@@ -58,7 +58,7 @@ impl UserState {
     /// Sends the presence to a node that needs it; returns whether it did.
     fn notify_node(&mut self, node: NodeId) -> bool {
         let presence = self.presence();
-        let Some(remote) = self.nodes.get_mut(&node).filter(|remote| remote.is_told()) else { return false };
+        let Some(remote) = self.nodes.get_mut(&node).filter(|remote| remote.is_notified()) else { return false };
         if remote.told.as_ref() == Some(&presence) {
             return false;
         }

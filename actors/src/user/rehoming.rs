@@ -47,12 +47,12 @@ impl Users {
         });
     }
 
-    /// Resends the reports of the local users that match `wanted`.
-    fn report_again(&self, wanted: impl Fn(UserId) -> bool) {
+    /// Resends the reports of the local users that match `predicate`.
+    fn report_again(&self, predicate: impl Fn(UserId) -> bool) {
         // A disconnected session may have no user actor, but the home must still know of it.
         let with_session = self.0.sessions.users();
         let users: HashSet<UserId> = self.0.registry.keys().into_iter().chain(with_session).collect();
-        for user in users.into_iter().filter(|user| wanted(*user)) {
+        for user in users.into_iter().filter(|user| predicate(*user)) {
             self.send(user, UserMessage::ReportAgain);
         }
     }

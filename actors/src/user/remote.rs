@@ -57,8 +57,8 @@ impl UserState {
         if !has.watched && !has.devices {
             self.informed_by = None;
         }
-        let told = self.reported.as_ref().filter(|(at, _)| *at == home.owner).map(|(_, told)| told);
-        if told == Some(&has) || has.is_empty() && told.is_none_or(NodePresence::is_empty) {
+        let reported = self.reported.as_ref().filter(|(at, _)| *at == home.owner).map(|(_, reported)| reported);
+        if reported == Some(&has) || has.is_empty() && reported.is_none_or(NodePresence::is_empty) {
             return;
         }
         self.deps.homes.report(home.owner, self.user, Report::OfNode(has.clone(), home.epoch));
@@ -96,8 +96,8 @@ impl UserState {
         }
         self.chosen = ChosenStatus::newer(self.chosen.take(), presence.chosen.clone());
         // Do not report the home's own data back to it.
-        if let Some((_, told)) = &mut self.reported {
-            told.chosen.clone_from(&self.chosen);
+        if let Some((_, reported)) = &mut self.reported {
+            reported.chosen.clone_from(&self.chosen);
         }
         self.informed_by = Some(home);
         self.from_home = (!self.watchers.is_empty()).then(|| presence.or_known(self.from_home.take()));

@@ -22,7 +22,7 @@ impl RemoteNode {
     }
 
     /// Whether the node receives presence updates.
-    pub(super) const fn is_told(&self) -> bool {
+    pub(super) const fn is_notified(&self) -> bool {
         self.has.watched || self.has.devices
     }
 }

@@ -46,11 +46,11 @@ async fn subscription_limit_is_enforced_exactly() {
         Effect::PutRoom(Box::new(room))
     };
     world.store.apply(&rooms.iter().map(put).collect::<Vec<_>>()).await.expect("a write");
-    let (tell, mut told) = mpsc::channel(AT_ONCE);
-    let connection: Arc<dyn Connection> = Arc::new(Answered(tell));
+    let (sender, mut receiver) = mpsc::channel(AT_ONCE);
+    let connection: Arc<dyn Connection> = Arc::new(Answered(sender));
     let begun = world.hub.sessions().identify(connection, 1, ada, "test".into(), Intents::ALL).await;
     let session = begun.expect("a session");
-    assert_eq!(told.recv().await.expect("an answer").refused, None);
+    assert_eq!(receiver.recv().await.expect("an answer").refused, None);
     let mut refused = Vec::new();
     for (at, some) in rooms.chunks(AT_ONCE).enumerate() {
         for (beside, room) in some.iter().enumerate() {
@@ -58,7 +58,7 @@ async fn subscription_limit_is_enforced_exactly() {
             session.request(id, Op::Subscribe { room: *room, after: None, mode: Mode::Live });
         }
         for _ in some {
-            refused.extend(told.recv().await.expect("an answer").refused);
+            refused.extend(receiver.recv().await.expect("an answer").refused);
         }
     }
     assert_eq!(refused, [ErrorCode::TooLarge; 2]);

@@ -183,6 +183,6 @@ async fn join_and_leave_notify_own_devices() {
     phone.until("told of it", |frame| of_it(frame) && frame["name"] == "lab").await;
     world.communities.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
     phone.until("told of it", |frame| of_it(frame) && frame["removed"] == true).await;
-    let told = ["member.joined", "room.created", "member.joined", "member.left"];
-    assert_eq!(log(&world, ada, community).await, told);
+    let expected = ["member.joined", "room.created", "member.joined", "member.left"];
+    assert_eq!(log(&world, ada, community).await, expected);
 }

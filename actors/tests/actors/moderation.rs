@@ -200,7 +200,7 @@ async fn removal_is_last_event_sent_to_removed_member() {
         let phone = world.connect(bob).await;
         assert!(phone.follow(2, room).await["ok"].is_object());
         let tablet = world.connect(bob).await;
-        tablet.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+        tablet.call(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
         let (communities, busy) = (world.communities.clone(), AtomicBool::new(true));
         let talk = async {
             while busy.load(Ordering::Relaxed) {

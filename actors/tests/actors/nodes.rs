@@ -75,7 +75,7 @@ async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
     let events = nodes.store.events(room, Seq(0), 10_000).await.expect("a read");
     let seqs: Vec<u64> = events.iter().map(|event| event.seq.0).collect();
     assert_eq!(seqs, (1..=seqs.len() as u64).collect::<Vec<_>>(), "dense");
-    let said: Vec<(Seq, String)> = events
+    let messages: Vec<(Seq, String)> = events
         .iter()
         .filter_map(|event| {
             let push: serde_json::Value = serde_json::from_slice(&event.push).expect("JSON");
@@ -83,9 +83,9 @@ async fn assert_log(nodes: &Nodes, room: RoomId, sent: &[Sent]) {
         })
         .filter(|(_, text)| text.starts_with('#'))
         .collect();
-    let told: Vec<Seq> = sent.iter().map(|sent| sent.seq).collect();
-    assert_eq!(said.iter().map(|(_, text)| text.clone()).collect::<Vec<_>>(), numbered(sent.len()));
-    assert_eq!(said.iter().map(|(seq, _)| *seq).collect::<Vec<_>>(), told);
+    let pushed: Vec<Seq> = sent.iter().map(|sent| sent.seq).collect();
+    assert_eq!(messages.iter().map(|(_, text)| text.clone()).collect::<Vec<_>>(), numbered(sent.len()));
+    assert_eq!(messages.iter().map(|(seq, _)| *seq).collect::<Vec<_>>(), pushed);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -259,9 +259,9 @@ async fn resume_on_other_node_replays_missed_events() {
     let resumed = sessions.resume(connection, two.hub.now(), 9, bob, &token, cursors).await;
     let handle = resumed.expect("the session is known");
     again.until("resumed", |frame| frame["ev"] == "resumed").await;
-    let said: Vec<String> =
+    let messages: Vec<String> =
         again.frames().iter().filter_map(|frame| frame["data"]["text"].as_str().map(str::to_owned)).collect();
-    assert_eq!(said, numbered(5));
+    assert_eq!(messages, numbered(5));
     assert_eq!(phone.closed(), Some(CloseCode::TakenUp));
     handle.request(10, Op::Read { room: general, seq: Seq(head) });
     again.until("answered", |frame| frame["re"] == 10).await;
@@ -313,10 +313,10 @@ async fn pushes_reach_user_devices_on_every_node() {
     let (here, there) = (one.connect(bob).await, two.connect(bob).await);
     let seq = one.say(ada, general, &format!("hello <@{}>", bob.user)).await;
     for phone in [&here, &there] {
-        let told = phone.until("notified", |frame| frame["ev"] == "notify").await;
-        assert_eq!(told["reason"], "mention");
+        let pushed = phone.until("notified", |frame| frame["ev"] == "notify").await;
+        assert_eq!(pushed["reason"], "mention");
     }
-    let _ = here.ask(5, Op::Read { room: general, seq }).await;
+    let _ = here.call(5, Op::Read { room: general, seq }).await;
     there.until("told what was read", |frame| frame["ev"] == "read" && frame["seq"] == seq.0).await;
     assert!(!here.frames().iter().any(|frame| frame["ev"] == "read"), "the device itself knows");
 }
@@ -331,9 +331,9 @@ async fn typing_reaches_every_node() {
     for phone in [&of_ada, &of_bob] {
         assert!(phone.follow(2, general).await["ok"].is_object());
     }
-    let _ = of_ada.ask(3, Op::Typing { room: general }).await;
-    let told = of_bob.until("told who types", |frame| frame["ev"] == "typing").await;
-    assert_eq!(told["users"][0], ada.user.to_string().as_str());
+    let _ = of_ada.call(3, Op::Typing { room: general }).await;
+    let pushed = of_bob.until("told who types", |frame| frame["ev"] == "typing").await;
+    assert_eq!(pushed["users"][0], ada.user.to_string().as_str());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -147,9 +147,9 @@ async fn room_with_many_followers_is_reported_hot() {
         world.say(ada, general, "hello").await;
         world.say(ada, quiet, "hello").await;
     }
-    let told = async |by| {
-        let told = world.hub.hot_rooms(by).await;
-        let [(NodeId(1), Some(report))] = &told[..] else { panic!("{told:?}") };
+    let reports = async |by| {
+        let reports = world.hub.hot_rooms(by).await;
+        let [(NodeId(1), Some(report))] = &reports[..] else { panic!("{reports:?}") };
         report.clone()
     };
     // Activity within a second of the first event is reported when that second ends.
@@ -158,19 +158,19 @@ async fn room_with_many_followers_is_reported_hot() {
         let of = |room| report.rooms.iter().find(|counted| counted.room == room).map(|counted| counted.cost);
         of(general).zip(of(quiet)).is_some_and(|(general, quiet)| general.deliveries == 15 && quiet.events >= 5)
     };
-    while !complete(&told(Measure::Cpu).await) {
-        assert!(Instant::now() < deadline, "{:?}", told(Measure::Cpu).await);
+    while !complete(&reports(Measure::Cpu).await) {
+        assert!(Instant::now() < deadline, "{:?}", reports(Measure::Cpu).await);
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     for by in Measure::ALL {
-        let report = told(by).await;
+        let report = reports(by).await;
         // With so few messages, CPU time depends on the machine's other load.
         assert!(by == Measure::Cpu || report.rooms[0].room == general, "{by:?}: {:?}", report.rooms);
         assert!(report.total.by(by) >= report.rooms[0].cost.by(by));
     }
-    let cost = told(Measure::Deliveries).await.rooms[0].cost;
+    let cost = reports(Measure::Deliveries).await.rooms[0].cost;
     assert!(cost.cpu_ns > 0 && cost.bytes > 15 * 100, "{cost:?}");
-    let with_deliveries = told(Measure::Deliveries).await.rooms;
+    let with_deliveries = reports(Measure::Deliveries).await.rooms;
     assert!(with_deliveries.iter().all(|counted| counted.room != quiet), "nobody follows it");
 }
 
@@ -219,8 +219,8 @@ async fn write_time_is_attributed_to_room() {
     // Activity within a second of the first event is reported when that second ends.
     let measured = async {
         loop {
-            let told = world.hub.hot_rooms(Measure::Cpu).await;
-            let rooms = told.into_iter().filter_map(|(_, told)| told).flat_map(|told| told.rooms);
+            let reports = world.hub.hot_rooms(Measure::Cpu).await;
+            let rooms = reports.into_iter().filter_map(|(_, reports)| reports).flat_map(|reports| reports.rooms);
             if rooms.into_iter().any(|counted| counted.room == general && counted.cost.cpu_ns >= expected) {
                 return;
             }

@@ -20,15 +20,15 @@ fn shown(answer: &Value) -> Vec<String> {
 
 async fn watch(client: &Client, id: u32, whom: &[Caller]) -> Vec<String> {
     let whom = whom.iter().map(|caller| caller.user).collect();
-    shown(&client.ask(id, Op::Watch(WatchTarget::Users(whom))).await)
+    shown(&client.call(id, Op::Watch(WatchTarget::Users(whom))).await)
 }
 
 async fn look_at(client: &Client, id: u32, room: RoomId) -> Vec<String> {
-    shown(&client.ask(id, Op::Watch(WatchTarget::Members { room, from: 0, to: 50 })).await)
+    shown(&client.call(id, Op::Watch(WatchTarget::Members { room, from: 0, to: 50 })).await)
 }
 
 async fn is_now(client: &Client, id: u32, status: Status) {
-    let _ = client.ask(id, Op::Presence { status, text: None, emoji: None }).await;
+    let _ = client.call(id, Op::Presence { status, text: None, emoji: None }).await;
 }
 
 fn presences(client: &Client) -> usize {
@@ -84,14 +84,14 @@ async fn old_conversations_do_not_leak_presence() {
         client.follow(2, group).await;
     }
     assert_eq!(of_bob.follow(3, group).await["ok"]["online"], 3);
-    let _ = of_ada.ask(3, Op::Typing { room: group }).await;
+    let _ = of_ada.call(3, Op::Typing { room: group }).await;
     of_bob.until("told who types", |frame| frame["ev"] == "typing").await;
     world.say(ada, group, "hi").await;
     of_bob.until("told that nobody does", |frame| frame["ev"] == "typing" && frame["users"] == json!([])).await;
 
     communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
     let seen = of_bob.frames().iter().filter(|frame| frame["ev"] == "typing").count();
-    let _ = of_ada.ask(4, Op::Typing { room: group }).await;
+    let _ = of_ada.call(4, Op::Typing { room: group }).await;
     world.until("eve is told", || typing(&of_eve, ada) == 2).await;
     world.say(ada, group, "bye").await;
     of_bob.until("told what she says", |frame| frame["data"]["text"] == "bye").await;
@@ -115,16 +115,16 @@ async fn member_list_watcher_sees_joins_and_leaves() {
     assert_eq!(look_at(&of_bob, 2, general).await.len(), 2);
     communities.members().join(eve, community).await.expect("it is public");
     for client in [&of_ada, &of_bob] {
-        let told = client.until("told that eve came", |frame| frame["ev"] == "members").await;
-        assert_eq!(told, json!({"ev": "members", "room": general, "joined": [eve.user], "left": []}));
+        let pushed = client.until("told that eve came", |frame| frame["ev"] == "members").await;
+        assert_eq!(pushed, json!({"ev": "members", "room": general, "joined": [eve.user], "left": []}));
     }
     communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
-    let told = json!({"ev": "members", "room": general, "joined": [], "left": [bob.user]});
-    of_ada.until("told that bob went", |frame| *frame == told).await;
+    let pushed = json!({"ev": "members", "room": general, "joined": [], "left": [bob.user]});
+    of_ada.until("told that bob went", |frame| *frame == pushed).await;
     let seen = news(&of_bob);
     communities.members().remove_member(eve, community, eve.user, None).await.expect("anyone may leave");
-    let told = json!({"ev": "members", "room": general, "joined": [], "left": [eve.user]});
-    of_ada.until("told that eve went", |frame| *frame == told).await;
+    let pushed = json!({"ev": "members", "room": general, "joined": [], "left": [eve.user]});
+    of_ada.until("told that eve went", |frame| *frame == pushed).await;
     assert_eq!(news(&of_bob), seen, "bob is no longer a member");
 }
 
@@ -141,8 +141,8 @@ async fn private_room_and_its_threads_use_own_member_list() {
     assert_eq!(look_at(&in_thread, 2, thread).await, [ada.user.to_string()], "not the whole community");
     world.communities.members().add_room_member(ada, cellar, bob.user).await.expect("bob is a community member");
     for (client, room) in [(&in_room, cellar), (&in_thread, thread)] {
-        let told = client.until("told that bob came", |frame| frame["ev"] == "members").await;
-        assert_eq!(told, json!({"ev": "members", "room": room, "joined": [bob.user], "left": []}));
+        let pushed = client.until("told that bob came", |frame| frame["ev"] == "members").await;
+        assert_eq!(pushed, json!({"ev": "members", "room": room, "joined": [bob.user], "left": []}));
     }
 }
 
@@ -182,7 +182,7 @@ async fn remaining_members_get_no_updates_about_former_member() {
     assert_eq!(look_at(&by_list, 2, general).await.len(), 2);
     world.store.faults().delay(|| Duration::from_millis(50));
     world.communities.members().remove_member(bob, community, bob.user, None).await.expect("anyone may leave");
-    of_bob.ask(2, Op::Presence { status: Status::Dnd, text: Some("at the doctor".into()), emoji: None }).await;
+    of_bob.call(2, Op::Presence { status: Status::Dnd, text: Some("at the doctor".into()), emoji: None }).await;
     tokio::time::sleep(Duration::from_secs(5)).await;
     assert_eq!([presences(&by_name), presences(&by_list)], [0, 0]);
 }

@@ -20,7 +20,7 @@ async fn follower_authorized_before_kick_is_rejected_after_it() {
     let access = world.hub.metadata_cache().access(bob.user, general).await.expect("a member");
     world.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
 
-    let (told, connection) = (Arc::new(Mutex::new(0)), world.recorder());
+    let (notifications, connection) = (Arc::new(Mutex::new(0)), world.recorder());
     let of_ada = world.hub.metadata_cache().access(ada.user, general).await.expect("a member");
     for (session, caller, access) in [(1, bob, access), (2, ada, of_ada)] {
         let (user, connection) = (caller.user, connection.clone());
@@ -34,12 +34,12 @@ async fn follower_authorized_before_kick_is_rejected_after_it() {
             intents: Intents::ALL,
             visibility: Default::default(),
         };
-        let told = told.clone();
-        let answer = Answer::to(move |followed: Result<_, _>| *told.lock() += u32::from(followed.is_ok()));
+        let notifications = notifications.clone();
+        let answer = Answer::to(move |followed: Result<_, _>| *notifications.lock() += u32::from(followed.is_ok()));
         world.hub.relays().follow(general, Box::new(follower), None, answer);
     }
     world.say(ada, general, "after").await;
     connection.until("told", |frame| frame["data"]["text"] == "after").await;
     let after = connection.frames().iter().filter(|frame| frame["data"]["text"] == "after").count();
-    assert_eq!((*told.lock(), after), (1, 1), "ada alone was admitted and is sent events");
+    assert_eq!((*notifications.lock(), after), (1, 1), "ada alone was admitted and is sent events");
 }

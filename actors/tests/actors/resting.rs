@@ -54,10 +54,10 @@ async fn resting_session_receives_events_and_wakes_on_request() {
     assert_eq!(world.hub.observe_user(bob.user).await.sessions, [Observed::Here(connected)]);
     assert_eq!(world.hub.observe().sessions, 2, "they are still here");
 
-    of_ada.ask(3, send(room, "is anybody there?")).await;
+    of_ada.call(3, send(room, "is anybody there?")).await;
     of_bob.until("told", |frame| frame["data"]["text"] == "is anybody there?").await;
     assert_eq!(world.hub.session_registry().awake(), 1, "bob was told without an actor");
-    of_bob.ask(3, send(room, "yes")).await;
+    of_bob.call(3, send(room, "yes")).await;
     of_ada.until("answered", |frame| frame["data"]["text"] == "yes").await;
     assert_eq!(world.hub.session_registry().awake(), 2);
 }
@@ -68,7 +68,7 @@ async fn resting_session_handles_kick_sign_out_and_resume() {
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
     until_all_rest(&world).await;
     of_bob.disconnect();
-    of_ada.ask(3, send(room, "missed")).await;
+    of_ada.call(3, send(room, "missed")).await;
     let (token, _) = of_bob.session();
     let back = world.recorder();
     let cursors = vec![(room, hubbub_protocol::ids::Seq(0))];
@@ -140,7 +140,7 @@ async fn resting_user_gets_pushes_and_wakes_on_changes() {
     let config = HubConfig { offline_after: Duration::from_millis(50), ..HubConfig::default() };
     let world = World::with(config).await;
     let (of_ada, of_bob, room, bob) = ada_and_bob(&world).await;
-    of_ada.ask(3, Op::Watch(WatchTarget::Users(vec![bob.user]))).await;
+    of_ada.call(3, Op::Watch(WatchTarget::Users(vec![bob.user]))).await;
     until_users_rest(&world).await;
     let status = UserStatus { status: Status::Online, devices: 1, watchers: 1, away: false };
     assert_eq!(world.hub.observe_user(bob.user).await.user, Observed::Here(status));

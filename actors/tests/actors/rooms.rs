@@ -105,9 +105,9 @@ async fn unchanged_settings_are_not_reported_as_changes() {
     }
     client.until("told of the name", |frame| frame["data"]["name"] == "harbour").await;
     let frames = client.frames();
-    let told: Vec<_> =
+    let pushed: Vec<_> =
         frames.iter().filter(|frame| frame["type"] == "room.updated").map(|frame| &frame["data"]).collect();
-    assert_eq!(told, [&serde_json::json!({ "topic": "Tides" }), &serde_json::json!({ "name": "harbour" })]);
+    assert_eq!(pushed, [&serde_json::json!({ "topic": "Tides" }), &serde_json::json!({ "name": "harbour" })]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -44,7 +44,7 @@ async fn session_sends_changes_and_reads_messages() {
     let (_, room) = world.community(ada, &[bob]).await;
     let client = world.connect(ada).await;
     client.follow(2, room).await;
-    let sent = client.ask(3, send(room, "helo")).await;
+    let sent = client.call(3, send(room, "helo")).await;
     let seq = Seq(sent["ok"]["seq"].as_u64().expect("a seq"));
     let emoji = Emoji::parse("👍").expect("an emoji");
     let changes = [
@@ -56,17 +56,17 @@ async fn session_sends_changes_and_reads_messages() {
         Op::Thread { room, seq, title: Some("about hello".into()) },
     ];
     for (id, op) in (4..).zip(changes) {
-        let answer = client.ask(id, op.clone()).await;
+        let answer = client.call(id, op.clone()).await;
         assert!(answer["ok"].is_object(), "{op:?}: {answer}");
     }
-    let page = client.ask(20, Op::History { room, page: Page::Newest, limit: 10 }).await;
+    let page = client.call(20, Op::History { room, page: Page::Newest, limit: 10 }).await;
     let message = &page["ok"]["messages"][0];
     assert_eq!((&message["text"], &message["thread"]["title"]), (&json!("hello"), &json!("about hello")));
     assert_eq!((&message["reactions"], &message["pinned"]), (&json!([]), &json!(false)));
-    assert_eq!(client.ask(21, Op::Read { room, seq }).await["ok"], json!({}));
-    let deleted = client.ask(22, Op::Delete { room, seq, reason: None }).await;
+    assert_eq!(client.call(21, Op::Read { room, seq }).await["ok"], json!({}));
+    let deleted = client.call(22, Op::Delete { room, seq, reason: None }).await;
     assert!(deleted["ok"]["event_seq"].is_u64(), "{deleted}");
-    let told: Vec<String> = client.events_of(room);
+    let pushed: Vec<String> = client.events_of(room);
     let expected = [
         "helo",
         "hello",
@@ -77,16 +77,16 @@ async fn session_sends_changes_and_reads_messages() {
         "thread.created",
         "message.deleted",
     ];
-    assert_eq!(told, expected);
+    assert_eq!(pushed, expected);
 
-    assert_eq!(client.ask(23, Op::Unsubscribe { room }).await["ok"], json!({}));
+    assert_eq!(client.call(23, Op::Unsubscribe { room }).await["ok"], json!({}));
     world.say(bob, room, "unheard").await;
-    let again = client.ask(24, Op::Heartbeat).await;
+    let again = client.call(24, Op::Heartbeat).await;
     assert_eq!(
         again["error"]["field"], "op",
         "the edge answers heartbeats, and a session never begins twice: {again}"
     );
-    let elsewhere = client.ask(25, send(RoomId::from_raw(1), "x")).await;
+    let elsewhere = client.call(25, send(RoomId::from_raw(1), "x")).await;
     assert_eq!(elsewhere["error"]["code"], "not_found");
     assert_eq!(client.events_of(room).len(), expected.len());
 }
@@ -169,14 +169,14 @@ async fn unread_subscription_reports_head_and_mentions() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (_, room) = world.community(ada, &[bob]).await;
     let client = world.connect(bob).await;
-    client.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+    client.call(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
     world.say(ada, room, "nothing for bob").await;
     let head = world.say(ada, room, &format!("<@{}> look", bob.user)).await;
     let unread = client.until("counted", |frame| frame["ev"] == "unread" && frame["head"] == head.0).await;
     assert_eq!(unread["mentions"], 1, "{unread}");
     let notice = client.until("notified", |frame| frame["ev"] == "notify").await;
     assert_eq!((&notice["seq"], &notice["reason"]), (&json!(head.0), &json!("mention")));
-    client.ask(3, Op::Read { room, seq: head }).await;
+    client.call(3, Op::Read { room, seq: head }).await;
     let next = world.say(ada, room, "more").await;
     let unread = client.until("counted anew", |frame| frame["ev"] == "unread" && frame["head"] == next.0).await;
     assert_eq!(unread["mentions"], 0, "{unread}");
@@ -190,12 +190,12 @@ async fn followers_see_typing() {
     let (_, room) = world.community(ada, &[bob]).await;
     let (typist, reader) = (world.connect(ada).await, world.connect(bob).await);
     reader.follow(2, room).await;
-    assert_eq!(typist.ask(2, Op::Typing { room }).await["ok"], json!({}));
+    assert_eq!(typist.call(2, Op::Typing { room }).await["ok"], json!({}));
     let typing = reader.until("told who types", |frame| frame["ev"] == "typing").await;
     assert_eq!((&typing["users"], &typing["more"]), (&json!([ada.user]), &json!(0)));
-    let elsewhere = typist.ask(3, Op::Typing { room: RoomId::from_raw(1) }).await;
+    let elsewhere = typist.call(3, Op::Typing { room: RoomId::from_raw(1) }).await;
     assert_eq!(elsewhere["error"]["code"], "not_found");
-    reader.ask(3, Op::Typing { room }).await;
+    reader.call(3, Op::Typing { room }).await;
     let both = reader.until("told of both", |frame| frame["users"].as_array().is_some_and(|u| u.len() == 2)).await;
     assert_eq!(both["users"], json!([bob.user, ada.user]), "the latest first");
 }
@@ -207,9 +207,9 @@ async fn typing_right_after_a_message_is_pushed() {
     let (_, room) = world.community(ada, &[bob]).await;
     let (first, second) = (world.connect(ada).await, world.connect(bob).await);
     first.follow(2, room).await;
-    first.ask(3, Op::Typing { room }).await;
+    first.call(3, Op::Typing { room }).await;
     world.say(ada, room, "there").await;
-    second.ask(2, Op::Typing { room }).await;
+    second.call(2, Op::Typing { room }).await;
     first.until("told who types", |frame| frame["ev"] == "typing" && frame["users"] == json!([bob.user])).await;
 }
 
@@ -223,10 +223,10 @@ async fn clock_correction_clears_typing() {
     let day_ms = 24 * 3_600 * 1_000;
     first.follow(2, room).await;
     world.advance(day_ms);
-    second.ask(2, Op::Typing { room }).await;
+    second.call(2, Op::Typing { room }).await;
     first.until("told of bob", |frame| frame["users"] == json!([bob.user])).await;
     world.advance(-day_ms);
-    first.ask(3, Op::Typing { room }).await;
+    first.call(3, Op::Typing { room }).await;
     first.until("told of ada alone", |frame| frame["users"] == json!([ada.user])).await;
 }
 
@@ -236,19 +236,19 @@ async fn presence_reaches_only_authorized_watchers() {
     let (ada, bob, eve) = (world.user("ada").await, world.user("bob").await, world.user("eve").await);
     let (_, room) = world.community(ada, &[bob]).await;
     let watcher = world.connect(bob).await;
-    let asked = watcher.ask(2, Op::Watch(WatchTarget::Users(vec![ada.user, eve.user]))).await;
-    assert_eq!(asked["ok"]["users"].as_array().map(Vec::len), Some(1), "eve is a stranger: {asked}");
-    assert_eq!(asked["ok"]["users"][0]["status"], "offline");
+    let response = watcher.call(2, Op::Watch(WatchTarget::Users(vec![ada.user, eve.user]))).await;
+    assert_eq!(response["ok"]["users"].as_array().map(Vec::len), Some(1), "eve is a stranger: {response}");
+    assert_eq!(response["ok"]["users"][0]["status"], "offline");
     let ada_here = world.connect(ada).await;
     watcher.until("told", |frame| frame["ev"] == "presence" && frame["users"][0]["status"] == "online").await;
     let busy = Op::Presence { status: Status::Dnd, text: Some("in a meeting".into()), emoji: None };
-    assert_eq!(ada_here.ask(2, busy).await["ok"], json!({}));
-    let told = watcher.until("told", |frame| frame["users"][0]["status"] == "dnd").await;
-    assert_eq!(told["users"][0]["text"], "in a meeting");
-    let members = watcher.ask(3, Op::Watch(WatchTarget::Members { room, from: 0, to: 10 })).await;
+    assert_eq!(ada_here.call(2, busy).await["ok"], json!({}));
+    let pushed = watcher.until("told", |frame| frame["users"][0]["status"] == "dnd").await;
+    assert_eq!(pushed["users"][0]["text"], "in a meeting");
+    let members = watcher.call(3, Op::Watch(WatchTarget::Members { room, from: 0, to: 10 })).await;
     assert_eq!(members["ok"]["users"].as_array().map(Vec::len), Some(2), "{members}");
     let hidden = Op::Presence { status: Status::Invisible, text: None, emoji: None };
-    ada_here.ask(3, hidden).await;
+    ada_here.call(3, hidden).await;
     watcher.until("told", |frame| frame["ev"] == "presence" && frame["users"][0]["status"] == "offline").await;
     watcher.settle(4).await;
     let user = world.hub.observe_user(ada.user).await.user;
@@ -263,8 +263,8 @@ async fn removed_member_is_notified_and_unsubscribed() {
     let client = world.connect(bob).await;
     client.follow(2, room).await;
     world.communities.members().remove_member(ada, community, bob.user, None).await.expect("ada owns it");
-    let told = client.until("told", |frame| frame["ev"] == "community" && frame["removed"] == true).await;
-    assert_eq!(told["community"], json!(community));
+    let pushed = client.until("told", |frame| frame["ev"] == "community" && frame["removed"] == true).await;
+    assert_eq!(pushed["community"], json!(community));
     world.say(ada, room, "behind bob's back").await;
     client.settle(3).await;
     assert!(!client.events_of(room).contains(&"behind bob's back".to_owned()));
@@ -290,14 +290,14 @@ async fn draining_node_sends_reconnect_delay() {
     let (ada, bob) = (world.user("ada").await, world.user("bob").await);
     let (one, other) = (world.connect(ada).await, world.connect(bob).await);
     world.hub.drain(1_000).await;
-    let mut told = Vec::new();
+    let mut pushed = Vec::new();
     for client in [&one, &other] {
         let reconnect = client.until("told", |frame| frame["ev"] == "reconnect").await;
-        told.push(reconnect["after_ms"].as_u64().expect("a time"));
+        pushed.push(reconnect["after_ms"].as_u64().expect("a time"));
         assert_eq!(until_closed(client.connection()).await, CloseCode::GoingAway);
     }
-    assert!(told.iter().all(|after_ms| (500..1_500).contains(after_ms)), "{told:?}");
-    assert_ne!(told[0], told[1], "they do not all come at once");
+    assert!(pushed.iter().all(|after_ms| (500..1_500).contains(after_ms)), "{pushed:?}");
+    assert_ne!(pushed[0], pushed[1], "they do not all come at once");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -314,10 +314,10 @@ async fn repeatedly_failing_room_is_quarantined_alone() {
         world.until("the failure is seen", || world.hub.observe().actors_failed == failures).await;
     }
     world.until("the room is left alone", || world.hub.is_quarantined(room)).await;
-    assert_eq!(client.ask(6, send(room, "too soon")).await["error"]["code"], "unavailable");
-    assert!(client.ask(7, send(other, "all is well here")).await["ok"].is_object());
+    assert_eq!(client.call(6, send(room, "too soon")).await["error"]["code"], "unavailable");
+    assert!(client.call(7, send(other, "all is well here")).await["ok"].is_object());
     world.advance(61_000);
-    assert!(client.ask(8, send(room, "well again")).await["ok"].is_object());
+    assert!(client.call(8, send(room, "well again")).await["ok"].is_object());
     client.until("told", |frame| frame["data"]["text"] == "well again").await;
     assert_eq!(client.events_of(room), ["well again"]);
     assert_eq!(world.hub.observe().actors_failed, 3);

@@ -38,8 +38,8 @@ async fn stage() -> Stage {
 /// A new room that only the holders of a new role see.
 pub(crate) async fn room_for_a_role(world: &World, owner: Caller, community: CommunityId) -> (RoomId, RoleId) {
     let (roles, action) = (world.communities.roles(), Action { by: owner.user, community, reason: None });
-    let wanted = serde_json::from_value(json!({"name": "crew", "permissions": "0"})).expect("a request");
-    let role = roles.create_role(&action, wanted).await.expect("a role").id;
+    let request = serde_json::from_value(json!({"name": "crew", "permissions": "0"})).expect("a request");
+    let role = roles.create_role(&action, request).await.expect("a role").id;
     let room = world.public_room(owner, community, "bridge").await;
     let (view, none) = (Permissions::VIEW, Permissions::NONE);
     for (subject, allow, deny) in [(role, view, none), (community.everyone(), none, view)] {
@@ -86,7 +86,7 @@ async fn unread_badge_is_pushed_once() {
     world.hub.rooms().delete(ada, general, mention, None).await.expect("her own");
     device.settled().await;
     assert_eq!(device.badge(general), (true, 0));
-    device.ask(Op::Read { room: general, seq: last }).await;
+    device.call(Op::Read { room: general, seq: last }).await;
     device.settled().await;
     assert_eq!(device.badge(general), (false, 0));
 }
@@ -100,7 +100,7 @@ async fn partial_read_keeps_room_unread_on_other_devices() {
         world.say(ada, general, "news").await;
         laptop.settled().await;
     }
-    phone.ask(Op::Read { room: general, seq: Seq(2) }).await;
+    phone.call(Op::Read { room: general, seq: Seq(2) }).await;
     laptop.settled().await;
     assert_eq!(laptop.badge(general), (true, 0));
 }
@@ -109,11 +109,11 @@ async fn partial_read_keeps_room_unread_on_other_devices() {
 async fn live_room_gets_badge_on_unsubscribe() {
     let Stage { world, ada, bob, general, .. } = stage().await;
     let device = Device::open(&world, bob, false).await;
-    device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
+    device.call(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
     world.say(ada, general, "news").await;
     let frames = device.settled().await;
     assert_eq!((of_kind(&frames, "room"), of_kind(&frames, "sync")), (1, 0));
-    device.ask(Op::Unsubscribe { room: general }).await;
+    device.call(Op::Unsubscribe { room: general }).await;
     device.settled().await;
     assert_eq!(device.badge(general), (true, 0));
 }
@@ -261,17 +261,17 @@ async fn new_conversation_includes_participants_and_badge() {
 async fn typing_and_presence_pause_while_client_is_hidden() {
     let Stage { world, ada, bob, community, general } = stage().await;
     let (writer, device) = (Device::open(&world, ada, false).await, Device::open(&world, bob, false).await);
-    device.ask(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
-    device.ask(Op::Watch(WatchTarget::Users(vec![ada.user]))).await;
+    device.call(Op::Subscribe { room: general, after: None, mode: Mode::Live }).await;
+    device.call(Op::Watch(WatchTarget::Users(vec![ada.user]))).await;
     let mut rooms = Vec::new();
     for number in 0..10 {
         rooms.push(world.public_room(ada, community, &format!("room {number}")).await);
     }
-    device.ask(Op::Visibility { hidden: true }).await;
+    device.call(Op::Visibility { hidden: true }).await;
     device.settled().await;
 
-    writer.ask(Op::Typing { room: general }).await;
-    writer.ask(Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
+    writer.call(Op::Typing { room: general }).await;
+    writer.call(Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
     for room in &rooms {
         world.say(ada, *room, "news").await;
         tokio::time::sleep(Duration::from_millis(300)).await;
@@ -280,9 +280,9 @@ async fn typing_and_presence_pause_while_client_is_hidden() {
     assert!((1..=2).contains(&frames.len()) && of_kind(&frames, "sync") == frames.len(), "{frames:?}");
     assert!(rooms.iter().all(|room| device.badge(*room).0));
 
-    device.ask(Op::Visibility { hidden: false }).await;
+    device.call(Op::Visibility { hidden: false }).await;
     world.advance(10_000);
-    writer.ask(Op::Typing { room: general }).await;
+    writer.call(Op::Typing { room: general }).await;
     let frames = device.settled().await;
     assert_eq!(frames[0], json!({"ev": "presence", "users": [{"user": ada.user, "status": "dnd"}]}));
     assert_eq!(of_kind(&frames, "typing"), 1);

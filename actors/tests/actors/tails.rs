@@ -50,7 +50,7 @@ async fn talk(world: &World, ada: Caller, room: RoomId, messages: u32) {
             3 => Op::Pin { room, seq },
             _ => Op::Thread { room, seq, title: Some(format!("about {at}")) },
         };
-        let answer = client.ask(100 + at, change).await;
+        let answer = client.call(100 + at, change).await;
         assert!(answer["ok"].is_object(), "{answer}");
     }
 }
@@ -170,11 +170,11 @@ async fn new_relay_serves_all_replays_from_one_tail() {
     let clients = [second.connect(ada).await, second.connect(bob).await];
     let missed = |after: u64| Op::Subscribe { room, after: Some(Seq(after)), mode: Mode::Live };
     let head = store.heads(&[room]).await.expect("a read")[0].0;
-    let answer = clients[0].ask(2, missed(head - 20)).await;
+    let answer = clients[0].call(2, missed(head - 20)).await;
     assert_eq!((&answer["ok"]["gap"], &answer["ok"]["head"]), (&serde_json::Value::Null, &head.into()), "{answer}");
     // The relay must not reread events that it already has.
     store.faults().fail_reads(true);
-    let answer = clients[1].ask(2, missed(head - 40)).await;
+    let answer = clients[1].call(2, missed(head - 40)).await;
     store.faults().fail_reads(false);
     assert_eq!((&answer["ok"]["gap"], &answer["ok"]["head"]), (&serde_json::Value::Null, &head.into()), "{answer}");
     second.say(ada, room, "live").await;

@@ -311,7 +311,7 @@ impl Client {
     }
 
     /// Sends a request and returns the response.
-    pub(crate) async fn ask(&self, id: u32, op: Op) -> Value {
+    pub(crate) async fn call(&self, id: u32, op: Op) -> Value {
         self.handle.request(id, op);
         self.until("answered", |frame| frame["re"] == id).await
     }

@@ -15,7 +15,7 @@ use crate::report::Figure;
 /// The first room, which is on screen and stays silent, 40 closed ones, and 4 for the role.
 const ROOMS: usize = 45;
 /// Longer than a server batches badges.
-const LAST_PUSH_WITHIN: Duration = Duration::from_secs(6);
+const LAST_PUSH_TIMEOUT: Duration = Duration::from_secs(6);
 
 pub(crate) async fn measure(target: &Target, messages: u32, apart: Duration) -> Result<Vec<Figure>> {
     let mut audience = Audience::prepare(target, Size { members: 3, rooms: ROOMS, threads: 0 }, false).await?;
@@ -36,7 +36,7 @@ pub(crate) async fn measure(target: &Target, messages: u32, apart: Duration) -> 
         author.write(*room, None, due).await?;
         due += turn;
     }
-    sleep(LAST_PUSH_WITHIN).await;
+    sleep(LAST_PUSH_TIMEOUT).await;
     let knows_all = |unread: &[bool]| closed.iter().all(|room| unread[*room]);
     let are_notified = [viewer, background].iter().all(|member| knows_all(&member.state.borrow().unread));
     ensure!(are_notified, "a member was not notified of an unread room");

@@ -81,9 +81,9 @@ impl Connection {
             tally.borrow_mut().traffic.bytes += fresh.len() as u64;
             inbox.drain(fresh, |opcode, payload| match opcode {
                 ws::TEXT => {
-                    let heard = frames::hear(payload);
-                    *tally.borrow_mut().traffic.frames.entry(heard.kind()).or_default() += 1;
-                    match heard {
+                    let incoming = frames::hear(payload);
+                    *tally.borrow_mut().traffic.frames.entry(incoming.kind()).or_default() += 1;
+                    match incoming {
                         Incoming::Reply { id, json } => self.answer(id, json),
                         Incoming::Ping => is_pinged = true,
                         push => hear(push),

@@ -157,12 +157,12 @@ impl Member {
     pub(crate) async fn run(&self, script: Script) -> Result<Cost> {
         let mut total = Cost::default();
         for round in script {
-            let (asked, read): (Vec<_>, Vec<_>) =
+            let (requests, read): (Vec<_>, Vec<_>) =
                 round.into_iter().partition(|one| matches!(one, Request::Ask(..)));
-            let asked = stream::iter(asked).map(|one| self.request(one)).buffer_unordered(LANES);
+            let requests = stream::iter(requests).map(|one| self.request(one)).buffer_unordered(LANES);
             let read = try_join_all(read.into_iter().map(|one| self.request(one)));
-            let (asked, read) = tokio::try_join!(asked.try_collect::<Vec<_>>(), read)?;
-            for cost in asked.into_iter().chain(read) {
+            let (requests, read) = tokio::try_join!(requests.try_collect::<Vec<_>>(), read)?;
+            for cost in requests.into_iter().chain(read) {
                 total.requests += cost.requests;
                 total.bytes += cost.bytes;
             }

@@ -151,10 +151,10 @@ fn archive(size: Size) -> String {
     });
     let threads = (0..size.threads * 2).map(|line| (line / 2 % size.rooms, Some(format!("Thread {}", line / 2))));
     let pages = (0..size.rooms * PAGE).map(|line| (line / PAGE, None));
-    let said: String = "this was said on an earlier evening ".chars().cycle().take(TEXT_BYTES).collect();
+    let text: String = "this was said on an earlier evening ".chars().cycle().take(TEXT_BYTES).collect();
     let messages = threads.chain(pages).enumerate().map(|(line, (room, thread))| {
         let (user, ts) = (format!("author{}", line % 20), BEGIN_S + line);
-        json!({"id": line, "room": room_name(room), "user": user, "ts": ts, "text": said, "thread": thread})
+        json!({"id": line, "room": room_name(room), "user": user, "ts": ts, "text": text, "thread": thread})
     });
     settings.chain(messages).map(|line| format!("{line}\n")).collect()
 }

@@ -40,8 +40,8 @@ pub(crate) async fn copy_thread(servers: &Servers, copies: u32) -> Result<()> {
 
 /// The size of tables and indexes, without the write-ahead log.
 pub(crate) async fn bytes(servers: &Servers) -> Result<f64> {
-    if let Some(said) = servers.sql("SELECT pg_database_size(current_database())").await? {
-        return Ok(said.trim().parse()?);
+    if let Some(output) = servers.sql("SELECT pg_database_size(current_database())").await? {
+        return Ok(output.trim().parse()?);
     }
     let mut store = embedded(servers).await?;
     let bytes: i64 = sqlx::query_scalar(SQLITE_BYTES).fetch_one(&mut store).await?;

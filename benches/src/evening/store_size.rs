@@ -20,12 +20,12 @@ const BUSY_ROOMS: usize = 9;
 /// Fewer than the requests that one session may have in flight.
 const AT_ONCE: usize = 24;
 /// Longer than a node defers its writes.
-const WRITTEN_WITHIN: Duration = Duration::from_secs(2);
+const FLUSH_WAIT: Duration = Duration::from_secs(2);
 
 pub(crate) async fn measure(target: &Target, members: usize, rooms: usize, messages: usize) -> Result<Vec<Figure>> {
     let mut audience = Audience::prepare(target, Size { members, rooms, threads: 0 }, false).await?;
     let size = async |audience: &Audience| {
-        tokio::time::sleep(WRITTEN_WITHIN).await;
+        tokio::time::sleep(FLUSH_WAIT).await;
         store::bytes(&audience.servers).await
     };
     let empty = size(&audience).await?;

@@ -29,8 +29,8 @@ fn verdict(shown: [&[Incoming]; 2], sent: &[u32], answers: bool) -> Verdict {
     let schedule = schedule();
     let ledgers = shown.map(|shown| {
         let mut ledger = Ledger::default();
-        for heard in shown {
-            ledger.enter(*heard, &schedule);
+        for incoming in shown {
+            ledger.enter(*incoming, &schedule);
         }
         ledger
     });

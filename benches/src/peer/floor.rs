@@ -83,8 +83,8 @@ mod tests {
 
     #[test]
     fn floor_parses_send_request() {
-        let said = say(&wire::room_name(12), Uuid::nil(), "a b");
+        let frame = say(&wire::room_name(12), Uuid::nil(), "a b");
         let key = Uuid::nil().to_string();
-        assert_eq!(request(said.as_bytes()), Some(Request::Send { room: 12, key: &key, text: "a b" }));
+        assert_eq!(request(frame.as_bytes()), Some(Request::Send { room: 12, key: &key, text: "a b" }));
     }
 }

@@ -145,8 +145,8 @@ impl HubbubPeer {
         let Some(database) = self.deployment.database() else { return Ok(None) };
         let sql = "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'";
         let url = database.url().to_owned();
-        let said = tokio::task::spawn_blocking(move || hubbub_tests::postgres::sql(&url, sql)).await?;
-        Ok(Some(said.trim().parse().with_context(|| format!("no count: {said}"))?))
+        let output = tokio::task::spawn_blocking(move || hubbub_tests::postgres::sql(&url, sql)).await?;
+        Ok(Some(output.trim().parse().with_context(|| format!("no count: {output}"))?))
     }
 
     /// Creates rooms, and adds each client's account to its room's community. `assignments` maps clients to rooms.

@@ -156,12 +156,12 @@ mod tests {
         let message = |room: &str| {
             format!(r#"42["message",{{"id":"9","room":"{room}","author":"x","text":"{}"}}]"#, text_of(7, 40))
         };
-        let heard = |frame: &str| hear(frame.as_bytes(), "room-1");
-        assert_eq!(heard(&message("room-1")), Incoming::Message { seq: None, number: 7, own_room: true });
-        assert_eq!(heard(&message("room-10")), Incoming::Message { seq: None, number: 7, own_room: false });
-        assert_eq!(heard(r#"4312[{"ok":true,"id":"9"}]"#), Incoming::Reply { id: 12, ok: true });
-        assert_eq!(heard(r#"4312[{"error":"not stored"}]"#), Incoming::Reply { id: 12, ok: false });
-        assert_eq!(heard("2"), Incoming::Other);
+        let parsed = |frame: &str| hear(frame.as_bytes(), "room-1");
+        assert_eq!(parsed(&message("room-1")), Incoming::Message { seq: None, number: 7, own_room: true });
+        assert_eq!(parsed(&message("room-10")), Incoming::Message { seq: None, number: 7, own_room: false });
+        assert_eq!(parsed(r#"4312[{"ok":true,"id":"9"}]"#), Incoming::Reply { id: 12, ok: true });
+        assert_eq!(parsed(r#"4312[{"error":"not stored"}]"#), Incoming::Reply { id: 12, ok: false });
+        assert_eq!(parsed("2"), Incoming::Other);
     }
 
     #[test]

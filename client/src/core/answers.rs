@@ -77,11 +77,11 @@ impl Core {
         }
     }
 
-    fn follow_anew(&mut self, wanted: impl Fn(RoomId) -> bool) {
+    fn follow_anew(&mut self, predicate: impl Fn(RoomId) -> bool) {
         let live = self.live.iter().filter(|(_, track)| !track.is_searching());
         let live = live.map(|(room, track)| (*room, Some(track.seen()), Mode::Live));
         let unread = self.unread.iter().map(|room| (*room, None, Mode::Unread));
-        let rooms = live.chain(unread).filter(|(room, ..)| wanted(*room));
+        let rooms = live.chain(unread).filter(|(room, ..)| predicate(*room));
         self.queue.extend(rooms.map(|(room, after, mode)| Follow { room, after, mode, asked: false }));
     }
 

@@ -74,14 +74,14 @@ fn new_session_resubscribes_within_in_flight_limit() {
     core.disconnected();
     let mut open = subscribes(&identified(&mut core));
     assert_eq!(open[0].2, Some(Seq(1)));
-    let mut asked: Vec<RoomId> = Vec::new();
+    let mut requests: Vec<RoomId> = Vec::new();
     while let Some((id, room, _)) = open.pop() {
         assert!(open.len() < IN_FLIGHT_MAX);
-        asked.push(room);
+        requests.push(room);
         open.extend(subscribes(&core.answer(&json!({"re": id, "ok": subscribed(1, false)}))));
     }
-    asked.sort_unstable();
-    assert_eq!(asked, rooms);
+    requests.sort_unstable();
+    assert_eq!(requests, rooms);
 }
 
 #[test]

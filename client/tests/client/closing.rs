@@ -56,17 +56,17 @@ async fn expired_session_is_recreated_with_rooms_and_cursors() {
     post(&node);
     node.until("both rooms again", |state| state.count("subscribe") == 4).await;
     post(&node);
-    for wanted in [4, 5] {
+    for expected in [4, 5] {
         let seq = next(&mut updates, "what was missed", |update| match update {
             Update::Event(event, _) => Some(event.seq),
             _ => None,
         });
-        assert_eq!(seq.await, Seq(wanted));
+        assert_eq!(seq.await, Seq(expected));
     }
-    let asked = node.state().asked.clone();
-    let again: Vec<_> = asked.iter().filter(|asked| asked["op"] == "subscribe").skip(2).collect();
-    assert!(again.iter().any(|asked| asked["after"] == json!(3)));
-    assert!(again.iter().any(|asked| asked["mode"] == "unread"));
+    let requests = node.state().asked.clone();
+    let again: Vec<_> = requests.iter().filter(|requests| requests["op"] == "subscribe").skip(2).collect();
+    assert!(again.iter().any(|requests| requests["after"] == json!(3)));
+    assert!(again.iter().any(|requests| requests["mode"] == "unread"));
     assert_eq!(node.state().count("identify"), 2);
 }
 
@@ -148,7 +148,7 @@ async fn expired_token_is_replaced_and_session_continues() {
     post(&node);
     let heads = node.state().heads();
     assert_whole(&read_to(&mut updates, &heads).await, &node);
-    let resumed = node.state().asked.iter().rfind(|asked| asked["op"] == "resume").cloned();
+    let resumed = node.state().asked.iter().rfind(|requests| requests["op"] == "resume").cloned();
     assert_eq!(resumed.expect("a resume")["token"], "new");
 }
 
@@ -156,12 +156,12 @@ async fn expired_token_is_replaced_and_session_continues() {
 async fn reconnect_delay_is_honoured() {
     let node = Node::start(Faults::default()).await;
     let (_client, mut updates) = node.client(Format::Json).await;
-    let told = Instant::now();
+    let notified_at = Instant::now();
     node.state().everywhere(&Out::Frame(json!({"ev": "reconnect", "after_ms": 400})));
     node.state().everywhere(&Out::Close(4012));
     next(&mut updates, "the loss", |update| (update == Update::Disconnected).then_some(())).await;
     next(&mut updates, "the return", |update| (update == Update::Connected).then_some(())).await;
-    assert!(told.elapsed() >= Duration::from_millis(400));
+    assert!(notified_at.elapsed() >= Duration::from_millis(400));
 }
 
 #[tokio::test]

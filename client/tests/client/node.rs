@@ -137,12 +137,12 @@ pub(crate) fn assert_whole(ledger: &Ledger, node: &Node) {
     }
 }
 
-/// The first value that `wanted` extracts from the next updates.
-pub(crate) async fn next<T>(updates: &mut Updates, what: &str, wanted: impl Fn(Update) -> Option<T>) -> T {
+/// The first value that `predicate` extracts from the next updates.
+pub(crate) async fn next<T>(updates: &mut Updates, what: &str, predicate: impl Fn(Update) -> Option<T>) -> T {
     let waiting = async {
         loop {
             let update = updates.next().await.unwrap_or_else(|| panic!("the updates ended before: {what}"));
-            if let Some(read) = wanted(update) {
+            if let Some(read) = predicate(update) {
                 return read;
             }
         }

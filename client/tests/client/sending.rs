@@ -23,8 +23,8 @@ async fn send_with_lost_response_succeeds_once() {
     let sent = client.send(ROOM, "hi", None).await.expect("sent in the end");
     assert!(sent.repeat);
     assert_eq!((sent.seq, node.state().head(ROOM)), (Seq(1), 1));
-    let asked = node.state().asked.clone();
-    let sends: Vec<_> = asked.iter().filter(|asked| asked["op"] == "send").collect();
+    let requests = node.state().asked.clone();
+    let sends: Vec<_> = requests.iter().filter(|requests| requests["op"] == "send").collect();
     assert_eq!(sends.len(), 3);
     assert!(sends.iter().all(|send| send["key"] == sends[0]["key"]));
     assert_eq!(sends[0].get("retry"), None);

@@ -99,9 +99,9 @@ pub(super) fn random<const N: usize>() -> [u8; N] {
 }
 
 fn wrapping_key(secret_sha256: &[u8; 32], about: &[u8; 32]) -> [u8; 32] {
-    let mut said = FOR_VOTER.to_vec();
-    said.extend(about);
-    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret_sha256), &said);
+    let mut payload = FOR_VOTER.to_vec();
+    payload.extend(about);
+    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret_sha256), &payload);
     std::array::from_fn(|n| tag.as_ref().get(n).copied().unwrap_or(0))
 }
 

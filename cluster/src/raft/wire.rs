@@ -183,6 +183,6 @@ pub(crate) fn samples(batch: Vec<u8>) -> Vec<Bytes> {
         Reply::Installed(vote),
         Reply::Ended,
     ];
-    let said = messages.iter().map(Message::to_bytes).chain(replies.iter().map(Reply::to_bytes));
-    said.map(|bytes| bytes.expect("small")).collect()
+    let encoded = messages.iter().map(Message::to_bytes).chain(replies.iter().map(Reply::to_bytes));
+    encoded.map(|bytes| bytes.expect("small")).collect()
 }

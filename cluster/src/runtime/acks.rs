@@ -50,7 +50,7 @@ impl Core {
     /// Confirms the waiting heartbeats, at an interval.
     pub(super) async fn confirm_heartbeats(self: Arc<Self>) {
         loop {
-            tokio::time::sleep(self.timing.acks_every).await;
+            tokio::time::sleep(self.timing.ack_interval).await;
             // Taken before the quorum check: later ones wait for the next round.
             let waiting = std::mem::take(&mut *self.acks.0.lock());
             if waiting.is_empty() {

@@ -290,9 +290,9 @@ impl Cluster {
     /// Returns the reason when this member has to stop. The caller then shuts it down.
     pub async fn ended(&self) -> StopReason {
         let mut stop_reason = self.core.stop_reason.subscribe();
-        let told = stop_reason.wait_for(Option::is_some).await.ok().and_then(|stop_reason| stop_reason.clone());
+        let stopped = stop_reason.wait_for(Option::is_some).await.ok().and_then(|stop_reason| stop_reason.clone());
         // The sender lives as long as `self`.
-        match told {
+        match stopped {
             Some(stop_reason) => stop_reason,
             None => std::future::pending().await,
         }

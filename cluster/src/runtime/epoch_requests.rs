@@ -18,7 +18,7 @@ impl Core {
 
     /// See [`Placement::fresh_epoch`](hubbub_protocol::ports::Placement::fresh_epoch).
     pub(super) async fn fresh_epoch(self: Arc<Self>, shard: ShardId, stored: Epoch) -> Option<Epoch> {
-        let deadline = Instant::now() + self.timing.epoch_within;
+        let deadline = Instant::now() + self.timing.epoch_timeout;
         let mut versions = self.shared_map.versions();
         loop {
             versions.borrow_and_update();
@@ -45,8 +45,8 @@ impl Core {
             self.epochs.asked.notified().await;
             loop {
                 let shards: Vec<EpochRenewal> = {
-                    let mut wanted = self.epochs.wanted.lock();
-                    std::iter::from_fn(|| wanted.pop_first().map(|(_, renewal)| renewal)).take(MOVES_MAX).collect()
+                    let mut pending = self.epochs.wanted.lock();
+                    std::iter::from_fn(|| pending.pop_first().map(|(_, renewal)| renewal)).take(MOVES_MAX).collect()
                 };
                 if shards.is_empty() {
                     break;

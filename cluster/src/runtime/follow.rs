@@ -65,9 +65,9 @@ impl Core {
     async fn fetch_map(&self, peer: NodeId) -> Option<Vec<MapDelta>> {
         let (from, mut at, mut deltas) = (self.shared_map.version(), Cursor::default(), Vec::new());
         while deltas.len() < PARTS_MAX {
-            let wanted = Envelope::pack(from, &MapRequest { from, at }).ok()?;
+            let request = Envelope::pack(from, &MapRequest { from, at }).ok()?;
             let delta: MapDelta =
-                self.transport.request(peer, CONTROL, wanted, PART_TIMEOUT).await.ok()?.open().ok()?;
+                self.transport.request(peer, CONTROL, request, PART_TIMEOUT).await.ok()?.open().ok()?;
             let next = delta.next;
             deltas.push(delta);
             match next {
@@ -101,24 +101,25 @@ impl Core {
     pub(super) async fn keep_links(self: Arc<Self>, seeds: BTreeMap<NodeId, Vec<String>>) {
         let mut versions = self.shared_map.versions();
         let (mut known, mut revoked) = (BTreeMap::<NodeId, Vec<String>>::new(), BTreeSet::new());
-        let mut wanted = seeds;
+        let mut request = seeds;
         loop {
             let map = self.shared_map.current();
             if map.version > 0 {
-                wanted = map.members.iter().map(|(node, member)| (*node, member.about.addresses.clone())).collect();
+                request =
+                    map.members.iter().map(|(node, member)| (*node, member.about.addresses.clone())).collect();
             }
-            wanted.remove(&self.me);
+            request.remove(&self.me);
             for node in map.revoked.difference(&revoked) {
                 self.transport.revoke(*node);
             }
             revoked.clone_from(&map.revoked);
-            for node in known.keys().filter(|node| !wanted.contains_key(node)) {
+            for node in known.keys().filter(|node| !request.contains_key(node)) {
                 self.transport.remove_peer(*node);
             }
             let linked: BTreeSet<NodeId> =
                 self.transport.peers().into_iter().filter(|peer| peer.linked).map(|peer| peer.node).collect();
             let mut lookups = JoinSet::new();
-            for (node, addresses) in &wanted {
+            for (node, addresses) in &request {
                 if known.get(node) != Some(addresses) || !linked.contains(node) {
                     let (node, addresses) = (*node, addresses.clone());
                     lookups.spawn(async move { (node, resolve(&addresses).await) });
@@ -127,7 +128,7 @@ impl Core {
             for (node, addresses) in lookups.join_all().await {
                 self.transport.add_peer(node, addresses);
             }
-            known.clone_from(&wanted);
+            known.clone_from(&request);
             self.track_peers();
             let changed = tokio::time::timeout(RESOLVE_INTERVAL, versions.changed()).await;
             if matches!(changed, Ok(Err(_))) {

@@ -77,9 +77,9 @@ impl Core {
     pub(super) async fn send_heartbeats(self: Arc<Self>) {
         self.register().await;
         let mut unreachable = Vec::new();
-        let mut every = tokio::time::interval(self.timing.heartbeat_every);
+        let mut every = tokio::time::interval(self.timing.heartbeat_interval);
         every.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut looks = tokio::time::interval(self.timing.ping_every / 3);
+        let mut looks = tokio::time::interval(self.timing.ping_interval / 3);
         looks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let (mut sent_to, under_way) = (None, Arc::new(Semaphore::new(HEARTBEATS_MAX)));
         loop {
@@ -150,7 +150,7 @@ impl Core {
 
     /// Pings all peers, and notices when this process was suspended.
     pub(super) async fn ping(self: Arc<Self>) {
-        let every = self.timing.ping_every;
+        let every = self.timing.ping_interval;
         let mut last = Instant::now();
         loop {
             self.ping_all();

@@ -105,7 +105,7 @@ impl Core {
 
     async fn place_shards(&self, leadership: &mut Leadership, now: Instant) {
         let control = self.raft.facts().read(Clone::clone);
-        let overdue = leadership.moves.overdue(&control, self.timing.move_within, now);
+        let overdue = leadership.moves.overdue(&control, self.timing.move_timeout, now);
         for shards in overdue.chunks(MOVES_MAX) {
             self.try_propose("moves that took too long", Command::FinishMoves { shards: shards.to_vec() }).await;
         }

@@ -98,17 +98,18 @@ impl Liveness {
             .members
             .iter()
             .filter(|(peer, member)| **peer != node && **peer != view.me && member.state != MemberState::Down);
-        let heard = others.filter(|(peer, _)| (view.silence)(**peer) < view.timing.silent_early);
+        let reachable = others.filter(|(peer, _)| (view.silence)(**peer) < view.timing.silent_early);
         let reports = |(peer, member): &(&NodeId, &Member)| {
             self.fresh(**peer, member, view).is_some_and(|health| health.heartbeat.unreachable.contains(&node))
         };
-        heard.fold((0, 0), |(peers, reported), peer| (peers + 1, reported + usize::from(reports(&peer))))
+        reachable.fold((0, 0), |(peers, reported), peer| (peers + 1, reported + usize::from(reports(&peer))))
     }
 
     fn is_down(&self, node: NodeId, view: &View<'_>) -> Option<&'static str> {
-        let heard = self.nodes.get(&node).map(|health| health.at);
-        let last =
-            heard.max(self.first_seen.get(&node).map(|(_, at)| *at)).map_or(self.since, |at| at.max(self.since));
+        let reachable = self.nodes.get(&node).map(|health| health.at);
+        let last = reachable
+            .max(self.first_seen.get(&node).map(|(_, at)| *at))
+            .map_or(self.since, |at| at.max(self.since));
         if view.now.saturating_duration_since(last) >= view.timing.silent {
             return Some("its heartbeats timed out");
         }

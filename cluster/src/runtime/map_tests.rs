@@ -58,12 +58,12 @@ proptest! {
             apply(&mut control, index, change);
             leader.replace_if_newer(Map::of(&control));
             let pushed = leader.delta(before, Cursor::default());
-            let heard = match hears {
+            let received = match hears {
                 0 => false,
                 1 => true,
                 _ => before < leader.version() && follower.apply_delta(pushed) != DeltaResult::Gap,
             };
-            if hears == 1 || (hears > 1 && !heard) {
+            if hears == 1 || (hears > 1 && !received) {
                 follower.apply_deltas(deltas(&leader, follower.version()));
             }
             if hears > 0 {

@@ -47,12 +47,12 @@ pub enum ProposeFailure {
 }
 
 impl Core {
-    /// Proposes `command` for up to [`propose_within`](super::RuntimeTiming::propose_within).
+    /// Proposes `command` for up to [`propose_timeout`](super::RuntimeTiming::propose_timeout).
     pub(super) async fn propose(&self, command: Command) -> Result<Answer, ProposeFailure> {
-        self.propose_within(command, self.timing.propose_within).await
+        self.propose_with_timeout(command, self.timing.propose_timeout).await
     }
 
-    pub(super) async fn propose_within(
+    pub(super) async fn propose_with_timeout(
         &self,
         command: Command,
         within: Duration,

@@ -20,12 +20,12 @@ pub(super) const REPORTED_MAX: usize = 128;
 pub(super) struct Reachability {
     started: Instant,
     /// When each peer was last heard from, in milliseconds after `started`.
-    heard: RwLock<BTreeMap<NodeId, AtomicU64>>,
+    last_seen: RwLock<BTreeMap<NodeId, AtomicU64>>,
 }
 
 impl Reachability {
     pub(super) fn new() -> Self {
-        Self { started: Instant::now(), heard: RwLock::default() }
+        Self { started: Instant::now(), last_seen: RwLock::default() }
     }
 
     fn now_ms(&self) -> u64 {
@@ -34,7 +34,7 @@ impl Reachability {
 
     /// Something arrived from `node`.
     pub(super) fn record_contact(&self, node: NodeId) {
-        if let Some(at) = self.heard.read().get(&node) {
+        if let Some(at) = self.last_seen.read().get(&node) {
             at.fetch_max(self.now_ms(), Ordering::Relaxed);
         }
     }
@@ -42,28 +42,28 @@ impl Reachability {
     /// Tracks these peers and no others. A new one counts as heard from now.
     pub(super) fn track(&self, peers: impl Iterator<Item = NodeId>) {
         let now = self.now_ms();
-        let mut heard = self.heard.write();
-        let mut old = std::mem::take(&mut *heard);
-        *heard = peers.map(|node| (node, old.remove(&node).unwrap_or_else(|| AtomicU64::new(now)))).collect();
+        let mut last_seen = self.last_seen.write();
+        let mut old = std::mem::take(&mut *last_seen);
+        *last_seen = peers.map(|node| (node, old.remove(&node).unwrap_or_else(|| AtomicU64::new(now)))).collect();
     }
 
     /// Counts all peers as heard from now.
     pub(super) fn reset_silence(&self) {
         let now = self.now_ms();
-        self.heard.read().values().for_each(|at| at.store(now, Ordering::Relaxed));
+        self.last_seen.read().values().for_each(|at| at.store(now, Ordering::Relaxed));
     }
 
     /// How long `node` has been silent; `None` when it is not tracked.
     pub(super) fn silence(&self, node: NodeId) -> Option<Duration> {
-        let heard = self.heard.read().get(&node)?.load(Ordering::Relaxed);
-        Some(Duration::from_millis(self.now_ms().saturating_sub(heard)))
+        let last_seen = self.last_seen.read().get(&node)?.load(Ordering::Relaxed);
+        Some(Duration::from_millis(self.now_ms().saturating_sub(last_seen)))
     }
 
     /// The peers that have been silent for `limit`.
     pub(super) fn unreachable(&self, limit: Duration) -> Vec<NodeId> {
         let (now, limit) = (self.now_ms(), u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-        let heard = self.heard.read();
-        let silent = heard.iter().filter(|(_, at)| now.saturating_sub(at.load(Ordering::Relaxed)) >= limit);
+        let last_seen = self.last_seen.read();
+        let silent = last_seen.iter().filter(|(_, at)| now.saturating_sub(at.load(Ordering::Relaxed)) >= limit);
         silent.map(|(node, _)| *node).take(REPORTED_MAX).collect()
     }
 }

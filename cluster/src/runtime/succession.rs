@@ -32,19 +32,20 @@ impl Core {
         let (voters, silent) = (self.raft.status().voters, self.reachability.unreachable(self.timing.peer_silent));
         let with_slot =
             |node: &NodeId| self.shared_map.read(|map| Some((map.members.get(node)?.election_slot, *node)));
-        let heard = voters.iter().filter(|voter| !silent.contains(voter)).filter_map(with_slot).collect();
+        let reachable = voters.iter().filter(|voter| !silent.contains(voter)).filter_map(with_slot).collect();
         !self.stepped_down.load(Ordering::Relaxed)
-            && successor(heard, voters.len(), raft).is_some_and(|(node, after)| node == self.me && silence >= after)
+            && successor(reachable, voters.len(), raft)
+                .is_some_and(|(node, after)| node == self.me && silence >= after)
     }
 }
 
-/// Which voter in `heard` (election slot and node) should stand for election, and after how much silence.
+/// Which voter in `reachable` (election slot and node) should stand for election, and after how much silence.
 ///
 /// A voter refuses until its lease is over, so the one with the longest lease stands, once enough others may vote.
-fn successor(mut heard: Vec<(u8, NodeId)>, voters: usize, raft: Timing) -> Option<(NodeId, Duration)> {
-    heard.sort_unstable();
-    let (_, candidate) = heard.pop()?;
-    let (slot, _) = heard.get((voters / 2).checked_sub(1)?)?;
+fn successor(mut reachable: Vec<(u8, NodeId)>, voters: usize, raft: Timing) -> Option<(NodeId, Duration)> {
+    reachable.sort_unstable();
+    let (_, candidate) = reachable.pop()?;
+    let (slot, _) = reachable.get((voters / 2).checked_sub(1)?)?;
     // That voter may have heard the leader a heartbeat later.
     Some((candidate, Duration::from_millis(raft.window(*slot).1 + raft.heartbeat_ms)))
 }
@@ -54,8 +55,8 @@ mod tests {
     use super::*;
 
     fn of(slots: &[u8], voters: usize) -> Option<(u64, u128)> {
-        let heard = slots.iter().map(|slot| (*slot, NodeId((*slot).into()))).collect();
-        successor(heard, voters, Timing::default()).map(|(node, after)| (node.0, after.as_millis()))
+        let reachable = slots.iter().map(|slot| (*slot, NodeId((*slot).into()))).collect();
+        successor(reachable, voters, Timing::default()).map(|(node, after)| (node.0, after.as_millis()))
     }
 
     #[test]

@@ -127,8 +127,8 @@ fn join_request(token: &JoinToken, name: &str, channel: &[u8; 32]) -> Vec<u8> {
     let request = key.request().unwrap().to_vec();
     let application = Application { token: token.id(), request, about: about(name, &key) };
     let application = codec::encode::<BYTES>(1, &application).unwrap();
-    let said = [b"hubbub join proof 1".as_slice(), channel, &Sha256::digest(&application)].concat();
-    let proof = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &token.secret_sha256()), &said);
+    let payload = [b"hubbub join proof 1".as_slice(), channel, &Sha256::digest(&application)].concat();
+    let proof = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &token.secret_sha256()), &payload);
     codec::encode::<BYTES>(1, &(application, proof.as_ref().to_vec())).unwrap()
 }
 
@@ -175,7 +175,7 @@ async fn join_endpoint_survives_garbage() {
     }
     let applicant = bob();
     join(&token, &[seed.to_string()], &applicant).await.expect("a legitimate node still joins");
-    assert_eq!(world.worker.heard.changes(hubbub_protocol::ids::NodeId(1)).len(), 1, "links did not notice");
+    assert_eq!(world.worker.recorder.changes(hubbub_protocol::ids::NodeId(1)).len(), 1, "links did not notice");
 }
 
 #[tokio::test(flavor = "multi_thread")]

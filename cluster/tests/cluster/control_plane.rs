@@ -87,7 +87,7 @@ pub(crate) struct Member {
     pub(crate) join_service: Arc<JoinService>,
     pub(crate) address: SocketAddr,
     pub(crate) transport: Arc<QuicTransport>,
-    pub(crate) heard: Arc<RecordingInbox>,
+    pub(crate) recorder: Arc<RecordingInbox>,
 }
 
 /// The number of every cluster made here.
@@ -165,8 +165,8 @@ fn member(
     let trust = Trust::new(authority.cluster().clone(), &[authority.root().clone()]).unwrap();
     let certificate = authority.sign_request(node, &key.request().unwrap(), OffsetDateTime::now_utc()).unwrap();
     let credentials = Credentials { certificate, key: key.for_tls() };
-    let heard = Arc::new(RecordingInbox::default());
-    let inbox = JoinInbox::over(heard.clone());
+    let recorder = Arc::new(RecordingInbox::default());
+    let inbox = JoinInbox::over(recorder.clone());
     let listen = ([127, 0, 0, 1], 0).into();
     let config = QuicConfig { listen, credentials, trust, incarnation: rand::random() };
     let transport = Arc::new(QuicTransport::start(config, inbox.clone()).unwrap());
@@ -180,5 +180,5 @@ fn member(
     inbox.set_join_service(&join_service);
     transport.open_join_endpoint(&join_service).unwrap();
     let address = transport.local_addr().unwrap();
-    Member { node, key, join_service, address, transport, heard }
+    Member { node, key, join_service, address, transport, recorder }
 }

@@ -21,10 +21,10 @@ const CONTROL: Stream = Stream { class: Class::Control, number: 0 };
 struct Node(QuicTransport, Arc<RecordingInbox>, SocketAddr);
 
 fn node(credentials: Credentials, trust: Arc<Trust>) -> Node {
-    let heard = Arc::new(RecordingInbox::default());
-    let transport = Quic::start_as(credentials, trust, heard.clone());
+    let inbox = Arc::new(RecordingInbox::default());
+    let transport = Quic::start_as(credentials, trust, inbox.clone());
     let address = transport.local_addr().unwrap();
-    Node(transport, heard, address)
+    Node(transport, inbox, address)
 }
 
 fn of(world: &Quic, id: NodeId) -> Node {
@@ -139,7 +139,7 @@ async fn simultaneous_dials_keep_one_link() {
         assert_eq!(pair.heard_a.changes(B), [LinkState::Up], "the link does not flap");
         assert_eq!(pair.heard_b.changes(A), [LinkState::Up]);
         assert_eq!(pair.a.send(B, CONTROL, number(1)), Ok(()));
-        pair.heard_b.until("it works", |heard| heard.messages_on(A, CONTROL) == [1]).await;
+        pair.heard_b.until("it works", |inbox| inbox.messages_on(A, CONTROL) == [1]).await;
     }
 }
 

@@ -239,26 +239,26 @@ async fn automatic_renewal_keeps_links() {
     let worker = &world.worker;
     let now = OffsetDateTime::now_utc();
     let old = world.authority.issue_until(worker.node, now - HOUR * 24, now + HOUR).unwrap();
-    let (tell, mut told) = tokio::sync::watch::channel(Vec::new());
+    let (sender, mut receiver) = tokio::sync::watch::channel(Vec::new());
     let renewal = Renewal {
         transport: worker.transport.clone(),
         join_service: worker.join_service.clone(),
         key: NodeKey::from_pkcs8(&worker.key.to_pkcs8()).unwrap(),
         keep: Box::new(move |certificate| {
-            tell.send_modify(|kept| kept.push(certificate.to_vec()));
+            sender.send_modify(|kept| kept.push(certificate.to_vec()));
             Ok(())
         }),
         poll_interval: Duration::from_millis(20),
     };
     let keeping = tokio::spawn(renewal.keep_fresh(old.certificate));
-    tokio::time::timeout(support::TIMEOUT, told.wait_for(|kept| !kept.is_empty())).await.unwrap().unwrap();
+    tokio::time::timeout(support::TIMEOUT, receiver.wait_for(|kept| !kept.is_empty())).await.unwrap().unwrap();
     tokio::time::sleep(Duration::from_millis(200)).await;
     keeping.abort();
-    let kept = told.borrow().clone();
+    let kept = receiver.borrow().clone();
     assert_eq!(kept.len(), 1, "a fresh one is left alone");
     let (_, end) = validity(&kept[0].clone().into()).unwrap();
     assert!(end > now + HOUR * 24 * 6, "{end}");
-    assert_eq!(worker.heard.changes(NodeId(1)), [LinkState::Up], "the link stands as it stood");
+    assert_eq!(worker.recorder.changes(NodeId(1)), [LinkState::Up], "the link stands as it stood");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -268,19 +268,19 @@ async fn leaderless_voter_replaces_invalid_certificate() {
     world.agreed.set_leader(None);
     for begin in [now - HOUR * 48, now + HOUR * 48] {
         let old = world.authority.issue_until(voter.node, begin, begin + HOUR).unwrap();
-        let (tell, mut told) = tokio::sync::watch::channel(false);
+        let (sender, mut receiver) = tokio::sync::watch::channel(false);
         let renewal = Renewal {
             transport: voter.transport.clone(),
             join_service: voter.join_service.clone(),
             key: NodeKey::from_pkcs8(&voter.key.to_pkcs8()).unwrap(),
             keep: Box::new(move |certificate| {
-                tell.send_replace(validity(certificate).is_some_and(|(begin, end)| begin < now && now < end));
+                sender.send_replace(validity(certificate).is_some_and(|(begin, end)| begin < now && now < end));
                 Ok(())
             }),
             poll_interval: Duration::from_millis(20),
         };
         let keeping = tokio::spawn(renewal.keep_fresh(old.certificate));
-        tokio::time::timeout(support::TIMEOUT, told.wait_for(|is_valid| *is_valid)).await.unwrap().unwrap();
+        tokio::time::timeout(support::TIMEOUT, receiver.wait_for(|is_valid| *is_valid)).await.unwrap().unwrap();
         keeping.abort();
     }
 }

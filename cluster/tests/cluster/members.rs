@@ -49,7 +49,7 @@ pub(crate) const RAFT: Timing = Timing {
 pub(crate) struct Actors {
     cluster: Mutex<Option<std::sync::Weak<Cluster>>>,
     /// Every ownership change, as it was reported at the time.
-    pub(crate) told: Mutex<Vec<(ShardId, Ownership)>>,
+    pub(crate) notifications: Mutex<Vec<(ShardId, Ownership)>>,
     pub(crate) released: Mutex<Vec<ShardId>>,
     pub(crate) links: Mutex<BTreeSet<NodeId>>,
     /// How long a release takes, in milliseconds.
@@ -60,7 +60,7 @@ impl ShardHost for Actors {
     fn map_changed(&self, shards: &[ShardId]) {
         let cluster = self.cluster.lock().as_ref().and_then(std::sync::Weak::upgrade);
         if let Some(cluster) = cluster {
-            self.told.lock().extend(shards.iter().map(|shard| (*shard, cluster.ownership(*shard))));
+            self.notifications.lock().extend(shards.iter().map(|shard| (*shard, cluster.ownership(*shard))));
         }
     }
 

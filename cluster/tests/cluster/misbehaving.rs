@@ -24,7 +24,7 @@ const CONTROL_PREAMBLE: [u8; 2] = [1, 0];
 struct Scene {
     world: Quic,
     node: hubbub_cluster::transport::QuicTransport,
-    heard: Arc<RecordingInbox>,
+    recorder: Arc<RecordingInbox>,
     rogue: Connection,
     _endpoint: Endpoint,
 }
@@ -32,8 +32,8 @@ struct Scene {
 impl Scene {
     async fn new() -> Self {
         let world = Quic::of("c1");
-        let heard = Arc::new(RecordingInbox::default());
-        let node = world.start(A, heard.clone());
+        let recorder = Arc::new(RecordingInbox::default());
+        let node = world.start(A, recorder.clone());
         let mut tls =
             rustls::ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
                 .with_protocol_versions(&[&rustls::version::TLS13])
@@ -46,7 +46,7 @@ impl Scene {
         let endpoint = Endpoint::client(([127, 0, 0, 1], support::port()).into()).unwrap();
         let name = node_name(world.authority.cluster(), A);
         let rogue = endpoint.connect_with(config, node.local_addr().unwrap(), &name).unwrap().await.unwrap();
-        Self { world, node, heard, rogue, _endpoint: endpoint }
+        Self { world, node, recorder, rogue, _endpoint: endpoint }
     }
 
     /// Sends `bytes` as the hello, and returns the response.
@@ -61,7 +61,7 @@ impl Scene {
         let scene = Self::new().await;
         let answer = scene.greet(&hello("c1", ROGUE, (1, 1))).await;
         assert_eq!(answer.get(..5), Some(&[1, 0, 0, 0, 0][..]), "a welcome: {answer:?}");
-        scene.heard.until("it is up", |heard| heard.changes(ROGUE) == [LinkState::Up]).await;
+        scene.recorder.until("it is up", |inbox| inbox.changes(ROGUE) == [LinkState::Up]).await;
         scene
     }
 
@@ -76,8 +76,8 @@ impl Scene {
         let closed = tokio::time::timeout(TIMEOUT, self.rogue.closed()).await.expect("it is closed");
         let ConnectionError::ApplicationClosed(close) = closed else { panic!("{closed}") };
         assert_eq!(String::from_utf8_lossy(&close.reason), sentence);
-        let heard = Arc::new(RecordingInbox::default());
-        let sound = self.world.start(NodeId(2), heard);
+        let inbox = Arc::new(RecordingInbox::default());
+        let sound = self.world.start(NodeId(2), inbox);
         self.world.introduce(&self.node, &sound);
         assert!(sound.wait_linked(A, TIMEOUT).await);
         assert_eq!(sound.request(A, CONTROL, number(1), TIMEOUT).await.unwrap().body, number(1).body);
@@ -94,7 +94,7 @@ async fn hello_with_spoofed_node_id_is_refused() {
     let scene = Scene::new().await;
     scene.greet(&hello("c1", NodeId(2), (1, 1))).await;
     scene.assert_closed_with("the greeting claims to be node 2, and the certificate names node 5").await;
-    assert_eq!(scene.heard.changes(ROGUE), [], "it was never up");
+    assert_eq!(scene.recorder.changes(ROGUE), [], "it was never up");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -120,7 +120,7 @@ async fn oversized_frame_closes_link_unread() {
     stream.write_all(&u32::MAX.to_le_bytes()).await.unwrap();
     let sentence = format!("the peer sent a frame of {} bytes, where at most {FRAME_BYTES_MAX} go", u32::MAX);
     scene.assert_closed_with(&sentence).await;
-    scene.heard.until("it is down", |heard| heard.changes(ROGUE) == [LinkState::Up, LinkState::Down]).await;
+    scene.recorder.until("it is down", |inbox| inbox.changes(ROGUE) == [LinkState::Up, LinkState::Down]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -93,7 +93,7 @@ async fn overloaded_node_swaps_expensive_shard_and_keeps_count() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn move_waits_for_owner_to_release_shard() {
-    let timing = RuntimeTiming { move_within: Duration::from_secs(15), ..RuntimeTiming::for_tests() };
+    let timing = RuntimeTiming { move_timeout: Duration::from_secs(15), ..RuntimeTiming::for_tests() };
     let world = World::of_with(3, timing).await;
     let (from, to) = (world.follower().await, world.leader().await);
     let (shard, epoch) = world.shards_of(to, from).into_iter().next().unwrap();
@@ -101,19 +101,25 @@ async fn move_waits_for_owner_to_release_shard() {
     actors.release_ms.store(400, Ordering::Relaxed);
     // Members that joined may have got shards from this one.
     actors.released.lock().clear();
-    actors.told.lock().clear();
+    actors.notifications.lock().clear();
     let began = Instant::now();
     world.node(to).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
-    assert!((Duration::from_millis(400)..world.timing.move_within).contains(&took), "it took {took:?}");
+    assert!((Duration::from_millis(400)..world.timing.move_timeout).contains(&took), "it took {took:?}");
     assert_eq!(*actors.released.lock(), [shard], "asked once");
     // Actors are notified shortly after the map changes.
-    let heard = || actors.told.lock().iter().any(|(told, place)| *told == shard && place.owner == to);
-    until("the old owner has heard", async || heard().then_some(())).await;
-    let told: Vec<_> =
-        actors.told.lock().iter().filter(|(told, _)| *told == shard).map(|(_, place)| *place).collect();
-    let told: Vec<_> = told.iter().map(|place| (place.owner, place.epoch, place.moving)).collect();
-    assert_eq!(told, [(from, epoch, true), (to, epoch.next(), false)]);
+    let notified =
+        || actors.notifications.lock().iter().any(|(reported, place)| *reported == shard && place.owner == to);
+    until("the old owner has heard", async || notified().then_some(())).await;
+    let reported: Vec<_> = actors
+        .notifications
+        .lock()
+        .iter()
+        .filter(|(reported, _)| *reported == shard)
+        .map(|(_, place)| *place)
+        .collect();
+    let reported: Vec<_> = reported.iter().map(|place| (place.owner, place.epoch, place.moving)).collect();
+    assert_eq!(reported, [(from, epoch, true), (to, epoch.next(), false)]);
     assert_eq!(world.node(from).fresh_epoch(shard, Epoch(0)).await, None);
     assert!(world.node(to).fresh_epoch(shard, epoch).await > Some(epoch));
     world.end().await;
@@ -128,7 +134,7 @@ async fn unreleased_shard_moves_after_timeout() {
     let began = Instant::now();
     world.node(from).move_shard(shard, to, TIMEOUT).await.unwrap();
     let took = began.elapsed();
-    let within = world.timing.move_within;
+    let within = world.timing.move_timeout;
     assert!((within..8 * within).contains(&took), "it took {took:?}");
     world.end().await;
 }
@@ -165,15 +171,15 @@ async fn concurrent_epoch_requests_are_unique_and_above_fence() {
     let cluster = world.node(node);
     let before = world.shards_of(node, node);
     let shards: Vec<ShardId> = before.keys().copied().collect();
-    let mut asked = tokio::task::JoinSet::new();
+    let mut requests = tokio::task::JoinSet::new();
     for round in 0..5_u64 {
         for shard in &shards {
             let (cluster, shard, stored) = (cluster.clone(), *shard, Epoch(round * 100));
-            asked.spawn(async move { (shard, stored, cluster.fresh_epoch(shard, stored).await) });
+            requests.spawn(async move { (shard, stored, cluster.fresh_epoch(shard, stored).await) });
         }
     }
     let mut given = BTreeSet::new();
-    for (shard, stored, epoch) in asked.join_all().await {
+    for (shard, stored, epoch) in requests.join_all().await {
         let epoch = epoch.expect("the shard is ours");
         assert!(epoch > stored, "{epoch} is not above {stored}");
         assert!(given.insert((shard, epoch)), "epoch {epoch} of shard {shard} was given twice");
@@ -181,8 +187,9 @@ async fn concurrent_epoch_requests_are_unique_and_above_fence() {
     assert_eq!(given.len(), shards.len() * 5);
     let other = world.leader().await;
     assert_eq!(world.node(other).fresh_epoch(shards[0], Epoch(0)).await, None, "it is not the leader's");
-    let told = world.nodes[&node].actors.told.lock().clone();
-    let asked_for = told.iter().filter(|(shard, place)| before.get(shard).is_some_and(|old| place.epoch > *old));
+    let reported = world.nodes[&node].actors.notifications.lock().clone();
+    let asked_for =
+        reported.iter().filter(|(shard, place)| before.get(shard).is_some_and(|old| place.epoch > *old));
     assert_eq!(asked_for.count(), 0, "the actors are not told of what they asked for");
     world.end().await;
 }
@@ -250,8 +257,8 @@ async fn workers_serve_shards_and_get_map_without_leader() {
     let leader = world.leader().await;
     world.network.cut(leader, workers[0]);
     let leave = |leaving| Command::Leave { node: workers[1], leaving };
-    let told = world.node(workers[1]).propose(leave(true)).await;
-    assert_eq!(told, Ok(Answer::Done), "a worker proposes through the leader");
+    let reported = world.node(workers[1]).propose(leave(true)).await;
+    assert_eq!(reported, Ok(Answer::Done), "a worker proposes through the leader");
     until("a worker without the leader hears of it", async || {
         (world.node(workers[0]).map().members[&workers[1]].state == MemberState::Draining).then_some(())
     })

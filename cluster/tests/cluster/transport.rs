@@ -49,7 +49,7 @@ async fn messages_arrive_once_in_stream_order<W: World>() {
         }
     }
     let all = usize::try_from(COUNT).unwrap() * streams.len();
-    pair.heard_b.until("all messages are there", |heard| heard.messages().count() >= all).await;
+    pair.heard_b.until("all messages are there", |inbox| inbox.messages().count() >= all).await;
     for stream in streams {
         let got: Vec<u32> = pair.heard_b.messages_on(A, stream);
         assert_eq!(got, (0..COUNT).collect::<Vec<_>>(), "{stream:?}");
@@ -113,7 +113,7 @@ async fn full_class_does_not_block_others<W: World>() {
     let answer = pair.a.request(B, RAFT, number(5), TIMEOUT).await;
     assert_eq!(answer.unwrap().body, number(5).body, "another class is not held up");
     pair.heard_b.release();
-    pair.heard_b.until("what was taken is there", |heard| heard.messages().count() == sent).await;
+    pair.heard_b.until("what was taken is there", |inbox| inbox.messages().count() == sent).await;
     assert_eq!(pair.a.send(B, stream, number(1)), Ok(()), "and there is room again");
 }
 
@@ -123,7 +123,7 @@ async fn datagram_arrives_unless_oversized<W: World>() {
         // A datagram may be lost, so resend it, as presence does.
         pair.a.send_datagram(B, number(9)).unwrap();
     };
-    pair.heard_b.until_after("a datagram is there", send, |heard| heard.datagrams() > 0).await;
+    pair.heard_b.until_after("a datagram is there", send, |inbox| inbox.datagrams() > 0).await;
     let long = Envelope { kind: 1, map_version: 0, body: Bytes::from(vec![0; 1_200]) };
     assert!(matches!(pair.a.send_datagram(B, long), Err(SendError::TooLarge { .. })));
 }
@@ -145,18 +145,18 @@ async fn unlinked_peer_is_unreachable<W: World>() {
     let nobody = NodeId(9);
     assert_eq!(pair.a.send(nobody, RAFT, number(1)), Err(SendError::Unreachable { node: nobody }));
     assert_eq!(pair.a.send_datagram(nobody, number(1)), Err(SendError::Unreachable { node: nobody }));
-    let asked = pair.a.request(nobody, RAFT, number(1), TIMEOUT).await.unwrap_err();
-    assert!(asked.is_safe_to_retry());
+    let response = pair.a.request(nobody, RAFT, number(1), TIMEOUT).await.unwrap_err();
+    assert!(response.is_safe_to_retry());
 }
 
 async fn broken_link_fails_requests_and_reconnects<W: World>() {
     let pair = Pair::<W>::linked().await;
     let unanswered = pair.a.request(B, CONTROL, Envelope { kind: support::NEVER, ..number(1) }, TIMEOUT);
-    pair.heard_b.until("the request has begun", |heard| heard.requests() == [1]).await;
+    pair.heard_b.until("the request has begun", |inbox| inbox.requests() == [1]).await;
     pair.b.remove_peer(A);
     assert_eq!(unanswered.await, Err(RequestError::Lost { node: B }));
     pair.heard_a
-        .until("it comes back", |heard| heard.changes(B) == [LinkState::Up, LinkState::Down, LinkState::Up])
+        .until("it comes back", |inbox| inbox.changes(B) == [LinkState::Up, LinkState::Down, LinkState::Up])
         .await;
     assert!(pair.a.wait_linked(B, TIMEOUT).await);
     assert_eq!(pair.a.request(B, CONTROL, number(2), TIMEOUT).await.unwrap().body, number(2).body);
@@ -187,7 +187,7 @@ fn assert_in_bounds(notes: &[Received], peer: NodeId) {
 async fn revoked_peer_stays_disconnected<W: World>() {
     let pair = Pair::<W>::linked().await;
     pair.a.revoke(B);
-    pair.heard_b.until("it is cut off", |heard| heard.changes(A).last() == Some(&LinkState::Down)).await;
+    pair.heard_b.until("it is cut off", |inbox| inbox.changes(A).last() == Some(&LinkState::Down)).await;
     assert!(!pair.b.wait_linked(A, Duration::from_millis(700)).await, "a revoked node dials in vain");
     assert_eq!(pair.a.send(B, RAFT, number(1)), Err(SendError::Unreachable { node: B }));
 }
@@ -209,8 +209,8 @@ async fn restarted_peer_is_relinked<W: World>() {
     let mut pair = Pair::<W>::linked().await;
     pair.restart_b().await;
     assert!(pair.a.wait_linked(B, TIMEOUT).await);
-    pair.heard_b.until("the new run hears of a", |heard| !heard.changes(A).is_empty()).await;
-    pair.heard_a.until("a sees both runs", |heard| heard.changes(B).len() >= 3).await;
+    pair.heard_b.until("the new run hears of a", |inbox| !inbox.changes(A).is_empty()).await;
+    pair.heard_a.until("a sees both runs", |inbox| inbox.changes(B).len() >= 3).await;
     assert!(pair.a.wait_linked(B, TIMEOUT).await);
     assert_eq!(pair.a.request(B, RAFT, number(4), TIMEOUT).await.unwrap().body, number(4).body);
     assert_in_bounds(&pair.heard_a.received(), B);
@@ -221,5 +221,5 @@ async fn closing_transport_drops_links<W: World>() {
     pair.a.close().await;
     assert!(pair.a.peers().iter().all(|peer| !peer.linked && peer.waiting_bytes == 0));
     assert_eq!(pair.a.send(B, RAFT, number(1)), Err(SendError::Unreachable { node: B }));
-    pair.heard_b.until("b sees it go", |heard| heard.changes(A) == [LinkState::Up, LinkState::Down]).await;
+    pair.heard_b.until("b sees it go", |inbox| inbox.changes(A) == [LinkState::Up, LinkState::Down]).await;
 }

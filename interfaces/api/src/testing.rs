@@ -61,7 +61,7 @@ use tempfile::TempDir;
 use tokio::sync::Semaphore;
 use tower::ServiceExt;
 
-pub use self::response::Answer;
+pub use self::response::TestResponse;
 
 use crate::admin::nodes::ClusterView;
 
@@ -328,25 +328,25 @@ impl TestRequest<'_> {
     }
 
     /// Sends the request with arbitrary bytes as its body, labelled as JSON.
-    pub async fn raw(self, body: impl Into<Vec<u8>>) -> Answer {
+    pub async fn raw(self, body: impl Into<Vec<u8>>) -> TestResponse {
         let mut this = self.header("content-type", "application/json");
         *this.request.body_mut() = Body::from(body.into());
         this.send().await
     }
 
     /// Sends the request with these bytes as its body.
-    pub async fn bytes(mut self, body: &[u8]) -> Answer {
+    pub async fn bytes(mut self, body: &[u8]) -> TestResponse {
         *self.request.body_mut() = Body::from(body.to_vec());
         self.send().await
     }
 
     /// Sends the request with a JSON body.
-    pub async fn json(self, body: &Value) -> Answer {
+    pub async fn json(self, body: &Value) -> TestResponse {
         self.raw(body.to_string()).await
     }
 
     /// Sends the request as it is.
-    pub async fn send(self) -> Answer {
+    pub async fn send(self) -> TestResponse {
         let (method, path) = (self.request.method().clone(), self.request.uri().path().to_owned());
         let response = self.world.router.clone().oneshot(self.request).await;
         let response = match response {
@@ -367,6 +367,6 @@ impl TestRequest<'_> {
         } else {
             serde_json::from_slice(&bytes).expect("every answer is JSON")
         };
-        Answer { status: head.status, headers: head.headers, body, bytes: bytes.into() }
+        TestResponse { status: head.status, headers: head.headers, body, bytes: bytes.into() }
     }
 }

@@ -22,7 +22,7 @@ fn workers() -> usize {
 #[must_use]
 pub fn run() -> ExitCode {
     crate::panics::abort_if_sqlite_panics();
-    if let Some(code) = hubbub_files::worker::run_if_asked() {
+    if let Some(code) = hubbub_files::worker::run_if_requested() {
         return code;
     }
     if rustls::crypto::ring::default_provider().install_default().is_err() {
@@ -43,7 +43,7 @@ pub fn run() -> ExitCode {
     };
     let handover = Handover::begin(&cli.data_dir);
     let done = runtime.block_on(async {
-        other_node::tell(&cli).await;
+        other_node::print_note(&cli).await;
         cli.run().await
     });
     // Also after a failure, since a failed command may leave files behind.

@@ -14,12 +14,12 @@ const NAMES: usize = 2;
 impl Source<'_> {
     /// Resolves names to the address of a published community, room or subpage; `None` unless exactly one matches.
     pub(super) async fn find_by_name(&mut self, path: &str) -> Result<Option<String>, Refusal> {
-        let asked: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).skip(1).collect();
-        let (names, below) = asked.split_at(asked.len().min(NAMES));
+        let requested: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).skip(1).collect();
+        let (names, below) = requested.split_at(requested.len().min(NAMES));
         let mut found = BTreeSet::new();
         for place in self.places().await? {
             let parts: Vec<&str> = place.path.split('/').take(BEFORE_NAMES + names.len()).collect();
-            if parts[BEFORE_NAMES..].iter().zip(names).all(|(whole, asked)| has_name(whole, asked)) {
+            if parts[BEFORE_NAMES..].iter().zip(names).all(|(whole, requested)| has_name(whole, requested)) {
                 found.insert([&parts[..], below].concat().join("/"));
             }
         }
@@ -29,8 +29,8 @@ impl Source<'_> {
     }
 }
 
-/// Whether `asked` matches the slug `whole`, its name or its id, ignoring case.
-fn has_name(whole: &str, asked: &str) -> bool {
+/// Whether `requested` matches the slug `whole`, its name or its id, ignoring case.
+fn has_name(whole: &str, requested: &str) -> bool {
     let (name, id) = whole.rsplit_once('-').unwrap_or((whole, whole));
-    [whole, name, id].iter().any(|part| part.eq_ignore_ascii_case(asked))
+    [whole, name, id].iter().any(|part| part.eq_ignore_ascii_case(requested))
 }

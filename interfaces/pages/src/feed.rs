@@ -7,7 +7,7 @@ use super::{
     attachments,
     html::Html,
     markup::{self, Medium, plain},
-    message::Said,
+    message::ShownMessage,
     source::{LONG_BYTES, Place, Source, Written},
 };
 
@@ -25,10 +25,10 @@ impl Source<'_> {
     pub(super) async fn feed(&mut self, place: &Place) -> Result<Written, Refusal> {
         let log = place.room.id;
         let (states, _) = self.newest_shown(log).await?;
-        let said = self.said(states, LONG_BYTES, &place.path).await?;
-        let names = self.names(place, &said).await?;
-        let time = |one: &Said| one.edited_at.unwrap_or(one.ts).to_string();
-        let updated = said.iter().map(time).max().unwrap_or_else(|| place.room.created_at.to_string());
+        let messages = self.shown_messages(states, LONG_BYTES, &place.path).await?;
+        let names = self.names(place, &messages).await?;
+        let time = |one: &ShownMessage| one.edited_at.unwrap_or(one.ts).to_string();
+        let updated = messages.iter().map(time).max().unwrap_or_else(|| place.room.created_at.to_string());
         let feed = format!("{}/{log}", place.community.id);
         let path = format!("{}/feed.xml", place.path);
 
@@ -44,7 +44,7 @@ impl Source<'_> {
         xml.markup("</id><link rel='self' href='").text(self.origin).text(&path);
         xml.markup("'/><link href='").text(self.origin).text(&place.path);
         xml.markup("'/><updated>").text(&updated).markup("</updated>");
-        for one in said.iter().rev() {
+        for one in messages.iter().rev() {
             let mut content = Html::default();
             markup::write(&mut content, &one.blocks, &names, Medium::Feed);
             attachments::write(&mut content, &one.files);

@@ -22,7 +22,7 @@ const GROUP_MS: u64 = 7 * 60_000;
 
 /// A message that is shown.
 #[derive(Debug)]
-pub(super) struct Said {
+pub(super) struct ShownMessage {
     pub(super) seq: Seq,
     /// When it was written: for an imported or moved message, its original time.
     pub(super) ts: Timestamp,
@@ -54,7 +54,7 @@ enum Answered {
     Gone,
 }
 
-impl Said {
+impl ShownMessage {
     /// Prepares a message for display, truncated to `length_max` bytes. `log` is the path of its room or thread,
     /// `thread` is its own thread with the reply count, and `gone` lists messages that have no page.
     pub(super) fn new(
@@ -106,10 +106,15 @@ pub(super) fn is_shown(state: &MessageState) -> bool {
 }
 
 /// Writes messages, with a heading for each day if `by_day` is set.
-pub(super) fn write<'a>(html: &mut Html, said: impl IntoIterator<Item = &'a Said>, names: &Names, by_day: bool) {
+pub(super) fn write<'a>(
+    html: &mut Html,
+    message: impl IntoIterator<Item = &'a ShownMessage>,
+    names: &Names,
+    by_day: bool,
+) {
     let medium = Medium::Page { first_heading: if by_day { 3 } else { 2 } };
-    let mut before: Option<&Said> = None;
-    for one in said {
+    let mut before: Option<&ShownMessage> = None;
+    for one in message {
         let is_new_day = before.is_none_or(|before| Day::of(before.ts) != Day::of(one.ts));
         if by_day && is_new_day {
             let day = Day::of(one.ts);
@@ -122,7 +127,7 @@ pub(super) fn write<'a>(html: &mut Html, said: impl IntoIterator<Item = &'a Said
 }
 
 /// Writes a thread's accepted answer in a box of its own.
-pub(super) fn write_accepted(html: &mut Html, answer: &Said, names: &Names) {
+pub(super) fn write_accepted(html: &mut Html, answer: &ShownMessage, names: &Names) {
     let day = Day::of(answer.ts);
     html.markup("<section class='answer' id='answer'><h2>Accepted answer <time datetime='").text(&day.to_string());
     html.markup("'>").text(&day.words()).markup("</time></h2>");
@@ -130,16 +135,16 @@ pub(super) fn write_accepted(html: &mut Html, answer: &Said, names: &Names) {
     html.markup("</section>");
 }
 
-fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, medium: Medium) {
+fn write_one(html: &mut Html, message: &ShownMessage, is_continued: bool, names: &Names, medium: Medium) {
     if is_continued {
         html.markup("<article class='on'><a class='at' rel='nofollow' href='");
-        write_time(html, said);
+        write_time(html, message);
     } else {
         html.markup("<article>");
-        write_face(html, said.by, names);
-        html.markup("<header><b><bdi>").text(names.of(said.by)).markup("</bdi></b> <a rel='nofollow' href='");
-        write_time(html, said);
-        match &said.answers {
+        write_face(html, message.by, names);
+        html.markup("<header><b><bdi>").text(names.of(message.by)).markup("</bdi></b> <a rel='nofollow' href='");
+        write_time(html, message);
+        match &message.answers {
             Some(Answered::At(path)) => {
                 html.markup(" <small><a rel='nofollow' href='").text(path).markup("'>in reply</a></small>");
             }
@@ -151,31 +156,31 @@ fn write_one(html: &mut Html, said: &Said, is_continued: bool, names: &Names, me
         html.markup("</header>");
     }
     html.markup("<div class='text'>");
-    if said.is_forwarded {
+    if message.is_forwarded {
         html.markup("<p><small>Forwarded</small></p>");
     }
-    markup::write(html, &said.blocks, names, medium);
-    if !said.poll.is_empty() {
+    markup::write(html, &message.blocks, names, medium);
+    if !message.poll.is_empty() {
         html.markup("<ul>");
-        for answer in &said.poll {
+        for answer in &message.poll {
             html.markup("<li><bdi>").text(answer).markup("</bdi></li>");
         }
         html.markup("</ul>");
     }
     html.markup("</div>");
-    attachments::write(html, &said.files);
-    if said.is_cut || said.edited_at.is_some() || !said.reactions.is_empty() || said.thread.is_some() {
+    attachments::write(html, &message.files);
+    if message.is_cut || message.edited_at.is_some() || !message.reactions.is_empty() || message.thread.is_some() {
         html.markup("<p class='marks'>");
-        write_marks(html, said);
+        write_marks(html, message);
         html.markup("</p>");
     }
     html.markup("</article>");
 }
 
 /// Completes an open link tag with the message's path, and its time as the text.
-fn write_time(html: &mut Html, said: &Said) {
-    let time = said.ts.to_string();
-    html.text(&said.path).markup("'><time datetime='").text(&time).markup("'>");
+fn write_time(html: &mut Html, message: &ShownMessage) {
+    let time = message.ts.to_string();
+    html.text(&message.path).markup("'><time datetime='").text(&time).markup("'>");
     html.text(time.get(11..16).unwrap_or_default()).markup("</time></a>");
 }
 
@@ -188,17 +193,17 @@ fn write_face(html: &mut Html, by: UserId, names: &Names) {
     html.text(person.map_or("", |person| &person.initials)).markup("</i>");
 }
 
-fn write_marks(html: &mut Html, said: &Said) {
-    if said.is_cut {
-        html.markup("<a rel='nofollow' href='").text(&said.path).markup("'>Read all of it</a>");
+fn write_marks(html: &mut Html, message: &ShownMessage) {
+    if message.is_cut {
+        html.markup("<a rel='nofollow' href='").text(&message.path).markup("'>Read all of it</a>");
     }
-    if said.edited_at.is_some() {
+    if message.edited_at.is_some() {
         html.markup("<span>edited</span>");
     }
-    for (emoji, count) in &said.reactions {
+    for (emoji, count) in &message.reactions {
         html.markup("<span>").text(emoji).markup(" ").number(*count).markup("</span>");
     }
-    if let Some((ThreadLink { title, path }, replies)) = &said.thread {
+    if let Some((ThreadLink { title, path }, replies)) = &message.thread {
         html.markup("<span><a href='").text(path).markup("'><bdi>").text(title).markup("</bdi></a>, ");
         write_replies(html, *replies);
         html.markup("</span>");

@@ -95,9 +95,9 @@ impl Source<'_> {
                     break 'spans;
                 }
                 // Read one extra to learn whether there is a next page.
-                let wanted = if scanned == 0 { limit + 1 } else { BATCH };
-                let wanted = wanted.min(usize::try_from(span.last.0 - after.0).unwrap_or(usize::MAX));
-                let page = read(self.app.store().messages(log, Window::After(after), wanted).await)?;
+                let needed = if scanned == 0 { limit + 1 } else { BATCH };
+                let needed = needed.min(usize::try_from(span.last.0 - after.0).unwrap_or(usize::MAX));
+                let page = read(self.app.store().messages(log, Window::After(after), needed).await)?;
                 scanned += page.messages.len();
                 after = page.messages.last().filter(|_| page.more_after).map_or(span.last, |state| state.seq);
                 let is_asked = |state: &MessageState| {

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{
     html::Html,
     markup::{Names, plain},
-    message::{self, Said},
+    message::{self, ShownMessage},
 };
 
 /// Replies that the data repeats besides the accepted one. More would nearly double the page.
@@ -15,9 +15,9 @@ const SUGGESTED_MAX: usize = 5;
 
 /// The messages on a thread's page. Only its first page has the question and the accepted answer.
 pub(super) struct Discussion<'a> {
-    pub(super) question: Option<&'a Said>,
-    pub(super) accepted: Option<&'a Said>,
-    pub(super) replies: &'a [Said],
+    pub(super) question: Option<&'a ShownMessage>,
+    pub(super) accepted: Option<&'a ShownMessage>,
+    pub(super) replies: &'a [ShownMessage],
     pub(super) names: &'a Names,
 }
 
@@ -35,7 +35,7 @@ impl Discussion<'_> {
 
     /// The structured data of the page at `path`, for a thread with `count` replies. It needs a question and an answer.
     pub(super) fn data(&self, title: &str, origin: &str, path: &str, count: u64) -> Option<Value> {
-        let answer = |said: &Said| self.post("Answer", said, &format!("{origin}{}", said.path));
+        let answer = |message: &ShownMessage| self.post("Answer", message, &format!("{origin}{}", message.path));
         let others =
             self.replies.iter().filter(|reply| self.accepted.is_none_or(|accepted| accepted.seq != reply.seq));
         let suggested: Vec<Value> = others.take(SUGGESTED_MAX).map(answer).collect();
@@ -52,15 +52,16 @@ impl Discussion<'_> {
         Some(json!({"@context": "https://schema.org", "@type": "QAPage", "mainEntity": question}))
     }
 
-    fn post(&self, kind: &str, said: &Said, url: &str) -> Value {
-        let mut text = plain(&said.blocks, self.names, usize::MAX);
+    fn post(&self, kind: &str, message: &ShownMessage, url: &str) -> Value {
+        let mut text = plain(&message.blocks, self.names, usize::MAX);
         if text.is_empty() {
-            let files = said.files.iter().map(|file| file.description.as_deref().unwrap_or(&file.name));
+            let files = message.files.iter().map(|file| file.description.as_deref().unwrap_or(&file.name));
             text = files.collect::<Vec<_>>().join(", ");
         }
-        let author = json!({"@type": "Person", "name": self.names.of(said.by)});
-        let mut post = json!({"@type": kind, "text": text, "url": url, "author": author, "datePublished": said.ts});
-        if let Some(edited_at) = said.edited_at {
+        let author = json!({"@type": "Person", "name": self.names.of(message.by)});
+        let mut post =
+            json!({"@type": kind, "text": text, "url": url, "author": author, "datePublished": message.ts});
+        if let Some(edited_at) = message.edited_at {
             post["dateModified"] = json!(edited_at);
         }
         post

@@ -15,7 +15,7 @@ use super::{
     facts::read,
     html::Html,
     markup::{Names, plain},
-    message::{self, Said, write_replies},
+    message::{self, ShownMessage, write_replies},
     paging::{Following, MESSAGES_MAX},
     question::Discussion,
     source::{LONG_BYTES, Place, Source, Written},
@@ -39,8 +39,8 @@ impl Source<'_> {
     pub(super) async fn newest(&mut self, place: &Place) -> Result<Written, Refusal> {
         let (states, has_more) = self.newest_shown(place.room.id).await?;
         let earliest = states.first().map(|state| Day::of(state.written_at()));
-        let said = self.said(states, LONG_BYTES, &place.path).await?;
-        let names = self.names(place, &said).await?;
+        let messages = self.shown_messages(states, LONG_BYTES, &place.path).await?;
+        let names = self.names(place, &messages).await?;
 
         let mut html = Html::default();
         html.markup("<h1 dir='auto'>#").text(&place.room.name).markup("</h1>");
@@ -48,8 +48,8 @@ impl Source<'_> {
             html.markup("<p dir='auto'>").text(&place.room.topic).markup("</p>");
         }
         self.write_threads(&mut html, place).await?;
-        message::write(&mut html, &said, &names, true);
-        if said.is_empty() {
+        message::write(&mut html, &messages, &names, true);
+        if messages.is_empty() {
             html.markup(if has_more {
                 "<p>Nothing is left of what was said last.</p>"
             } else {
@@ -59,9 +59,9 @@ impl Source<'_> {
         if let Some(day) = earliest {
             write_steps(&mut html, &place.path, &[("All of ", day)]);
         }
-        let about = if place.room.topic.is_empty() { about(&said, &names) } else { place.room.topic.clone() };
+        let about = if place.room.topic.is_empty() { about(&messages, &names) } else { place.room.topic.clone() };
         let title = format!("{} · {}", place.room.name, place.community.name);
-        let is_listed = is_worth_finding(&said);
+        let is_listed = is_worth_finding(&messages);
         Ok(self.page(place, &place.path, Head { title, about, is_listed, ..Head::default() }, &html))
     }
 
@@ -118,15 +118,15 @@ impl Source<'_> {
         };
         let next = if more.is_some() { None } else { self.day_after(log, &calendar, day, logged.last).await? };
         self.shows(log, seen, first.first, more.or(next.map(|_| last.last)));
-        let said = self.said(states, LONG_BYTES, &place.path).await?;
-        let names = self.names(place, &said).await?;
+        let messages = self.shown_messages(states, LONG_BYTES, &place.path).await?;
+        let names = self.names(place, &messages).await?;
 
         let mut html = Html::default();
         html.markup("<h1><time datetime='").text(&day.to_string()).markup("'>").text(&day.words());
         html.markup("</time></h1><p>in <a href='").text(&place.path).markup("'>#").text(&place.room.name);
         html.markup("</a></p>");
-        message::write(&mut html, &said, &names, false);
-        if said.is_empty() {
+        message::write(&mut html, &messages, &names, false);
+        if messages.is_empty() {
             html.markup("<p>Nothing is left of what was said here.</p>");
         }
         let path = format!("{}/{day}", place.path);
@@ -139,7 +139,7 @@ impl Source<'_> {
 
         let title = format!("{}, {} · {}", place.room.name, day.words(), place.community.name);
         let url = if is_first_part { path } else { format!("{path}?after={after}") };
-        let (about, is_listed) = (about(&said, &names), is_worth_finding(&said));
+        let (about, is_listed) = (about(&messages, &names), is_worth_finding(&messages));
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
@@ -175,29 +175,29 @@ impl Source<'_> {
         let Following { states, more, .. } =
             self.following(thread.id, &[Span::after(after)], None, MESSAGES_MAX).await?;
         self.shows(thread.id, seen, after.next(), more);
-        let mut said = match thread.parent {
+        let mut messages = match thread.parent {
             Some(parent) if after == Seq(0) => self.first_of(place, parent.seq).await?,
             _ => Vec::new(),
         };
-        let answer_at = said.len();
+        let answer_at = messages.len();
         if let Some(seq) = thread.answer.filter(|_| after == Seq(0)) {
             let answer = read(self.app.store().message(thread.id, seq).await)?;
             self.shows(thread.id, seen, seq, Some(seq));
-            said.extend(self.said(Vec::from_iter(answer), usize::MAX, &path).await?);
+            messages.extend(self.shown_messages(Vec::from_iter(answer), usize::MAX, &path).await?);
         }
-        let replies_at = said.len();
-        let replies = self.said(states, LONG_BYTES, &path).await?;
+        let replies_at = messages.len();
+        let replies = self.shown_messages(states, LONG_BYTES, &path).await?;
         let is_answered = !replies.is_empty();
-        said.extend(replies);
-        let names = self.names(place, &said).await?;
+        messages.extend(replies);
+        let names = self.names(place, &messages).await?;
 
         let mut html = Html::default();
         html.markup("<h1 dir='auto'>").text(&title).markup("</h1><p>a thread in <a href='").text(&place.path);
         html.markup("'>#").text(&place.room.name).markup("</a></p>");
         let discussion = Discussion {
-            question: said[..answer_at].first(),
-            accepted: said[answer_at..replies_at].first(),
-            replies: &said[replies_at..],
+            question: messages[..answer_at].first(),
+            accepted: messages[answer_at..replies_at].first(),
+            replies: &messages[replies_at..],
             names: &names,
         };
         discussion.write(&mut html);
@@ -216,20 +216,20 @@ impl Source<'_> {
         let title = format!("{title} · {}", place.community.name);
         let url = if after > Seq(0) { format!("{path}?after={after}") } else { path };
         let (about, is_listed) = match discussion.accepted {
-            Some(_) => (about(&said[..replies_at], &names), true),
-            None => (about(&said, &names), is_answered && is_worth_finding(&said)),
+            Some(_) => (about(&messages[..replies_at], &names), true),
+            None => (about(&messages, &names), is_answered && is_worth_finding(&messages)),
         };
         Ok(Some(self.page(place, &url, Head { title, about, is_listed, ..Head::default() }, &html)))
     }
 
     /// The message that started a thread; empty if it was deleted.
-    async fn first_of(&mut self, place: &Place, seq: Seq) -> Result<Vec<Said>, Refusal> {
+    async fn first_of(&mut self, place: &Place, seq: Seq) -> Result<Vec<ShownMessage>, Refusal> {
         let log = place.room.id;
         let seen = self.head(log).await?;
         let state = read(self.app.store().message(log, seq).await)?;
         self.shows(log, seen, seq, Some(seq));
         let state = state.map(|state| MessageState { thread: None, ..state });
-        self.said(state.into_iter().collect(), LONG_BYTES, &place.path).await
+        self.shown_messages(state.into_iter().collect(), LONG_BYTES, &place.path).await
     }
 
     /// The page that a message link leads to: the message and those that follow it.
@@ -255,13 +255,14 @@ impl Source<'_> {
         let day = Day::of(state.written_at());
         let Following { states, more, .. } = self.following(log, &[Span::after(seq)], None, FOLLOWING_MAX).await?;
         self.shows(log, seen, seq, more);
-        let mut said = self.said(vec![state], usize::MAX, &path).await?;
-        said.extend(self.said(states, LONG_BYTES, &path).await?);
-        let names = self.names(place, &said).await?;
+        let mut messages = self.shown_messages(vec![state], usize::MAX, &path).await?;
+        messages.extend(self.shown_messages(states, LONG_BYTES, &path).await?);
+        let names = self.names(place, &messages).await?;
 
         let mut html = Html::default();
-        let author = said.first().map_or("", |first| names.of(first.by));
-        let words = said.first().map_or_else(String::new, |first| plain(&first.blocks, &names, ABOUT_CHARS_MAX));
+        let author = messages.first().map_or("", |first| names.of(first.by));
+        let words =
+            messages.first().map_or_else(String::new, |first| plain(&first.blocks, &names, ABOUT_CHARS_MAX));
         html.markup("<h1><bdi>")
             .text(author)
             .markup("</bdi>, <time datetime='")
@@ -278,7 +279,7 @@ impl Source<'_> {
                 .markup("'>All of that day</a>"),
         };
         html.markup(" in <a href='").text(&place.path).markup("'>#").text(&place.room.name).markup("</a></p>");
-        message::write(&mut html, &said, &names, false);
+        message::write(&mut html, &messages, &names, false);
         let title = format!("{author} in #{} · {}", place.room.name, place.community.name);
         // Not indexed, because the day's page has the same text.
         let head = Head { title, about: words, is_listed: false, ..Head::default() };
@@ -303,14 +304,14 @@ impl Source<'_> {
     }
 }
 
-fn is_worth_finding(said: &[Said]) -> bool {
-    said.iter().map(|one| one.length).sum::<usize>() >= INDEXED_BYTES_MIN
+fn is_worth_finding(messages: &[ShownMessage]) -> bool {
+    messages.iter().map(|one| one.length).sum::<usize>() >= INDEXED_BYTES_MIN
 }
 
 /// A page's description: the beginning of its text.
-fn about(said: &[Said], names: &Names) -> String {
+fn about(messages: &[ShownMessage], names: &Names) -> String {
     let mut words = String::new();
-    for one in said {
+    for one in messages {
         if words.chars().count() >= ABOUT_CHARS_MAX / 2 {
             break;
         }

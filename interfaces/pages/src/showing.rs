@@ -13,7 +13,7 @@ use hubbub_storage::metadata::User;
 use super::{
     facts::read,
     markup::Names,
-    message::{Said, is_shown},
+    message::{ShownMessage, is_shown},
     people::named,
     source::{Place, Source},
 };
@@ -23,17 +23,17 @@ const NAMES_MAX: usize = 200;
 
 impl Source<'_> {
     /// Prepares messages for display, from a log whose page is at `path`.
-    pub(super) async fn said(
+    pub(super) async fn shown_messages(
         &mut self,
         states: Vec<MessageState>,
         length_max: usize,
         path: &str,
-    ) -> Result<Vec<Said>, Refusal> {
+    ) -> Result<Vec<ShownMessage>, Refusal> {
         let states: Vec<MessageState> = states.into_iter().filter(is_shown).collect();
         let gone = self.answered_and_gone(&states).await?;
         let threads: Vec<RoomId> = states.iter().filter_map(|state| Some(state.thread.as_ref()?.0)).collect();
         let mut replies = self.replies(&threads).await?.into_iter();
-        let mut said = Vec::with_capacity(states.len());
+        let mut messages = Vec::with_capacity(states.len());
         for state in states {
             let mut thread = None;
             if let Some((id, _)) = &state.thread
@@ -42,9 +42,9 @@ impl Source<'_> {
             {
                 thread = Some((self.thread_link(path, &room, Some(&state)).await?, replies));
             }
-            said.push(Said::new(state, length_max, path, thread, &gone));
+            messages.push(ShownMessage::new(state, length_max, path, thread, &gone));
         }
-        Ok(said)
+        Ok(messages)
     }
 
     /// The messages that `states` reply to and that have no page.
@@ -76,10 +76,10 @@ impl Source<'_> {
     }
 
     /// The names of the people and rooms that messages refer to, authors first.
-    pub(super) async fn names(&mut self, place: &Place, said: &[Said]) -> Result<Names, Refusal> {
+    pub(super) async fn names(&mut self, place: &Place, messages: &[ShownMessage]) -> Result<Names, Refusal> {
         let (mut people, mut rooms): (Vec<UserId>, Vec<RoomId>) =
-            (said.iter().map(|one| one.by).collect(), Vec::new());
-        for one in said {
+            (messages.iter().map(|one| one.by).collect(), Vec::new());
+        for one in messages {
             visit(&one.blocks, &mut |node: &Inline| match node {
                 Inline::User(id) => people.push(*id),
                 Inline::Room(id) => rooms.push(*id),

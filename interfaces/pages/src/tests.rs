@@ -11,7 +11,7 @@ use axum::{
     body::to_bytes,
     http::{Request, StatusCode},
 };
-use hubbub_api::testing::{Answer, PASSWORD, World};
+use hubbub_api::testing::{PASSWORD, TestResponse, World};
 use serde_json::{Value, json};
 use tower::ServiceExt as _;
 
@@ -86,7 +86,7 @@ impl Sea {
         format!("/c/{}/{}", self.community, self.room)
     }
 
-    async fn change(&self, change: &Value) -> Answer {
+    async fn change(&self, change: &Value) -> TestResponse {
         self.world.request("PATCH", &format!("/v1/rooms/{}", self.room)).by(&self.ada).json(change).await
     }
 
@@ -110,7 +110,7 @@ impl Sea {
     }
 
     /// A request by ada that must succeed.
-    async fn done(&self, method: &str, path: &str, body: Value) -> Answer {
+    async fn done(&self, method: &str, path: &str, body: Value) -> TestResponse {
         let answer = self.world.request(method, path).by(&self.ada).json(&body).await;
         assert!(answer.status.is_success(), "{path}: {}", answer.body);
         answer

@@ -209,9 +209,9 @@ mod tests {
     #[test]
     fn transient_failure_gives_hint() {
         for code in [ErrorCode::Unavailable, ErrorCode::Busy, ErrorCode::Moving] {
-            let told = Failure::from(Refusal::new(code, "repeat with the same key")).to_string();
-            assert!(told.contains("`hubbub doctor` says why"), "{told}");
-            assert_eq!(told.contains("key"), code != ErrorCode::Moving, "nobody has one: {told}");
+            let failure = Failure::from(Refusal::new(code, "repeat with the same key")).to_string();
+            assert!(failure.contains("`hubbub doctor` says why"), "{failure}");
+            assert_eq!(failure.contains("key"), code != ErrorCode::Moving, "nobody has one: {failure}");
         }
     }
 

@@ -166,18 +166,18 @@ mod tests {
     #[test]
     fn limit_allows_burst_then_one_per_interval() {
         let mut bucket = Timestamp(0);
-        let mut ask = |ms| {
+        let mut request = |ms| {
             let (empty_at, decision) = THREE.take(bucket, Timestamp(ms));
             bucket = empty_at;
             (decision.remaining, decision.retry_after_ms)
         };
-        assert_eq!(ask(10_000), (2, None));
-        assert_eq!(ask(10_000), (1, None));
-        assert_eq!(ask(10_000), (0, None));
-        assert_eq!(ask(10_000), (0, Some(1_000)));
-        assert_eq!(ask(10_999), (0, Some(1)));
-        assert_eq!(ask(11_000), (0, None));
-        assert_eq!(ask(20_000), (2, None));
+        assert_eq!(request(10_000), (2, None));
+        assert_eq!(request(10_000), (1, None));
+        assert_eq!(request(10_000), (0, None));
+        assert_eq!(request(10_000), (0, Some(1_000)));
+        assert_eq!(request(10_999), (0, Some(1)));
+        assert_eq!(request(11_000), (0, None));
+        assert_eq!(request(20_000), (2, None));
     }
 
     #[test]
@@ -192,12 +192,12 @@ mod tests {
     fn login_limit_per_name_is_stricter_than_per_address() {
         let limits = Limits::new(true);
         let address = Some("192.0.2.1".parse().expect("an address"));
-        let ask = |name: &str| limits.anonymous(address, Some(name), Timestamp(0));
+        let request = |name: &str| limits.anonymous(address, Some(name), Timestamp(0));
         for _ in 0..10 {
-            assert_eq!(ask("ada").and_then(|d| d.retry_after_ms), None);
+            assert_eq!(request("ada").and_then(|d| d.retry_after_ms), None);
         }
-        assert_eq!(ask("ada").and_then(|d| d.retry_after_ms), Some(6_000));
-        assert_eq!(ask("bob").and_then(|d| d.retry_after_ms), None);
+        assert_eq!(request("ada").and_then(|d| d.retry_after_ms), Some(6_000));
+        assert_eq!(request("bob").and_then(|d| d.retry_after_ms), None);
     }
 
     #[test]

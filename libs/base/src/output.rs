@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn columns_align_with_headers() {
         let rows = [vec!["ada".to_owned(), "owner".to_owned()], vec!["grace hopper".to_owned(), String::new()]];
-        let wanted = "NAME          ROLE\nada           owner\ngrace hopper";
-        assert_eq!(table(&["NAME", "ROLE"], &rows), wanted);
+        let expected = "NAME          ROLE\nada           owner\ngrace hopper";
+        assert_eq!(table(&["NAME", "ROLE"], &rows), expected);
     }
 }

@@ -30,7 +30,7 @@ pub struct Decoder {
 }
 
 impl Decoder {
-    /// Starts `program`, which must call [`worker::run_if_asked`] first.
+    /// Starts `program`, which must call [`worker::run_if_requested`] first.
     #[must_use]
     pub fn of_program(program: PathBuf, at_once: usize) -> Self {
         Self { program: Some(program), running: Semaphore::new(at_once) }

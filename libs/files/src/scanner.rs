@@ -47,7 +47,7 @@ impl Scanner {
     /// # Errors
     /// It cannot be reached, or is something else.
     pub async fn ping(&self) -> io::Result<()> {
-        if timeout(PING_TIMEOUT, self.ask(None)).await?? == "PONG\0" {
+        if timeout(PING_TIMEOUT, self.request(None)).await?? == "PONG\0" {
             Ok(())
         } else {
             Err(io::Error::other("what answers there is not clamd"))
@@ -60,11 +60,11 @@ impl Scanner {
     /// clamd cannot be reached, takes too long, or gives no verdict.
     pub async fn scan(&self, file: &Path) -> io::Result<Verdict> {
         let _permit = self.running.acquire().await.map_err(io::Error::other)?;
-        verdict(&timeout(self.within, self.ask(Some(File::open(file).await?))).await??)
+        verdict(&timeout(self.within, self.request(Some(File::open(file).await?))).await??)
     }
 
     /// Sends a file, or a ping if there is none, and returns the response.
-    async fn ask(&self, file: Option<File>) -> io::Result<String> {
+    async fn request(&self, file: Option<File>) -> io::Result<String> {
         if self.address.starts_with('/') {
             exchange(UnixStream::connect(&self.address).await?, file).await
         } else {

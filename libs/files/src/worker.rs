@@ -28,7 +28,7 @@ const OUTPUT_BYTES_MAX: u64 = 512 << 20;
 
 /// Does the job and returns the exit code, if the program was started as the decoding process.
 #[must_use]
-pub fn run_if_asked() -> Option<ExitCode> {
+pub fn run_if_requested() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     arguments.next().filter(|first| first == ARGUMENT)?;
     let job: Job = serde_json::from_str(arguments.next()?.to_str()?).ok()?;

@@ -41,7 +41,7 @@ pub struct Settings {
     pub folder: PathBuf,
     /// How often messages are committed to the index on disk while people search. They are searchable before that,
     /// too.
-    pub commit_every: Duration,
+    pub commit_interval: Duration,
     /// Maximum concurrent searches; others wait briefly and are then refused.
     pub searches_max: usize,
 }
@@ -51,7 +51,7 @@ impl Settings {
     #[must_use]
     pub fn in_folder(folder: PathBuf) -> Self {
         let processors = std::thread::available_parallelism().map_or(1, usize::from);
-        Self { folder, commit_every: Duration::from_secs(2), searches_max: 2 * processors }
+        Self { folder, commit_interval: Duration::from_secs(2), searches_max: 2 * processors }
     }
 }
 
@@ -117,7 +117,7 @@ impl Searcher {
     /// Opens or creates the index and follows the logs of `store`. Failure to open the index is not an error: it is
     /// retried indefinitely; see [`Searcher::status`].
     pub async fn open(settings: Settings, store: Arc<dyn MessageSource>, bits: ShardBits) -> Self {
-        let follower = Follower::open(settings.folder, settings.commit_every, store, bits).await;
+        let follower = Follower::open(settings.folder, settings.commit_interval, store, bits).await;
         let task = Mutex::new(Some(tokio::spawn(follower.clone().run())));
         Self(Arc::new(Inner { follower, bits, turns: Arc::new(Semaphore::new(settings.searches_max)), task }))
     }

@@ -24,13 +24,13 @@ impl Acme {
     /// Whether the authority advises renewing now; `false` if it gives no advice.
     pub(super) async fn is_asked_to_renew(&self, credentials: &Credentials, now: Timestamp) -> bool {
         let chain = self.shown.lock().clone();
-        let asked = async {
+        let request = async {
             let certificate = CertificateDer::from_pem_slice(chain.as_bytes()).ok()?;
             let (id, (begin, _)) = (CertificateIdentifier::try_from(&certificate).ok()?, validity(&certificate)?);
             let (advice, _) = self.account(credentials).await.ok()?.renewal_info(&id).await.ok()?;
             Some(is_due(&advice.suggested_window, begin.unix_timestamp(), now))
         };
-        tokio::time::timeout(RESPONSE_TIMEOUT, asked).await == Ok(Some(true))
+        tokio::time::timeout(RESPONSE_TIMEOUT, request).await == Ok(Some(true))
     }
 }
 

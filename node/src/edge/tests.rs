@@ -18,7 +18,7 @@ use hubbub_protocol::{
     frame::Format,
     ids::{MessageKey, RoomId},
 };
-use hubbub_tests::raw::{Raw, Said};
+use hubbub_tests::raw::{Raw, Received};
 use serde_json::{Value, json};
 use tokio::{
     net::TcpSocket,
@@ -77,7 +77,7 @@ impl Scene {
         let token = signed["access_token"].clone();
         let (client, answer) = at_work(Raw::over(client), move |client| {
             client.hello();
-            client.ask(&json!({"id": 1, "op": "identify", "token": token, "device": "raw"}));
+            client.send_request(&json!({"id": 1, "op": "identify", "token": token, "device": "raw"}));
             client.answer(1)
         })
         .await;
@@ -109,16 +109,16 @@ async fn at_work<T: Send + 'static>(
     work: impl FnOnce(&mut Raw) -> T + Send + 'static,
 ) -> (Raw, T) {
     let worked = spawn_blocking(move || {
-        let said = work(&mut client);
-        (client, said)
+        let frame = work(&mut client);
+        (client, frame)
     });
     worked.await.expect("the client was answered")
 }
 
 /// Sends a request and returns the reply.
-async fn ask(client: Raw, request: Value) -> (Raw, Value) {
+async fn round_trip(client: Raw, request: Value) -> (Raw, Value) {
     at_work(client, move |client| {
-        client.ask(&request);
+        client.send_request(&request);
         client.answer(request["id"].as_u64().expect("a number"))
     })
     .await
@@ -132,28 +132,28 @@ async fn expired_token_closes_connection_unless_renewed_within_minute() {
     let mut forgetful = scene.identified(&ada, 65_536).await;
     let mut careful = scene.identified(&bob, 65_536).await;
     let begun = Instant::now();
-    let mut said;
+    let mut frame;
     let mut is_renewed = false;
     while begun.elapsed() < lives + Duration::from_secs(35) {
         scene.pass(Duration::from_secs(20)).await;
-        (forgetful, said) = ask(forgetful, json!({"id": 2, "op": "heartbeat"})).await;
-        assert!(said["ok"]["time"].is_string(), "{said}");
-        (careful, said) = ask(careful, json!({"id": 2, "op": "heartbeat"})).await;
-        assert!(said["ok"]["time"].is_string(), "{said}");
+        (forgetful, frame) = round_trip(forgetful, json!({"id": 2, "op": "heartbeat"})).await;
+        assert!(frame["ok"]["time"].is_string(), "{frame}");
+        (careful, frame) = round_trip(careful, json!({"id": 2, "op": "heartbeat"})).await;
+        assert!(frame["ok"]["time"].is_string(), "{frame}");
         if begun.elapsed() > lives && !is_renewed {
             let fresh = scene.world.request("POST", "/v1/auth/refresh");
             let fresh = fresh.json(&json!({"refresh_token": bob["refresh_token"]})).await;
             let reauth = json!({"id": 3, "op": "reauth", "token": fresh.text("access_token")});
-            (careful, said) = ask(careful, reauth).await;
-            assert!(said["ok"].is_object(), "late, and in time: {said}");
+            (careful, frame) = round_trip(careful, reauth).await;
+            assert!(frame["ok"].is_object(), "late, and in time: {frame}");
             is_renewed = true;
         }
     }
     scene.pass(Duration::from_secs(30)).await;
     let (_, code) = at_work(forgetful, Raw::code).await;
     assert_eq!(code, Some(4005));
-    let (_, said) = ask(careful, json!({"id": 4, "op": "heartbeat"})).await;
-    assert!(said["ok"]["time"].is_string(), "{said}");
+    let (_, frame) = round_trip(careful, json!({"id": 4, "op": "heartbeat"})).await;
+    assert!(frame["ok"]["time"].is_string(), "{frame}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -165,8 +165,8 @@ async fn stalled_reader_is_closed_after_30_seconds() {
     let rooms = scene.world.request("GET", &rooms).by(&ada).send().await;
     let room = rooms.body["items"][0]["id"].as_str().expect("its first room").to_owned();
     let slow = scene.identified(&ada, 4_096).await;
-    let (slow, said) = ask(slow, json!({"id": 2, "op": "subscribe", "room": room})).await;
-    assert!(said["ok"]["head"].is_u64(), "{said}");
+    let (slow, frame) = round_trip(slow, json!({"id": 2, "op": "subscribe", "room": room})).await;
+    assert!(frame["ok"]["head"].is_u64(), "{frame}");
     let caller = caller(&scene, &ada).await;
     let room: RoomId = room.parse().expect("an id");
     for _ in 0..SYSTEM_BYTES / LONG + 200 {
@@ -182,15 +182,15 @@ async fn stalled_reader_is_closed_after_30_seconds() {
     let (_, ended) = at_work(slow, |slow| {
         loop {
             match slow.hear() {
-                Said::Json(push) if push["ev"] == "gap" => panic!("it was kept"),
-                Said::Json(_) => {}
+                Received::Json(push) if push["ev"] == "gap" => panic!("it was kept"),
+                Received::Json(_) => {}
                 other => break other,
             }
         }
     })
     .await;
     // The close frame is best effort.
-    assert!(matches!(ended, Said::Close(4008) | Said::End), "{ended:?}");
+    assert!(matches!(ended, Received::Close(4008) | Received::End), "{ended:?}");
 }
 
 async fn caller(scene: &Scene, signed: &Value) -> Caller {

@@ -114,10 +114,10 @@ catalog! {
         USERS_ACTIVE: Gauge "hubbub_users_active", "users with a device here or somebody watching";
     }
     "Requests" {
-        OPS_ASKED: Counter "hubbub_ops_total" ["op"] up to OPS, "requests on WebSockets, by op; `invalid` could not be read";
+        OPS_REQUESTS: Counter "hubbub_ops_total" ["op"] up to OPS, "requests on WebSockets, by op; `invalid` could not be read";
         OPS_REFUSED: Counter "hubbub_op_errors_total" ["op", "code"] up to OPS * CODES, "requests on WebSockets that were refused, by op and error code";
         OPS_TOOK: Histogram "hubbub_op_seconds" ["op"] up to OPS, "time from the reading of a request on a WebSocket to its answer";
-        HTTP_ASKED: Counter "hubbub_http_requests_total" ["path", "method", "status"] up to (ROUTES_MAX + 1) * CLASSES.len(), "requests over HTTP, by route and class of the status; `/c` is every page of a published room, and `other` is no route";
+        HTTP_REQUESTS: Counter "hubbub_http_requests_total" ["path", "method", "status"] up to (ROUTES_MAX + 1) * CLASSES.len(), "requests over HTTP, by route and class of the status; `/c` is every page of a published room, and `other` is no route";
         HTTP_TOOK: Histogram "hubbub_http_request_seconds" ["path", "method"] up to ROUTES_MAX + 1, "time that a request over HTTP took";
     }
     "Messages" {

@@ -186,7 +186,7 @@ fn search(page: &mut Page, app: &App) {
 /// WebSocket requests: the ops and error codes that have occurred.
 fn requests(page: &mut Page, meters: &EdgeMeters) {
     for (op, meter) in op_names().zip(&meters.ops).filter(|(_, meter)| load(&meter.requests) > 0) {
-        page.count(name::OPS_ASKED, &[op], load(&meter.requests));
+        page.count(name::OPS_REQUESTS, &[op], load(&meter.requests));
         page.times(name::OPS_TOOK, &[op], &meter.duration);
         for (code, refused) in code_names().zip(&meter.refusals).filter(|(_, refused)| load(refused) > 0) {
             page.count(name::OPS_REFUSED, &[op, code], load(refused));
@@ -202,7 +202,7 @@ fn routes(page: &mut Page, routes: &Routes) {
     for row in routes.rows().iter().filter(|row| row.answers.iter().any(|answers| load(answers) > 0)) {
         page.times(name::HTTP_TOOK, &[&row.path, &row.method], &row.duration);
         for (class, answers) in CLASSES.iter().zip(&row.answers).filter(|(_, answers)| load(answers) > 0) {
-            page.count(name::HTTP_ASKED, &[&row.path, &row.method, class], load(answers));
+            page.count(name::HTTP_REQUESTS, &[&row.path, &row.method, class], load(answers));
         }
     }
 }

@@ -68,19 +68,22 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn setup_link_is_announced_after_store_recovers() {
         let world = World::new().await;
-        let (said, stopping) = (Arc::<Mutex<Vec<String>>>::default(), CancellationToken::new());
-        let heard = said.clone();
-        let say = move |line: &str| heard.lock().push(line.to_owned());
+        let (notifications, stopping) = (Arc::<Mutex<Vec<String>>>::default(), CancellationToken::new());
+        let received = notifications.clone();
+        let say = move |line: &str| received.lock().push(line.to_owned());
         world.store.faults().fail_reads(true);
         let address = SocketAddr::from(([0, 0, 0, 0], 21_040));
         announce(&world.app, address, &stopping, say).await.expect("it serves");
-        assert_eq!(*said.lock(), ["listening on http://0.0.0.0:21040"]);
+        assert_eq!(*notifications.lock(), ["listening on http://0.0.0.0:21040"]);
         sleep(RETRY_DELAY * 3).await;
-        assert_eq!(said.lock().len(), 1, "nothing is known yet");
+        assert_eq!(notifications.lock().len(), 1, "nothing is known yet");
         world.store.faults().fail_reads(false);
         sleep(RETRY_DELAY * 2).await;
-        let said = said.lock();
-        assert!(said[1].starts_with("make the owner account at http://127.0.0.1:21040/setup#"), "{said:?}");
-        assert_eq!(said.len(), 2);
+        let notifications = notifications.lock();
+        assert!(
+            notifications[1].starts_with("make the owner account at http://127.0.0.1:21040/setup#"),
+            "{notifications:?}"
+        );
+        assert_eq!(notifications.len(), 2);
     }
 }

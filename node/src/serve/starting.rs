@@ -122,7 +122,7 @@ mod tests {
 
     use super::*;
 
-    async fn asked(routes: &Router, path: &str) -> (StatusCode, String) {
+    async fn fetch(routes: &Router, path: &str) -> (StatusCode, String) {
         let request = Request::builder().uri(path).body(Body::empty()).expect("a request");
         let response = routes.clone().oneshot(request).await.expect("infallible");
         let (head, body) = response.into_parts();
@@ -135,17 +135,17 @@ mod tests {
         let startup = Startup::of(Path::new("/data"), &NodeConfig::default());
         let router = StartupRouter::new(&startup);
         let routes = router.clone().routes(Router::new().route("/healthz", get(async || "runs")));
-        assert_eq!(asked(&routes, "/healthz").await, (StatusCode::OK, "runs".to_owned()));
+        assert_eq!(fetch(&routes, "/healthz").await, (StatusCode::OK, "runs".to_owned()));
         let begun = tokio::time::Instant::now();
-        let (status, body) = asked(&routes, "/v1/me").await;
+        let (status, body) = fetch(&routes, "/v1/me").await;
         assert_eq!((status, begun.elapsed()), (StatusCode::SERVICE_UNAVAILABLE, HOLD_TIMEOUT));
         assert!(body.contains("it opens its store") && body.contains("unavailable"), "{body}");
         let up = Router::new().route("/v1/me", get(async || "ada")).route("/healthz", get(async || "serves"));
-        let (early, ()) = tokio::join!(asked(&routes, "/v1/me"), async {
+        let (early, ()) = tokio::join!(fetch(&routes, "/v1/me"), async {
             tokio::time::sleep(HOLD_TIMEOUT / 2).await;
             router.open(up);
         });
         assert_eq!(early, (StatusCode::OK, "ada".to_owned()), "it was up in time");
-        assert_eq!(asked(&routes, "/healthz").await.1, "serves");
+        assert_eq!(fetch(&routes, "/healthz").await.1, "serves");
     }
 }

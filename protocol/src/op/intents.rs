@@ -25,10 +25,10 @@ impl Intents {
     /// All, the default.
     pub const ALL: Self = Self(63);
 
-    /// Whether `wanted` is among them.
+    /// Whether `required` is among them.
     #[must_use]
-    pub const fn has(self, wanted: Self) -> bool {
-        self.0 & wanted.0 == wanted.0
+    pub const fn has(self, required: Self) -> bool {
+        self.0 & required.0 == required.0
     }
 
     /// These, and `more`.

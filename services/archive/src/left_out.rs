@@ -173,9 +173,9 @@ mod tests {
         let mut reasons = SkipReasons::default();
         reasons.add(SkipReason::Moved, 3);
         (1..=22).for_each(|line| reasons.add(SkipReason::Deleted, line));
-        let told: Vec<String> = reasons.all().iter().map(ToString::to_string).collect();
-        assert!(told[0].starts_with("not taken over, lines 1, 2, 3,"), "{told:?}");
-        assert!(told[0].ends_with("19, 20 and 2 more: deleted here, and stays so"), "{told:?}");
-        assert!(told[1].starts_with("not taken over, line 3: is in another room"), "{told:?}");
+        let lines: Vec<String> = reasons.all().iter().map(ToString::to_string).collect();
+        assert!(lines[0].starts_with("not taken over, lines 1, 2, 3,"), "{lines:?}");
+        assert!(lines[0].ends_with("19, 20 and 2 more: deleted here, and stays so"), "{lines:?}");
+        assert!(lines[1].starts_with("not taken over, line 3: is in another room"), "{lines:?}");
     }
 }

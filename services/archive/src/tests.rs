@@ -167,16 +167,16 @@ fn unzipped(file: &Path) -> Vec<u8> {
 }
 
 #[track_caller]
-fn assert_same(got: &[u8], wanted: &[u8], what: &str) {
-    if got == wanted {
+fn assert_same(got: &[u8], expected: &[u8], what: &str) {
+    if got == expected {
         return;
     }
-    let pairs = got.split(|byte| *byte == b'\n').zip(wanted.split(|byte| *byte == b'\n'));
-    let differ = (1..).zip(pairs).find(|(_, (got, wanted))| got != wanted);
-    let shown = differ.map(|(line, (got, wanted))| {
-        format!("line {line}:\n{}\n{}", String::from_utf8_lossy(got), String::from_utf8_lossy(wanted))
+    let pairs = got.split(|byte| *byte == b'\n').zip(expected.split(|byte| *byte == b'\n'));
+    let differ = (1..).zip(pairs).find(|(_, (got, expected))| got != expected);
+    let shown = differ.map(|(line, (got, expected))| {
+        format!("line {line}:\n{}\n{}", String::from_utf8_lossy(got), String::from_utf8_lossy(expected))
     });
-    panic!("{what} differs: {} bytes instead of {}; {}", got.len(), wanted.len(), shown.unwrap_or_default());
+    panic!("{what} differs: {} bytes instead of {}; {}", got.len(), expected.len(), shown.unwrap_or_default());
 }
 
 #[tokio::test]
@@ -245,7 +245,7 @@ async fn import_resumes_after_failure_at_any_point() {
     let archive = quirky(160);
     let whole = World::new().await;
     import(&whole, &archive, 16).await.expect("an import");
-    let wanted = digests(&whole).await;
+    let expected = digests(&whole).await;
     let faults = [AppendFault::FailBefore, AppendFault::FailAfter, AppendFault::AmbiguousAfter];
     for good in 0..20 {
         let world = World::new().await;
@@ -257,7 +257,7 @@ async fn import_resumes_after_failure_at_any_point() {
         let failed = import(&world, &archive, 16).await;
         let progress = import(&world, &archive, 16).await.expect("an import");
         assert!(failed.is_err() || progress.messages == 0, "{failed:?}");
-        assert_eq!(digests(&world).await, wanted, "after fault {good}");
+        assert_eq!(digests(&world).await, expected, "after fault {good}");
         assert_same(&export(&world).await, &archive, "the resumed import");
     }
 }

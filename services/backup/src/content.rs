@@ -29,15 +29,15 @@ struct FromStorage {
     sizes: OnceCell<HashMap<String, u64>>,
 }
 
-/// The source of files for one backup. `wanted` says whether it includes their bytes.
+/// The source of files for one backup. `requested` says whether it includes their bytes.
 #[must_use]
 pub fn source(
     storage: &Arc<Storage>,
-    wanted: BackupFiles,
+    requested: BackupFiles,
     live_store: Option<Arc<dyn Store>>,
 ) -> Arc<dyn ContentSource> {
     let includes_bytes =
-        wanted == BackupFiles::Include || wanted == BackupFiles::Auto && storage.bucket().is_none();
+        requested == BackupFiles::Include || requested == BackupFiles::Auto && storage.bucket().is_none();
     Arc::new(FromStorage { storage: storage.clone(), includes_bytes, live_store, sizes: OnceCell::new() })
 }
 

@@ -54,21 +54,21 @@ pub async fn run(command: &str, backup: &Path, within: Duration) -> Result<(), F
     let mut group = Group(child.id().and_then(|id| Pid::from_raw(id.cast_signed())));
     let stderr = child.stderr.take();
     let ended = async {
-        let mut said = Vec::new();
+        let mut output = Vec::new();
         if let Some(mut stderr) = stderr {
             // The rest is read too, or the command would block.
-            let _ = (&mut stderr).take(STDERR_BYTES_MAX).read_to_end(&mut said).await;
+            let _ = (&mut stderr).take(STDERR_BYTES_MAX).read_to_end(&mut output).await;
             let _ = copy(&mut stderr, &mut sink()).await;
         }
         let status = child.wait().await;
         group.release();
-        (status, said)
+        (status, output)
     };
     match tokio::time::timeout(within, ended).await {
         Ok((Ok(status), _)) if status.success() => Ok(()),
-        Ok((Ok(status), said)) => {
-            let said = String::from_utf8_lossy(&said).trim().replace('\n', "; ");
-            Err(failed(format!("failed ({status}){}{said}", if said.is_empty() { "" } else { ": " })))
+        Ok((Ok(status), output)) => {
+            let output = String::from_utf8_lossy(&output).trim().replace('\n', "; ");
+            Err(failed(format!("failed ({status}){}{output}", if output.is_empty() { "" } else { ": " })))
         }
         Ok((Err(error), _)) => Err(failed(format!("is lost: {error}"))),
         Err(_) => Err(failed(format!("was ended after {} s: see `backup.command_within`", within.as_secs()))),

@@ -198,8 +198,8 @@ impl Communities {
                     after.retention_days = days.filter(|days| *days > 0);
                     changed.insert("retention_days".into(), after.retention_days.into());
                 }
-                let told = (!changed.is_empty()).then(|| EventBody::CommunityUpdated { changed: changed.clone() });
-                Ok((told, after, changed))
+                let event = (!changed.is_empty()).then(|| EventBody::CommunityUpdated { changed: changed.clone() });
+                Ok((event, after, changed))
             })
             .await?;
         if !changed.is_empty() {

@@ -115,10 +115,10 @@ impl WebPush {
     pub async fn subscribe(
         &self,
         caller: Caller,
-        wanted: SubscribeToPush,
+        request: SubscribeToPush,
         origin: Option<&str>,
     ) -> Result<(), Refusal> {
-        let SubscribeToPush { endpoint, keys, .. } = wanted;
+        let SubscribeToPush { endpoint, keys, .. } = request;
         optional_line("endpoint", endpoint.clone(), usize::MAX)?;
         self.client.check(&endpoint).await.map_err(|error| Refusal::field("endpoint", error.to_string()))?;
         let [public_key, secret] = [keys.p256dh, keys.auth]

@@ -63,8 +63,8 @@ pub struct Webhooks {
 }
 
 /// Distinguishes a denied permission from a transient failure.
-fn is_allowed(asked: Result<bool, Refusal>) -> Result<bool, Refusal> {
-    asked.or_else(|refusal| if refusal.retryable { Err(refusal) } else { Ok(false) })
+fn is_allowed(check: Result<bool, Refusal>) -> Result<bool, Refusal> {
+    check.or_else(|refusal| if refusal.retryable { Err(refusal) } else { Ok(false) })
 }
 
 impl Webhooks {
@@ -99,12 +99,12 @@ impl Webhooks {
     /// Whether the creator of a webhook still manages webhooks, and can read `room`.
     async fn may_send(&self, webhook: &Integration, room: RoomId) -> Result<bool, Refusal> {
         let directory = self.hub.metadata_cache();
-        let asked = async {
+        let check = async {
             let manages =
                 directory.permissions(webhook.by, webhook.community).await?.has(Permissions::MANAGE_WEBHOOKS);
             Ok(manages && directory.access(webhook.by, room).await?.permissions.has(Permissions::HISTORY))
         };
-        is_allowed(asked.await)
+        is_allowed(check.await)
     }
 
     /// Pauses a webhook in the name of its creator.

@@ -77,9 +77,9 @@ impl SearchService {
     pub(super) async fn find_messages(
         &self,
         caller: Caller,
-        asked: &SearchQuestion,
+        request: &SearchQuestion,
     ) -> Result<SearchAnswer, Refusal> {
-        let question = Question::read(asked, self.hub.now())?;
+        let question = Question::read(request, self.hub.now())?;
         let reader = Reader::of(&self.hub, &self.communities, caller).await?;
         let names = self.names(&reader, &question).await?;
         let search = match question.resolve(&names)? {
@@ -106,8 +106,8 @@ impl SearchService {
         let (mut messages, mut gone, mut first) = (Vec::new(), 0, None);
         let (mut next, mut highlights) = (question.after.clone(), Vec::new());
         for round in 0..ROUNDS_MAX {
-            let wanted = question.limit - messages.len();
-            let limit = wanted + SPARE_HITS;
+            let needed = question.limit - messages.len();
+            let limit = needed + SPARE_HITS;
             let counts = question.counts && round == 0;
             let request =
                 Request { after: next.clone(), counts, ..Request::new(query.clone(), scope.clone(), limit) };

@@ -167,17 +167,17 @@ impl SearchService {
     /// # Errors
     /// `bad_request` with the field and the position in it; `not_found` and `not_member` for a room or community,
     /// and `not_found` when search is off; `rate_limited`, `busy`, `unavailable`.
-    pub async fn answer(&self, caller: Caller, asked: &SearchQuestion) -> Result<SearchAnswer, Refusal> {
+    pub async fn answer(&self, caller: Caller, request: &SearchQuestion) -> Result<SearchAnswer, Refusal> {
         let span = Span::current().child("search", SpanKind::Internal);
-        span.scope(std::pin::pin!(self.in_turn(caller, self.find_messages(caller, asked)))).await
+        span.scope(std::pin::pin!(self.in_turn(caller, self.find_messages(caller, request)))).await
     }
 
     /// Completions for a partly typed search.
     ///
     /// # Errors
     /// As [`SearchService::answer`].
-    pub async fn suggest(&self, caller: Caller, asked: &SuggestQuestion) -> Result<Suggestions, Refusal> {
-        self.in_turn(caller, self.find_suggestions(caller, asked)).await
+    pub async fn suggest(&self, caller: Caller, request: &SuggestQuestion) -> Result<Suggestions, Refusal> {
+        self.in_turn(caller, self.find_suggestions(caller, request)).await
     }
 
     /// The posts of a forum, or the threads of a room, whose titles are most like `title`. Also when search is off.

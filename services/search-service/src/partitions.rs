@@ -45,7 +45,7 @@ impl RecentNodes {
     /// Records that `live` were seen at `now`, and returns the nodes that have not expired.
     pub(super) fn update(&mut self, live: impl IntoIterator<Item = NodeId>, now: Instant) -> Vec<NodeId> {
         self.0.extend(live.into_iter().map(|node| (node, now)));
-        self.0.retain(|_, heard| now.duration_since(*heard) < GONE_AFTER);
+        self.0.retain(|_, last_seen| now.duration_since(*last_seen) < GONE_AFTER);
         self.0.keys().copied().collect()
     }
 }

@@ -220,8 +220,8 @@ mod tests {
     fn request_fields_narrow_the_typed_query() {
         let (ada, bob) = (UserId::from_raw(1), UserId::from_raw(2));
         let resolved = |q: &str, from: &str| {
-            let asked = SearchQuestion { from: Some(from.to_owned()), ..asked(q) };
-            let question = Question::read(&asked, NOW).expect("a question");
+            let request = SearchQuestion { from: Some(from.to_owned()), ..asked(q) };
+            let question = Question::read(&request, NOW).expect("a question");
             assert_eq!(question.people(), ["ada", "bob"]);
             let people = [("ada".to_owned(), vec![ada]), ("bob".to_owned(), vec![bob])];
             let query =

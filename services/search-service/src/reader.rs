@@ -109,12 +109,12 @@ impl<'a> Reader<'a> {
 
     /// The rooms with this name: `general`, or `Lab/general` for the one in a given community.
     async fn rooms_called(&self, name: &str) -> Result<Vec<RoomId>, Refusal> {
-        let wanted = folded(name);
+        let needle = folded(name);
         let mut found: Vec<RoomId> =
-            self.rooms.iter().filter(|room| folded(&room.name) == wanted).map(|room| room.id).collect();
+            self.rooms.iter().filter(|room| folded(&room.name) == needle).map(|room| room.id).collect();
         if found.is_empty() {
-            let wanted = loosely_folded(name);
-            found.extend(self.rooms.iter().filter(|room| loosely_folded(&room.name) == wanted).map(|room| room.id));
+            let needle = loosely_folded(name);
+            found.extend(self.rooms.iter().filter(|room| loosely_folded(&room.name) == needle).map(|room| room.id));
         }
         if let Some((community, name)) = name.split_once('/').filter(|_| found.is_empty()) {
             let (community, name) = (loosely_folded(community), loosely_folded(name));
@@ -140,12 +140,12 @@ impl<'a> Reader<'a> {
     /// The members whose display name or nickname, or its first word, is `name` apart from accents and apostrophes. The
     /// store matches prefixes literally, so progressively shorter ones are tried.
     async fn people_loosely_called(&self, name: &str) -> Result<Vec<UserId>, Refusal> {
-        let wanted = loosely_folded(name);
+        let needle = loosely_folded(name);
         let is_called = |seen: &str| {
             let seen = loosely_folded(seen);
-            seen == wanted || seen.split_whitespace().next() == Some(wanted.as_str())
+            seen == needle || seen.split_whitespace().next() == Some(needle.as_str())
         };
-        let first = |count: usize| wanted.chars().take(count).collect::<String>();
+        let first = |count: usize| needle.chars().take(count).collect::<String>();
         let capital: String = name.chars().take(1).flat_map(char::to_uppercase).collect();
         for beginning in [name.replace('’', "'"), name.replace('\'', "’"), first(3), first(1), capital] {
             let people = self.people_like(&beginning, CANDIDATES_MAX).await?;
@@ -206,7 +206,7 @@ impl SearchService {
         {
             return Ok(vec![account.id]);
         }
-        let wanted = folded(name);
+        let needle = folded(name);
         let people = reader.people_like(name, NAMESAKES_MAX).await?;
         let called = |is_called: &dyn Fn(&str) -> bool| -> Vec<UserId> {
             people
@@ -215,9 +215,9 @@ impl SearchService {
                 .map(|(id, ..)| *id)
                 .collect()
         };
-        let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == wanted);
+        let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == needle);
         // In archives, `ana` and `Ana` can be different people.
-        let found = [called(&|seen| seen == name), called(&|seen| folded(seen) == wanted), called(&first_name)];
+        let found = [called(&|seen| seen == name), called(&|seen| folded(seen) == needle), called(&first_name)];
         match found.into_iter().find(|found| !found.is_empty()) {
             Some(found) => Ok(found),
             None => reader.people_loosely_called(name).await,

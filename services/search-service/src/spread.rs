@@ -55,17 +55,17 @@ impl SearchService {
             if open.is_empty() || Instant::now() > until {
                 break;
             }
-            let mut asked = BTreeMap::<NodeId, Vec<u32>>::new();
+            let mut requests = BTreeMap::<NodeId, Vec<u32>>::new();
             for partition in &open {
                 if let Some(node) = self.by_preference(*partition, &nodes).get(rank) {
-                    asked.entry(*node).or_default().push(*partition);
+                    requests.entry(*node).or_default().push(*partition);
                 }
             }
-            let asked = asked.into_iter().map(|(node, partitions)| {
+            let requests = requests.into_iter().map(|(node, partitions)| {
                 let request = request.clone();
-                self.ask(node, SearchPartitions { partitions, request, although_behind })
+                self.query_node(node, SearchPartitions { partitions, request, although_behind })
             });
-            for (partitions, found) in join_all(asked.collect::<Vec<_>>()).await {
+            for (partitions, found) in join_all(requests.collect::<Vec<_>>()).await {
                 if let Some(found) = found {
                     open.retain(|partition| !partitions.contains(partition));
                     parts.push(found);
@@ -92,17 +92,17 @@ impl SearchService {
     }
 
     /// Queries a node; `None` unless it responds for all the requested partitions.
-    async fn ask(&self, node: NodeId, question: SearchPartitions) -> (Vec<u32>, Option<Found>) {
+    async fn query_node(&self, node: NodeId, question: SearchPartitions) -> (Vec<u32>, Option<Found>) {
         let partitions = question.partitions.clone();
         let found = if node == self.placement.this_node() {
             self.search_partitions(question).await
         } else {
-            self.ask_other(node, question).await.and_then(|answer| answer.found)
+            self.query_peer(node, question).await.and_then(|answer| answer.found)
         };
         (partitions, found)
     }
 
-    async fn ask_other(&self, node: NodeId, mut search: SearchPartitions) -> Option<FoundInPartitions> {
+    async fn query_peer(&self, node: NodeId, mut search: SearchPartitions) -> Option<FoundInPartitions> {
         let aliases = std::mem::take(&mut search.request.query.aliases);
         if aliases.is_empty() {
             return self.request(node, &search).await;
@@ -136,8 +136,8 @@ impl SearchService {
         let others: Vec<NodeId> = self.spread.read().nodes.iter().copied().filter(|node| *node != me).collect();
         let limit_there = u32::try_from(limit).unwrap_or(u32::MAX);
         let question = GetWords { beginning: beginning.to_owned(), scope, limit: limit_there };
-        let asked: Vec<_> = others.into_iter().map(|node| self.request::<Words>(node, &question)).collect();
-        for more in join_all(asked).await.into_iter().flatten() {
+        let requests: Vec<_> = others.into_iter().map(|node| self.request::<Words>(node, &question)).collect();
+        for more in join_all(requests).await.into_iter().flatten() {
             let new: Vec<String> = more.words.into_iter().filter(|word| !words.contains(word)).collect();
             words.extend(new);
         }
@@ -147,11 +147,11 @@ impl SearchService {
 
     /// Whether all holders of a partition have fully indexed it.
     pub(super) async fn is_searched_by_all(&self, partition: u32, nodes: &[NodeId]) -> bool {
-        let asked = holders(partition, nodes).into_iter().map(|node| async move {
+        let requests = holders(partition, nodes).into_iter().map(|node| async move {
             let status = self.request::<PartitionStatus>(node, &GetPartitionStatus { partition }).await;
             status.is_some_and(|status| status.searched)
         });
-        join_all(asked.collect::<Vec<_>>()).await.into_iter().all(|searched| searched)
+        join_all(requests.collect::<Vec<_>>()).await.into_iter().all(|searched| searched)
     }
 
     /// Searches local partitions; `None` if one is missing, or if the index lags and the request does not allow that.

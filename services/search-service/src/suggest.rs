@@ -13,14 +13,14 @@ impl SearchService {
     pub(super) async fn find_suggestions(
         &self,
         caller: Caller,
-        asked: &SuggestQuestion,
+        request: &SuggestQuestion,
     ) -> Result<Suggestions, Refusal> {
-        let text = asked.q.as_deref().unwrap_or_default();
+        let text = request.q.as_deref().unwrap_or_default();
         if text.chars().count() > TEXT_CHARS_MAX {
             return Err(Refusal::field("q", format!("a search has at most {TEXT_CHARS_MAX} characters")));
         }
-        let limit = limit_of(asked.limit)?;
-        let cursor = asked.at.and_then(|at| usize::try_from(at).ok()).unwrap_or(usize::MAX);
+        let limit = limit_of(request.limit)?;
+        let cursor = request.at.and_then(|at| usize::try_from(at).ok()).unwrap_or(usize::MAX);
         let typing = query::typing(text, cursor);
         let reader = Reader::of(&self.hub, &self.communities, caller).await?;
         let mut items = match typing.expected {

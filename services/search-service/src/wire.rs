@@ -166,8 +166,8 @@ mod tests {
         let query = parsed.resolve(&query::Names::default()).expect("no names");
         let after = Some(Cursor::Time(Timestamp(1), room, Seq(3)));
         let request = Request { after, counts: true, ..Request::new(query, [room].into_iter().collect(), 20) };
-        let asked = SearchPartitions { partitions: vec![1, 2], request: request.clone(), although_behind: true };
-        let envelope = Envelope::pack(1, &asked).expect("small");
+        let pending = SearchPartitions { partitions: vec![1, 2], request: request.clone(), although_behind: true };
+        let envelope = Envelope::pack(1, &pending).expect("small");
         assert_eq!(envelope.open::<SearchPartitions>().expect("our own form").request, request);
 
         let hit = Hit { room, seq: Seq(3), scope: room, ts: Timestamp(1), by, score: 0.5 };
@@ -176,6 +176,6 @@ mod tests {
         assert_eq!(envelope.open::<FoundInPartitions>().expect("our own form").found, Some(found));
 
         let bytes = |envelope: &Envelope| BASE64.encode(&envelope.body);
-        assert_eq!([bytes(&Envelope::pack(1, &asked).expect("small")), bytes(&envelope)], [QUERY, FOUND]);
+        assert_eq!([bytes(&Envelope::pack(1, &pending).expect("small")), bytes(&envelope)], [QUERY, FOUND]);
     }
 }

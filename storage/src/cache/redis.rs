@@ -136,7 +136,7 @@ impl RedisCache {
     }
 
     /// Sends a request, subject to the concurrency limit, breaker and timeout.
-    async fn ask<T: FromRedisValue>(&self, request: Request<'_>) -> Option<T> {
+    async fn execute<T: FromRedisValue>(&self, request: Request<'_>) -> Option<T> {
         let Ok(_call) = self.calls.try_acquire() else {
             count(&self.counts.skipped);
             return None;
@@ -147,7 +147,7 @@ impl RedisCache {
             return None;
         }
         let mut manager = self.manager.read().clone();
-        match timeout(self.response_timeout, request.ask::<T>(&mut manager)).await {
+        match timeout(self.response_timeout, request.execute::<T>(&mut manager)).await {
             Ok(Ok(answer)) => {
                 if self.breaker.lock().answered(decision) {
                     tracing::info!(redis = %self.url, "Redis is reachable again");
@@ -192,7 +192,7 @@ enum Request<'a> {
 }
 
 impl Request<'_> {
-    async fn ask<T: FromRedisValue>(&self, connection: &mut impl ConnectionLike) -> Result<T, RedisError> {
+    async fn execute<T: FromRedisValue>(&self, connection: &mut impl ConnectionLike) -> Result<T, RedisError> {
         match self {
             Self::One(command) => command.query_async(connection).await,
             Self::Many(commands) => commands.query_async(connection).await,
@@ -208,7 +208,7 @@ impl HintCache for RedisCache {
         // The stored value may have any length, so read a bounded range.
         let mut command = Cmd::new();
         command.arg("GETRANGE").arg(&key).arg(0).arg(bytes_max);
-        let value = Bytes::from(self.ask::<Vec<u8>>(Request::One(&command)).await?);
+        let value = Bytes::from(self.execute::<Vec<u8>>(Request::One(&command)).await?);
         if value.is_empty() {
             count(&self.counts.misses);
             return None;
@@ -235,7 +235,7 @@ impl HintCache for RedisCache {
         if commands.is_empty() {
             return Some(());
         }
-        self.ask(Request::Many(&commands)).await
+        self.execute(Request::Many(&commands)).await
     }
 
     async fn add_usage(&self, usage: &[BucketUsage]) -> Option<Vec<u64>> {
@@ -251,7 +251,7 @@ impl HintCache for RedisCache {
         for one in usage {
             command.arg(one.cost_ms).arg(one.full_ms);
         }
-        let left: Vec<u64> = self.ask(Request::One(&command)).await?;
+        let left: Vec<u64> = self.execute(Request::One(&command)).await?;
         (left.len() == usage.len()).then_some(left)
     }
 
@@ -262,7 +262,7 @@ impl HintCache for RedisCache {
             connection_manager(&self.client, self.response_timeout).map_err(|error| error.to_string())?;
         let mut command = Cmd::new();
         command.arg("PING");
-        match timeout(PROBE_TIMEOUT, Request::One(&command).ask::<String>(&mut manager)).await {
+        match timeout(PROBE_TIMEOUT, Request::One(&command).execute::<String>(&mut manager)).await {
             Ok(Ok(_)) => {
                 let took = begun.elapsed();
                 *self.manager.write() = manager;

@@ -42,8 +42,8 @@ pub async fn rooms_and_feeds_are_dense_and_in_order(store: Arc<dyn Store>) {
         let seqs: Vec<u64> = events.iter().map(|event| event.seq.0).collect();
         assert_eq!(seqs, (1..=5 * room.raw()).collect::<Vec<_>>());
     }
-    let asked = [rooms[2], RoomId::from_raw(77), rooms[0], rooms[2]];
-    let heads = store.heads(&asked).await.expect("a read");
+    let requested = [rooms[2], RoomId::from_raw(77), rooms[0], rooms[2]];
+    let heads = store.heads(&requested).await.expect("a read");
     assert_eq!(heads, [Seq(15), Seq(0), Seq(5), Seq(15)]);
     let feed = store.feed(OTHER_SHARD, ShardSeq(0), MANY).await;
     assert_eq!(feed.expect("a read"), other.stored_feed());

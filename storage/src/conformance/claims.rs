@@ -48,7 +48,7 @@ pub async fn claim_marks_person_and_deletes_links_and_requests(store: Arc<dyn St
         rooms: [ROOM].into(),
         gained: [ROOM].into(),
         joined: true,
-        rights: crate::claims::Rights::default(),
+        rights: crate::claims::Grants::default(),
     };
     apply(&store, &[Effect::PutClaim(Box::new(claim.clone())), Effect::PutUser(Box::new(person.clone()))]).await;
     assert_eq!(store.user(BOB).await.expect("a read"), Some(User { claimed_by: Some(ADA), ..person.clone() }));

@@ -140,12 +140,12 @@ pub async fn person_combines_account_and_memberships(store: Arc<dyn Store>) {
     let (owl, cat) = (member(OWLS, ADA), member(CATS, ADA));
     let rooms = [enters(OTHER_ROOM, ADA), enters(ROOM, ADA), enters(ROOM, BOB)];
     apply(&store, &[[joins(owl.clone()), joins(cat.clone())].as_slice(), &rooms].concat()).await;
-    let wanted = [
+    let expected = [
         (ADA, Person { account: Some(ada), communities: vec![cat, owl], rooms: vec![ROOM, OTHER_ROOM] }),
         (BOB, Person { rooms: vec![ROOM], ..Person::default() }),
         (EVE, Person::default()),
     ];
-    assert_eq!(store.persons(&[EVE, ADA, BOB, ADA]).await.expect("a read"), BTreeMap::from(wanted));
+    assert_eq!(store.persons(&[EVE, ADA, BOB, ADA]).await.expect("a read"), BTreeMap::from(expected));
 }
 
 pub async fn participants_are_read_in_batches(store: Arc<dyn Store>) {
@@ -162,8 +162,8 @@ pub async fn batched_joins_apply_in_order_and_count_once(store: Arc<dyn Store>) 
     let leaves = Effect::RemoveMember { community: OWLS, user: EVE };
     let together = [plain(ADA), plain(BOB), invited.clone(), plain(EVE)].map(joins);
     apply(&store, &[together.as_slice(), &[leaves.clone(), leaves]].concat()).await;
-    for (user, wanted) in [(ADA, Some(invited)), (BOB, Some(plain(BOB))), (EVE, None)] {
-        assert_eq!(store.member(OWLS, user).await.expect("a read"), wanted);
+    for (user, expected) in [(ADA, Some(invited)), (BOB, Some(plain(BOB))), (EVE, None)] {
+        assert_eq!(store.member(OWLS, user).await.expect("a read"), expected);
     }
     assert_eq!(store.member_count(OWLS).await.expect("a read"), 2);
 }

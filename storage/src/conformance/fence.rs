@@ -101,9 +101,9 @@ pub async fn batch_commits_only_shards_still_owned(store: Arc<dyn Store>) {
     let parts = vec![traced(&mut lost, OTHER_ROOM), traced(&mut ours, ROOM), stale];
     let outcomes = append_all(&store, parts).await;
     let head = ShardSeq(0);
-    let wanted =
+    let expected =
         [AppendOutcome::Fenced { epoch: Epoch(2) }, AppendOutcome::Committed, AppendOutcome::Conflict { head }];
-    assert_eq!(outcomes, wanted);
+    assert_eq!(outcomes, expected);
     assert_untouched(&lost, OTHER_ROOM).await;
     assert_untouched(&behind, third).await;
     ours.committed();

@@ -93,10 +93,10 @@ pub async fn file_use_is_stale_until_state_is_logged(store: Arc<dyn Store>) {
     store.advance_file(&file, FileState::Scanning).await.expect("a write");
     apply(&store, &[Effect::File(FileEffect::Attach(late))]).await;
     assert_eq!(stale().await, [first, late]);
-    let told = |seq| {
+    let effect = |seq| {
         Effect::File(FileEffect::Update { file: file.id(), room: ROOM, seq: Seq(seq), state: FileState::Ready })
     };
-    apply(&store, &[told(1), told(2)]).await;
+    apply(&store, &[effect(1), effect(2)]).await;
     assert_eq!(stale().await, []);
     store.reject_file(file.id(), "no").await.expect("a write");
     apply(&store, &[Effect::File(FileEffect::Detach { file: file.id(), room: ROOM, seq: Seq(1) })]).await;

@@ -55,14 +55,14 @@ pub async fn edit_history_starts_with_original_text(store: Arc<dyn Store>) {
     owner.stage(ROOM, ADA, edits(target, "three"));
     owner.stage(ROOM, ADA, deletes(target));
     owner.commit().await;
-    let told = owner.stored(ROOM).into_iter().filter(|event| {
+    let logged = owner.stored(ROOM).into_iter().filter(|event| {
         event.seq == target || event.kind == EventKind::MessageEdited && [Seq(4), Seq(6)].contains(&event.seq)
     });
-    let told: Vec<_> = told.collect();
-    assert_eq!(told.len(), 3);
+    let logged: Vec<_> = logged.collect();
+    assert_eq!(logged.len(), 3);
     for limit in [1, 2, 3, 100] {
         let got = store.edits(ROOM, target, limit).await.expect("a read");
-        assert_eq!(got, told[..limit.min(3)], "{limit}");
+        assert_eq!(got, logged[..limit.min(3)], "{limit}");
     }
     for seq in [Seq(5), Seq(99), Seq(u64::MAX)] {
         let got = store.edits(ROOM, seq, MANY).await.expect("a read");
@@ -95,8 +95,8 @@ pub async fn reactions_keep_the_order_of_their_first_use(store: Arc<dyn Store>) 
     let message = store.message(ROOM, target).await.expect("a read");
     let reactions = message.expect("a message").reactions;
     let seen: Vec<_> = reactions.iter().map(|r| (r.emoji.as_str(), r.users.as_slice(), r.unnamed)).collect();
-    let wanted = [("🚀", &[ADA][..], 0), ("👍", &[ADA], 0), (":party:", &[EVE], 0), (":tada:", &[], 12)];
-    assert_eq!(seen, wanted);
+    let expected = [("🚀", &[ADA][..], 0), ("👍", &[ADA], 0), (":party:", &[EVE], 0), (":tada:", &[], 12)];
+    assert_eq!(seen, expected);
     assert_folded(&owner, ROOM).await;
 }
 

@@ -43,8 +43,8 @@ pub(super) async fn assert_pages(owner: &Owner, room: RoomId, limits: &[usize]) 
     for window in windows(head) {
         for &limit in limits {
             let page = owner.store.messages(room, window, limit).await;
-            let wanted = expected_page(&all, window, limit);
-            assert_eq!(page.expect("a read"), wanted, "{window:?}, {limit}");
+            let expected = expected_page(&all, window, limit);
+            assert_eq!(page.expect("a read"), expected, "{window:?}, {limit}");
         }
     }
 }
@@ -110,8 +110,8 @@ pub async fn deleted_message_keeps_its_place_in_pages(store: Arc<dyn Store>) {
     let page = store.messages(ROOM, Window::Newest, 10).await;
     let page = page.expect("a read");
     let seen: Vec<_> = page.messages.iter().map(|m| (m.seq.0, m.deleted, m.text.as_str())).collect();
-    let wanted = [(1, false, "one"), (2, true, ""), (3, false, "three, edited")];
-    assert_eq!(seen, wanted);
+    let expected = [(1, false, "one"), (2, true, ""), (3, false, "three, edited")];
+    assert_eq!(seen, expected);
     assert_pages(&owner, ROOM, &[1, 2, 3]).await;
 }
 

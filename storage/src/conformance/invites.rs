@@ -63,8 +63,8 @@ pub async fn invite_counts_uses_up_to_limit(store: Arc<dyn Store>) {
     };
     for uses in [1, 2] {
         let used = use_once("two").await;
-        let wanted = Invite { uses, ..limited.clone() };
-        assert_eq!(used.as_ref(), Some(&wanted));
+        let expected = Invite { uses, ..limited.clone() };
+        assert_eq!(used.as_ref(), Some(&expected));
         assert_eq!(store.invite("two").await.expect("a read"), used);
     }
     assert_eq!(use_once("two").await, None);

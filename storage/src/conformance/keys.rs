@@ -51,8 +51,8 @@ pub async fn recent_keys_cover_window_newest_first(store: Arc<dyn Store>) {
         let recent: Vec<_> = known.filter(|known| known.ts >= since).collect();
         for limit in [1, 3, MANY] {
             let got = store.recent_keys(ROOM, since, limit).await;
-            let wanted = &recent[..recent.len().min(limit)];
-            assert_eq!(got.expect("a read"), wanted, "since {since}");
+            let expected = &recent[..recent.len().min(limit)];
+            assert_eq!(got.expect("a read"), expected, "since {since}");
         }
     }
     let elsewhere = store.recent_keys(OTHER_ROOM, START_TIME, MANY).await;
@@ -84,8 +84,8 @@ pub async fn key_of_any_age_is_found_within_time_bound(store: Arc<dyn Store>) {
     for known in &keys {
         for since in times() {
             let got = store.find_key(ROOM, known.by, known.key, since).await;
-            let wanted = Some(*known).filter(|known| known.ts >= since);
-            assert_eq!(got.expect("a read"), wanted, "since {since}");
+            let expected = Some(*known).filter(|known| known.ts >= since);
+            assert_eq!(got.expect("a read"), expected, "since {since}");
         }
     }
 }

@@ -36,8 +36,8 @@ pub async fn marker_only_moves_forward(store: Arc<dyn Store>) {
     assert!(at(ADA).await.is_empty());
     apply(&store, &[reads(ADA, ROOM, 5), reads(ADA, OTHER_ROOM, 1)]).await;
     apply(&store, &[reads(ADA, ROOM, 3), reads(BOB, ROOM, 2)]).await;
-    let wanted = HashMap::from([(ROOM, Seq(5)), (OTHER_ROOM, Seq(1))]);
-    assert_eq!(at(ADA).await, wanted);
+    let expected = HashMap::from([(ROOM, Seq(5)), (OTHER_ROOM, Seq(1))]);
+    assert_eq!(at(ADA).await, expected);
     assert_eq!(at(BOB).await, HashMap::from([(ROOM, Seq(2))]));
     let of_both = store.markers_of(&[BOB, ADA, EVE, ADA]).await.expect("a read");
     let each = [((ADA, ROOM), Seq(5)), ((ADA, OTHER_ROOM), Seq(1)), ((BOB, ROOM), Seq(2))];
@@ -56,8 +56,8 @@ pub async fn opening_room_sets_initial_markers(store: Arc<dyn Store>) {
     apply(&store, &[&before[..], &rooms, &joined].concat()).await;
     apply(&store, &[Effect::StartMarkers { community: OWLS, room: ROOM, seq: Seq(7) }]).await;
     let markers = store.markers_of(&[ADA, BOB, EVE]).await.expect("a read");
-    let wanted = HashMap::from([((BOB, ROOM), Seq(2)), ((EVE, ROOM), Seq(7))]);
-    assert_eq!(markers, wanted, "Ada was there, and Bob has been");
+    let expected = HashMap::from([((BOB, ROOM), Seq(2)), ((EVE, ROOM), Seq(7))]);
+    assert_eq!(markers, expected, "Ada was there, and Bob has been");
 }
 
 pub async fn mentions_count_until_they_are_read(store: Arc<dyn Store>) {
@@ -161,19 +161,19 @@ pub async fn imported_names_map_to_local_ids(store: Arc<dyn Store>) {
     let message = known(OWLS, ImportKind::Message, &["m1", "m2"]).await;
     assert_eq!(message, HashMap::from([("m1".into(), (5, Seq(7)))]));
     let users = known(OWLS, ImportKind::User, &["übel\n", "m1"]).await;
-    let wanted = [("m1".into(), (100, Seq(0))), ("übel\n".into(), (101, Seq(0)))];
-    assert_eq!(users, HashMap::from(wanted));
+    let expected = [("m1".into(), (100, Seq(0))), ("übel\n".into(), (101, Seq(0)))];
+    assert_eq!(users, HashMap::from(expected));
     let other = known(CATS, ImportKind::User, &["m1"]).await;
     assert_eq!(other["m1"], (200, Seq(0)));
     assert!(known(CATS, ImportKind::Message, &["m1"]).await.is_empty());
     assert!(known(OWLS, ImportKind::User, &[]).await.is_empty());
 
     let names = store.imported_names(OWLS, ImportKind::User, &[101, 100, 200]);
-    let wanted = HashMap::from([(100, "m1".to_owned()), (101, "übel\n".to_owned())]);
-    assert_eq!(names.await.expect("a read"), wanted);
+    let expected = HashMap::from([(100, "m1".to_owned()), (101, "übel\n".to_owned())]);
+    assert_eq!(names.await.expect("a read"), expected);
     let names = store.imported_names(OWLS, ImportKind::Thread, &[102, 100]);
-    let wanted = HashMap::from([(102, "general\n9".to_owned())]);
-    assert_eq!(names.await.expect("a read"), wanted);
+    let expected = HashMap::from([(102, "general\n9".to_owned())]);
+    assert_eq!(names.await.expect("a read"), expected);
 
     let again = puts(OWLS, ImportKind::Message, "m1", 6, 8);
     apply(&store, &[again]).await;

@@ -102,9 +102,9 @@ pub async fn member_paging_supports_every_order_and_filter(store: Arc<dyn Store>
         }
         for (filter, matches) in &filters {
             let filter = MemberFilter { sort, ..filter.clone() };
-            let wanted: Vec<_> = crowd.iter().filter(|(_, user)| matches(user.id.raw())).cloned().collect();
-            let (limit, mut after) = (wanted.len() / 3 + 1, None);
-            for page in wanted.chunks(limit).chain([&[][..]]) {
+            let expected: Vec<_> = crowd.iter().filter(|(_, user)| matches(user.id.raw())).cloned().collect();
+            let (limit, mut after) = (expected.len() / 3 + 1, None);
+            for page in expected.chunks(limit).chain([&[][..]]) {
                 let found = store.find_members(OWLS, &filter, after.as_ref(), limit).await.expect("a read");
                 assert!(found == page, "{filter:?} after {after:?}");
                 after = found.last().map(MemberCursor::of);

@@ -18,29 +18,29 @@ const fn newest(seq: u64, by: UserId, by_others: u64) -> NewestMessage {
 pub async fn newest_returns_last_two_distinct_authors(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
     let nothing = NewestMessage::default();
-    let asked = [ROOM, RoomId::from_raw(77), OTHER_ROOM];
-    let told = async || store.newest(&asked).await.expect("a read");
-    assert_eq!(told().await, [nothing; 3]);
+    let requested = [ROOM, RoomId::from_raw(77), OTHER_ROOM];
+    let reported = async || store.newest(&requested).await.expect("a read");
+    assert_eq!(reported().await, [nothing; 3]);
     owner.put(ROOM, ADA, says("one")).await;
     owner.put(OTHER_ROOM, EVE, says("elsewhere")).await;
-    assert_eq!(told().await, [newest(1, ADA, 0), nothing, newest(1, EVE, 0)]);
+    assert_eq!(reported().await, [newest(1, ADA, 0), nothing, newest(1, EVE, 0)]);
     for (by, body) in [(BOB, says("two")), (BOB, says("three")), (ADA, reacts(Seq(1), "👍")), (ADA, pins(Seq(1)))]
     {
         owner.stage(ROOM, by, body);
     }
     owner.stage(ROOM, ADA, edits(Seq(1), "one!"));
     owner.commit().await;
-    assert_eq!(told().await[0], newest(3, BOB, 1), "only messages count");
+    assert_eq!(reported().await[0], newest(3, BOB, 1), "only messages count");
     owner.put(ROOM, BOB, deletes(Seq(3))).await;
-    assert_eq!(told().await[0], newest(2, BOB, 1));
+    assert_eq!(reported().await[0], newest(2, BOB, 1));
     owner.put(ROOM, ADA, deletes(Seq(1))).await;
-    assert_eq!(told().await[0], newest(2, BOB, 0));
+    assert_eq!(reported().await[0], newest(2, BOB, 0));
     for text in ["spam", "more spam"] {
         owner.put(ROOM, EVE, says(text)).await;
     }
-    assert_eq!(told().await[0], newest(10, EVE, 2));
+    assert_eq!(reported().await[0], newest(10, EVE, 2));
     owner.put(ROOM, ADA, EventBody::MessagesPurged { user: Some(EVE), from: Seq(1), to: Seq(10) }).await;
-    assert_eq!(told().await[0], newest(2, BOB, 0), "purged messages are not unread");
+    assert_eq!(reported().await[0], newest(2, BOB, 0), "purged messages are not unread");
     assert_eq!(store.newest(&[]).await.expect("a read"), []);
 }
 
@@ -72,11 +72,11 @@ pub async fn imported_messages_are_never_the_newest(store: Arc<dyn Store>) {
         owner.commit().await;
     };
     // Read twice, since a store may cache the first result.
-    let expect = async |wanted: NewestMessage| {
+    let expect = async |expected: NewestMessage| {
         for _ in 0..2 {
             assert_eq!(
                 store.newest(&[ROOM, OTHER_ROOM]).await.expect("a read"),
-                [wanted, NewestMessage::default()]
+                [expected, NewestMessage::default()]
             );
         }
     };

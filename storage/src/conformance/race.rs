@@ -138,8 +138,8 @@ pub async fn concurrent_duplicate_batch_is_written_once(store: Arc<dyn Store>) {
         outcomes.sort_by_key(|outcome| *outcome != AppendOutcome::Committed);
         owner.committed();
         let head = owner.head;
-        let wanted = [AppendOutcome::Committed, AppendOutcome::Conflict { head }];
-        assert_eq!(outcomes, wanted, "round {round}");
+        let expected = [AppendOutcome::Committed, AppendOutcome::Conflict { head }];
+        assert_eq!(outcomes, expected, "round {round}");
     }
     let events = store.events(ROOM, Seq(0), MANY).await.expect("a read");
     assert_eq!(events, owner.stored(ROOM));

@@ -95,8 +95,9 @@ async fn assert_same(owner: &Owner, room: RoomId) {
                 || event.body.kind() == EventKind::MessageEdited && event.target() == Some(seq) && event.seq > seq
         };
         let log = owner.log.iter().filter(|event| event.room == room);
-        let told: Vec<Seq> = log.filter(|event| message.is_some() && about(event)).map(|event| event.seq).collect();
-        assert_eq!(edits.iter().map(|e| e.seq).collect::<Vec<_>>(), told);
+        let logged: Vec<Seq> =
+            log.filter(|event| message.is_some() && about(event)).map(|event| event.seq).collect();
+        assert_eq!(edits.iter().map(|e| e.seq).collect::<Vec<_>>(), logged);
     }
     let pins = store.pins(room).await.expect("a read");
     assert_eq!(pins, expected_pins(owner, room));

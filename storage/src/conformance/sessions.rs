@@ -97,7 +97,7 @@ pub async fn only_current_refresh_token_rotates(store: Arc<dyn Store>) {
     };
     assert!(!rotate(9, 2, 50).await, "an unknown token");
     assert!(rotate(1, 2, 100).await);
-    let wanted = Session {
+    let expected = Session {
         refresh_hash: [2; 32],
         previous: Some(([1; 32], Timestamp(100))),
         used_at: Timestamp(100),
@@ -106,10 +106,10 @@ pub async fn only_current_refresh_token_rotates(store: Arc<dyn Store>) {
         ..session
     };
     let found = store.session(PHONE).await.expect("a read");
-    assert_eq!(found.as_ref(), Some(&wanted));
+    assert_eq!(found.as_ref(), Some(&expected));
     assert!(!rotate(1, 3, 110).await, "the one before");
     let found = store.session(PHONE).await.expect("a read");
-    assert_eq!(found, Some(wanted), "a refused token changed something");
+    assert_eq!(found, Some(expected), "a refused token changed something");
 
     let ended = store.end_session(PHONE, Timestamp(120)).await;
     ended.expect("a write");
@@ -163,8 +163,8 @@ pub async fn resume_state_is_replaced_and_pruned(store: Arc<dyn Store>) {
         .put_resume_states(&[many.as_slice(), &many[..3], std::slice::from_ref(&newer)].concat())
         .await
         .expect("a write");
-    let asked: Vec<SessionId> = (99..701).chain([1, 1]).map(SessionId::from_raw).collect();
-    let mut found = store.resume_states(&asked).await.expect("a read");
+    let requested: Vec<SessionId> = (99..701).chain([1, 1]).map(SessionId::from_raw).collect();
+    let mut found = store.resume_states(&requested).await.expect("a read");
     found.sort_by_key(|state| state.session);
     assert_eq!(found, [std::slice::from_ref(&newer), many.as_slice()].concat());
     assert!(store.resume_states(&[]).await.expect("a read").is_empty());

@@ -162,14 +162,14 @@ impl Owner {
     fn is_gone(&self, event: &Event) -> bool {
         let message = event.target().unwrap_or(event.seq);
         let here = || self.log.iter().filter(|other| other.room == event.room);
-        let said = here().find(|other| other.seq == message && other.body.kind() == EventKind::MessageCreated);
+        let shown = here().find(|other| other.seq == message && other.body.kind() == EventKind::MessageCreated);
         event.body.kind().has_text()
             && here().any(|later| match &later.body {
                 EventBody::MessageDeleted { target, .. } => *target == message && later.seq > message,
-                EventBody::MessagesPurged { user, from, to } => said.is_some_and(|said| {
+                EventBody::MessagesPurged { user, from, to } => shown.is_some_and(|shown| {
                     later.seq > event.seq.max(message)
                         && (*from..=*to).contains(&message)
-                        && user.is_none_or(|user| user == said.by)
+                        && user.is_none_or(|user| user == shown.by)
                 }),
                 _ => false,
             })
@@ -189,10 +189,10 @@ pub(super) async fn append(store: &Arc<dyn Store>, part: ShardAppend) -> AppendO
 }
 
 pub(super) async fn append_all(store: &Arc<dyn Store>, shards: Vec<ShardAppend>) -> Vec<AppendOutcome> {
-    let wanted = shards.len();
+    let count = shards.len();
     let answer = store.append(&AppendBatch { shards }).await;
     let outcomes = answer.expect("the store appends");
-    assert_eq!(outcomes.len(), wanted, "one outcome per shard");
+    assert_eq!(outcomes.len(), count, "one outcome per shard");
     outcomes
 }
 

@@ -27,8 +27,8 @@ impl Metadata {
         }
     }
 
-    fn put_credential_if(&mut self, new: &Credential, wanted: impl Fn(Option<&Credential>) -> bool) -> bool {
-        let is_wanted = wanted(self.credentials.get(&(new.kind.clone(), new.name.clone())));
+    fn put_credential_if(&mut self, new: &Credential, predicate: impl Fn(Option<&Credential>) -> bool) -> bool {
+        let is_wanted = predicate(self.credentials.get(&(new.kind.clone(), new.name.clone())));
         if is_wanted {
             self.set_credential(&new.kind, &new.name, Some(new));
         }

@@ -60,7 +60,7 @@ pub struct Faults {
     reads: AtomicBool,
     reads_of: Mutex<Option<&'static str>>,
     writes: AtomicBool,
-    asked: AtomicU64,
+    call_count: AtomicU64,
     delay: OnceLock<Delay>,
 }
 
@@ -74,7 +74,7 @@ impl Default for Faults {
             reads: AtomicBool::new(false),
             reads_of: Mutex::default(),
             writes: AtomicBool::new(false),
-            asked: AtomicU64::new(0),
+            call_count: AtomicU64::new(0),
             delay: OnceLock::new(),
         }
     }
@@ -162,11 +162,11 @@ impl Faults {
 
     /// The number of reads so far.
     pub fn reads(&self) -> u64 {
-        self.asked.load(Ordering::SeqCst)
+        self.call_count.load(Ordering::SeqCst)
     }
 
     pub(super) fn check_read(&self, what: &'static str) -> Result<(), StoreError> {
-        self.asked.fetch_add(1, Ordering::SeqCst);
+        self.call_count.fetch_add(1, Ordering::SeqCst);
         if self.reads.load(Ordering::SeqCst) || *self.reads_of.lock() == Some(what) {
             let source = "a test asked reads to fail".into();
             return Err(StoreError::Read { what, source });

@@ -34,8 +34,8 @@ impl ImportStore for MemStore {
         let from = (community, kind as u8, String::new());
         let rows = metadata.imported.range(from..);
         let here = rows.take_while(|((of, is, _), _)| *of == community && *is == kind as u8);
-        let wanted = here.filter(|(_, (id, _))| ids.contains(id));
-        Ok(wanted.map(|((_, _, ext), &(id, _))| (id, ext.clone())).collect())
+        let matching = here.filter(|(_, (id, _))| ids.contains(id));
+        Ok(matching.map(|((_, _, ext), &(id, _))| (id, ext.clone())).collect())
     }
 
     async fn all_imported(

@@ -56,8 +56,8 @@ impl JobStore for MemStore {
 
     async fn jobs(&self, kind: Option<&str>, after: Option<EntryId>, limit: usize) -> Result<Vec<Job>, StoreError> {
         let all = &self.read("jobs").await?.metadata.jobs;
-        let wanted = all.values().filter(|job| Some(job.id) > after && kind.is_none_or(|kind| job.kind == kind));
-        Ok(wanted.take(limit).cloned().collect())
+        let matching = all.values().filter(|job| Some(job.id) > after && kind.is_none_or(|kind| job.kind == kind));
+        Ok(matching.take(limit).cloned().collect())
     }
 
     async fn job_count(&self, kind: &str) -> Result<u64, StoreError> {

@@ -58,8 +58,8 @@ impl MemberStore for MemStore {
         let from = after.map_or(first, |user| Excluded((community, user)));
         let rows = metadata.members.range((from, Included((community, USER_MAX))));
         let named = rows.filter_map(|((_, user), member)| Some((member, metadata.users.get(user)?)));
-        let wanted = named.filter(|(member, user)| matches(user, Some(member), prefix)).take(limit);
-        Ok(wanted.map(|(member, user)| (member.clone(), user.clone())).collect())
+        let matching = named.filter(|(member, user)| matches(user, Some(member), prefix)).take(limit);
+        Ok(matching.map(|(member, user)| (member.clone(), user.clone())).collect())
     }
 
     async fn find_members(
@@ -146,8 +146,8 @@ impl MemberStore for MemStore {
         let metadata = &self.read("members").await?.metadata;
         let users = metadata.room_users(room, after);
         let member = |user| metadata.members.get(&(metadata.rooms.get(&room)?.community?, user));
-        let wanted = users.filter(|user| matches(user, member(user.id), prefix)).take(limit);
-        Ok(wanted.cloned().collect())
+        let matching = users.filter(|user| matches(user, member(user.id), prefix)).take(limit);
+        Ok(matching.cloned().collect())
     }
 
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {

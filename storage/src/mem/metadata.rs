@@ -354,8 +354,8 @@ impl Metadata {
         self.room_members.contains(&(room, user))
     }
 
-    pub(super) fn unread_mentions_of(&self, asked: &[(UserId, RoomId)]) -> UnreadMentions {
-        let all = asked.iter().map(|&(user, room)| ((user, room), self.unread_mentions(user, room)));
+    pub(super) fn unread_mentions_of(&self, pairs: &[(UserId, RoomId)]) -> UnreadMentions {
+        let all = pairs.iter().map(|&(user, room)| ((user, room), self.unread_mentions(user, room)));
         all.filter(|(_, seqs)| !seqs.is_empty()).collect()
     }
 

@@ -28,13 +28,13 @@ impl ModerationStore for MemStore {
         Ok(distinct(communities).filter_map(|id| Some((*id, all.get(id)?.policy()?))).collect())
     }
 
-    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
+    async fn sanctions_of_all(&self, pairs: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
         let all = &self.read("sanctions").await?.metadata.moderation;
         let of = |&(community, user): &(CommunityId, UserId)| {
             let sanctions = all.get(&community).into_iter().flat_map(|metadata| metadata.sanctions.values());
             sanctions.filter(move |sanction| sanction.user == user)
         };
-        Ok(asked.iter().flat_map(of).cloned().collect())
+        Ok(pairs.iter().flat_map(of).cloned().collect())
     }
 
     async fn sanctions(
@@ -47,8 +47,8 @@ impl ModerationStore for MemStore {
     ) -> Result<Vec<Sanction>, StoreError> {
         let all = &self.read("sanctions").await?.metadata.moderation;
         let sanctions = all.get(&community).into_iter().flat_map(|metadata| metadata.sanctions.values());
-        let wanted = sanctions.filter(|one| one.kind == kind && one.is_active(now) && Some(one.user) > after);
-        Ok(wanted.take(limit).cloned().collect())
+        let matching = sanctions.filter(|one| one.kind == kind && one.is_active(now) && Some(one.user) > after);
+        Ok(matching.take(limit).cloned().collect())
     }
 
     async fn audit_entries(
@@ -60,9 +60,9 @@ impl ModerationStore for MemStore {
     ) -> Result<Vec<AuditEntry>, StoreError> {
         let all = &self.read("the audit log").await?.metadata.moderation;
         let entries = all.get(&community).into_iter().flat_map(|metadata| metadata.audit_log.values().rev());
-        let wanted =
+        let matching =
             entries.filter(|entry| before.is_none_or(|before| entry.id < before) && matches(entry, filter));
-        Ok(wanted.take(limit).cloned().collect())
+        Ok(matching.take(limit).cloned().collect())
     }
 
     async fn reports(
@@ -74,8 +74,8 @@ impl ModerationStore for MemStore {
     ) -> Result<Vec<Report>, StoreError> {
         let all = &self.read("reports").await?.metadata.moderation;
         let reports = all.get(&community).into_iter().flat_map(|metadata| metadata.reports.values());
-        let wanted = reports.filter(|report| Some(report.id) > after && Some(report.user) != except);
-        Ok(wanted.take(limit).cloned().collect())
+        let matching = reports.filter(|report| Some(report.id) > after && Some(report.user) != except);
+        Ok(matching.take(limit).cloned().collect())
     }
 
     async fn audit_entries_about(

@@ -23,8 +23,9 @@ impl NotificationStore for MemStore {
         limit: usize,
     ) -> Result<Vec<ChosenLevel>, StoreError> {
         let levels = self.read("notification levels").await?;
-        let wanted = |level: &&ChosenLevel| level.user == user && Some(level.room) > after && level.is_active(now);
-        Ok(levels.metadata.notification_levels.values().filter(wanted).take(limit).copied().collect())
+        let is_match =
+            |level: &&ChosenLevel| level.user == user && Some(level.room) > after && level.is_active(now);
+        Ok(levels.metadata.notification_levels.values().filter(is_match).take(limit).copied().collect())
     }
 
     async fn levels_of(&self, users: &[UserId], rooms: &[RoomId]) -> Result<Vec<ChosenLevel>, StoreError> {

@@ -46,8 +46,8 @@ impl ReadStateStore for MemStore {
         Ok(users.iter().flat_map(of).collect())
     }
 
-    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
-        Ok(self.read("mentions").await?.metadata.unread_mentions_of(asked))
+    async fn unread_mentions(&self, pairs: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
+        Ok(self.read("mentions").await?.metadata.unread_mentions_of(pairs))
     }
 
     async fn put_new_markers(&self, markers: &[(UserId, RoomId, Seq)]) -> Result<(), StoreError> {

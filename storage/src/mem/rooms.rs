@@ -40,11 +40,11 @@ impl RoomStore for MemStore {
 
     async fn dm_of(&self, one: UserId, other: UserId) -> Result<Option<Room>, StoreError> {
         let metadata = &self.read("a conversation").await?.metadata;
-        let wanted = BTreeSet::from([one, other]);
+        let pair = BTreeSet::from([one, other]);
         let between = |room: &&Room| {
             let members = (room.id, USER_MIN)..=(room.id, USER_MAX);
             let members = metadata.room_members.range(members).map(|(_, user)| user);
-            room.kind == RoomKind::Dm && members.eq(&wanted)
+            room.kind == RoomKind::Dm && members.eq(&pair)
         };
         Ok(metadata.rooms.values().find(between).cloned())
     }

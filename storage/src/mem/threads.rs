@@ -18,7 +18,7 @@ use crate::{
 
 fn page(
     metadata: &Metadata,
-    wanted: impl Fn(&Room, Timestamp) -> bool,
+    predicate: impl Fn(&Room, Timestamp) -> bool,
     after: ThreadCursor,
     limit: usize,
 ) -> Vec<(Room, Timestamp)> {
@@ -26,7 +26,7 @@ fn page(
         .rooms
         .values()
         .map(|room| (room, metadata.activity.get(&room.id).copied().unwrap_or(room.created_at)));
-    let found = all.filter(|(room, at)| wanted(room, *at) && after.is_none_or(|after| (*at, room.id) < after));
+    let found = all.filter(|(room, at)| predicate(room, *at) && after.is_none_or(|after| (*at, room.id) < after));
     let mut found: Vec<_> = found.map(|(room, at)| (room.clone(), at)).collect();
     found.sort_by_key(|(room, at)| Reverse((*at, room.id)));
     found.truncate(limit);
@@ -39,8 +39,8 @@ pub(super) fn followed(
     after: ThreadCursor,
     limit: usize,
 ) -> Vec<(Room, Timestamp)> {
-    let wanted = |room: &Room, _| metadata.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
-    page(metadata, wanted, after, limit)
+    let is_match = |room: &Room, _| metadata.follows.get(&(room.id, user)).is_some_and(|follow| follow.following);
+    page(metadata, is_match, after, limit)
 }
 
 pub(super) fn put(metadata: &mut Metadata, follow: Follow) {
@@ -59,13 +59,13 @@ impl ThreadStore for MemStore {
         after: ThreadCursor,
         limit: usize,
     ) -> Result<Vec<(Room, Timestamp)>, StoreError> {
-        let wanted = |room: &Room, at: Timestamp| {
+        let is_match = |room: &Room, at: Timestamp| {
             room.parent.is_some_and(|above| above.room == parent)
                 && filter.archived.is_none_or(|archived| archived == (room.archived || at < filter.idle_before))
                 && filter.solved.is_none_or(|solved| solved == room.solved)
                 && filter.tag.as_ref().is_none_or(|tag| room.tags.contains(tag))
         };
-        Ok(page(&self.read("threads").await?.metadata, wanted, after, limit))
+        Ok(page(&self.read("threads").await?.metadata, is_match, after, limit))
     }
 
     async fn followed_threads(
@@ -79,9 +79,9 @@ impl ThreadStore for MemStore {
 
     async fn follows(&self, threads: &[RoomId], user: Option<UserId>) -> Result<Vec<Follow>, StoreError> {
         let all = &self.read("followers").await?.metadata.follows;
-        let wanted =
+        let is_match =
             |follow: &&Follow| threads.contains(&follow.thread) && user.is_none_or(|user| user == follow.user);
-        Ok(all.values().filter(wanted).copied().collect())
+        Ok(all.values().filter(is_match).copied().collect())
     }
 
     async fn put_follow(&self, follow: Follow) -> Result<(), StoreError> {

@@ -112,9 +112,9 @@ impl Append {
             && self.deletions(|_| true).next().is_none()
     }
 
-    /// The events that delete messages in the `wanted` shards.
-    fn deletions(&self, wanted: impl Fn(ShardId) -> bool) -> impl Iterator<Item = &NewEvent> {
-        let parts = self.parts.iter().filter(move |part| wanted(part.shard));
+    /// The events that delete messages in the `predicate` shards.
+    fn deletions(&self, predicate: impl Fn(ShardId) -> bool) -> impl Iterator<Item = &NewEvent> {
+        let parts = self.parts.iter().filter(move |part| predicate(part.shard));
         parts.flat_map(|part| &part.events).filter(|event| event.kind.deletes())
     }
 
@@ -231,8 +231,8 @@ pub(super) async fn fences(
     sql: &'static str,
     shards: &[ShardId],
 ) -> Result<Vec<(Epoch, ShardSeq)>, sqlx::Error> {
-    let wanted: Vec<i32> = shards.iter().map(|shard| shard_to_sql(*shard)).collect();
-    let rows = sqlx::query(sql).bind(wanted).fetch_all(connection).await?;
+    let requested: Vec<i32> = shards.iter().map(|shard| shard_to_sql(*shard)).collect();
+    let rows = sqlx::query(sql).bind(requested).fetch_all(connection).await?;
     let fence = |row: &sqlx::postgres::PgRow| (Epoch::from_sql(row.get(1)), ShardSeq::from_sql(row.get(2)));
     let found = |shard: &ShardId| {
         rows.iter().find(|row| shard_from_sql(row.get(0)) == *shard).map(fence).unwrap_or_default()

@@ -84,13 +84,13 @@ impl Hosts {
         }
         let (begun, last) = (Instant::now(), self.last.load(Ordering::Relaxed));
         let last_has_answered = SetOnce::new_with((last == NONE).then_some(()));
-        let ask = async |(at, options)| {
+        let attempt = async |(at, options)| {
             if at != last {
                 let _ = timeout(HEAD_START, last_has_answered.wait()).await;
             }
             (at, ranked(options).await)
         };
-        let mut answers: FuturesUnordered<_> = self.all.iter().enumerate().map(ask).collect();
+        let mut answers: FuturesUnordered<_> = self.all.iter().enumerate().map(attempt).collect();
         let (mut best, mut failure, mut deadline) = (None::<(Rank, usize, PgConnection)>, None, None);
         loop {
             let answer = match deadline {

@@ -68,10 +68,10 @@ struct Counts {
 pub(super) struct Outage(Mutex<Option<Instant>>);
 
 impl Outage {
-    /// A request sent at `asked` never reached the server.
-    fn record(&self, asked: Instant) {
+    /// A request sent at `requested_at` never reached the server.
+    fn record(&self, requested_at: Instant) {
         let mut since = self.0.lock();
-        *since = (*since).max(Some(asked));
+        *since = (*since).max(Some(requested_at));
     }
 
     fn affects(&self, session: &Session) -> bool {
@@ -227,7 +227,7 @@ impl Inner {
         let session = self.session(requested, plans_once).await?;
         let mut lease = Lease { pool: self.clone(), session: Some(session) };
         let Some(session) = lease.session.as_mut() else { unreachable!("it was just lent") };
-        let (asked, name) = (Instant::now(), session.name.clone());
+        let (requested_at, name) = (Instant::now(), session.name.clone());
         let working = async {
             session.set_planning(plans_once).await?;
             work.run(&mut session.connection).await
@@ -237,7 +237,7 @@ impl Inner {
             done = working => done,
             lost = self.watch.wait_until_lost(&self.options, &name) => {
                 if lost.is_network() {
-                    self.outage.record(asked);
+                    self.outage.record(requested_at);
                 }
                 return Err(lost.into());
             }
@@ -261,7 +261,7 @@ impl Inner {
         self.witness.as_deref().map_or(Ok(()), Witness::ensure_intact)?;
         loop {
             let Some(mut session) = self.take_idle(plans_once) else { break };
-            let asked = Instant::now();
+            let requested_at = Instant::now();
             if !self.outage.affects(&session) {
                 if session.last_answer.elapsed() < self.trusted_idle {
                     return Ok(session);
@@ -269,7 +269,7 @@ impl Inner {
                 match tokio::time::timeout(PING_TIMEOUT, session.connection.ping()).await {
                     Ok(Ok(())) => return Ok(session),
                     Ok(Err(_)) => {}
-                    Err(_) => self.outage.record(asked),
+                    Err(_) => self.outage.record(requested_at),
                 }
             }
             self.counts.open.fetch_sub(1, Ordering::Relaxed);

@@ -132,7 +132,7 @@ impl Server {
     /// # Errors
     /// [`StoreError::Open`].
     pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
-        self.ask(MAY_PROMOTE).await
+        self.query_flag(MAY_PROMOTE).await
     }
 
     /// Whether its commits would wait for a synchronous standby, although none follows it.
@@ -140,10 +140,10 @@ impl Server {
     /// # Errors
     /// [`StoreError::Open`].
     pub async fn lacks_standby(&mut self) -> Result<bool, StoreError> {
-        self.ask(LACKS_STANDBY).await
+        self.query_flag(LACKS_STANDBY).await
     }
 
-    async fn ask(&mut self, question: &'static str) -> Result<bool, StoreError> {
+    async fn query_flag(&mut self, question: &'static str) -> Result<bool, StoreError> {
         Ok(within(STATEMENT_TIMEOUT, &self.url, sqlx::query(question).fetch_one(&mut self.connection))
             .await?
             .get(0))

@@ -112,11 +112,11 @@ impl Watch {
     /// Whether the session waits for the standby; `None` when it is idle or gone.
     async fn session_state(&self, options: &Hosts, name: &str) -> Result<Option<bool>, sqlx::Error> {
         let mut last = self.0.lock().await;
-        if last.as_ref().is_none_or(|(asked, _)| asked.elapsed() >= SHARED_FOR) {
+        if last.as_ref().is_none_or(|(checked_at, _)| checked_at.elapsed() >= SHARED_FOR) {
             let mut session = Session::connect(options, "watch").await?;
-            let asked = Instant::now();
+            let checked_at = Instant::now();
             let rows = sqlx::query(SEEN).fetch_all(&mut session.connection).await?;
-            *last = Some((asked, rows.iter().map(|row| (row.get(0), row.get(1))).collect()));
+            *last = Some((checked_at, rows.iter().map(|row| (row.get(0), row.get(1))).collect()));
             // An error while closing is harmless.
             let _ = session.connection.close().await;
         }

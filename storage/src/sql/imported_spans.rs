@@ -125,7 +125,7 @@ async fn load<D: Database>(
          WHERE s.community_id = wanted.value AND s.kind = {KIND} AND s.ext = ''",
         D::list(1, ListOf::Numbers)
     );
-    let asked = Statement::of(sql).bind(numbers(rooms.iter().map(|(room, _)| room.to_sql())));
-    let rows = database.read("imported spans", asked).await?;
+    let statement = Statement::of(sql).bind(numbers(rooms.iter().map(|(room, _)| room.to_sql())));
+    let rows = database.read("imported spans", statement).await?;
     Ok(rows.iter().map(|row| (RoomId::from_sql(row.number(0)), (row.count(1), row.count(2)))).collect())
 }

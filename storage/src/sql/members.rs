@@ -158,9 +158,9 @@ impl<D: Database> MemberStore for D {
             D::list(1, ListOf::Numbers)
         );
         let mut persons: BTreeMap<UserId, Person> = users.iter().map(|user| (*user, Person::default())).collect();
-        let asked = Statement::of(sql).bind(numbers(persons.keys().map(|user| user.to_sql())));
+        let statement = Statement::of(sql).bind(numbers(persons.keys().map(|user| user.to_sql())));
         let [user, rooms, account] = [0, 1, 2].map(|at| rows::MEMBER_COLUMNS + at);
-        for row in self.read("memberships", asked).await? {
+        for row in self.read("memberships", statement).await? {
             let person = persons.entry(UserId::from_sql(row.number(user))).or_default();
             person.account = row.maybe_number(account).map(|_| rows::user(&row, account));
             person.communities.extend(row.maybe_number(0).map(|_| rows::member(&row)));

@@ -85,13 +85,13 @@ impl<D: Database> ModerationStore for D {
         found.iter().map(policy).collect()
     }
 
-    async fn sanctions_of_all(&self, asked: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
+    async fn sanctions_of_all(&self, keys: &[(CommunityId, UserId)]) -> Result<Vec<Sanction>, StoreError> {
         let sql = format!(
             "SELECT {SANCTION} FROM {} CROSS JOIN sanction \
              WHERE community_id = wanted.value AND kind IN (1, 2) AND user_id = wanted.other ORDER BY kind",
             D::pairs(1)
         );
-        let pairs = asked.iter().map(|(community, user)| (community.to_sql(), user.to_sql()));
+        let pairs = keys.iter().map(|(community, user)| (community.to_sql(), user.to_sql()));
         let theirs = D::bind_pairs(Statement::of(sql), pairs);
         Ok(self.read("sanctions", theirs).await?.iter().map(sanction).collect())
     }

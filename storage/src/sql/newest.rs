@@ -74,8 +74,8 @@ async fn up_to<D: Database>(
         is_imported::<D>("o"),
         is_shown::<D>("o", "newest.room_id"),
     );
-    let asked = D::bind_pairs(Statement::of(sql), ends.iter().map(|(room, seq)| (room.to_sql(), seq.to_sql())));
-    let found = database.read("the newest messages", asked.planned_once()).await?;
+    let statement = D::bind_pairs(Statement::of(sql), ends.iter().map(|(room, seq)| (room.to_sql(), seq.to_sql())));
+    let found = database.read("the newest messages", statement.planned_once()).await?;
     let of_row = |row: &D::Row| {
         let (seq, by) = (Seq::from_sql(row.number(1)), UserId::from_sql(row.number(2)));
         let newest = NewestMessage { seq, by, by_others: Seq(row.count(3)) };

@@ -37,12 +37,12 @@ const WARNING: i64 = 6;
 /// The statement behind [`PreferenceStore::preferences`]. A row has its kind, its user, an id, a number and a text.
 /// The parameters are the users, the time, and the limits for entries and threads.
 fn preferences_sql<D: Database>() -> String {
-    let wanted = D::list(1, ListOf::Numbers);
+    let id_list = D::list(1, ListOf::Numbers);
     let rows = |kind: i64, columns: &str, table: &str, condition: &str, order: &str| {
         format!(
             "SELECT CAST({kind} AS bigint) AS kind, t.user_id, {columns}, \
              row_number() OVER (PARTITION BY t.user_id ORDER BY {order}) AS place \
-             FROM {wanted} CROSS JOIN {table} t WHERE t.user_id = wanted.value{condition}"
+             FROM {id_list} CROSS JOIN {table} t WHERE t.user_id = wanted.value{condition}"
         )
     };
     let active_at = "(SELECT coalesce(r.active_at, r.created_at) FROM room r WHERE r.id = t.room_id)";
@@ -78,12 +78,12 @@ fn preferences_sql<D: Database>() -> String {
         rows(DRAFT, "t.room_id, t.updated_at, t.body", "draft", " AND t.body <> ''", "t.room_id"),
         // These two have one row for a user at most. Numbering rows would need a sort.
         format!(
-            "SELECT {WARNING}, wanted.value, 0, NULL, '', 1 FROM {wanted} \
+            "SELECT {WARNING}, wanted.value, 0, NULL, '', 1 FROM {id_list} \
              WHERE EXISTS (SELECT 1 FROM member_note t WHERE t.user_id = wanted.value{UNACKNOWLEDGED})"
         ),
         format!(
             "SELECT {SETTINGS}, t.user_id, 0, NULL, t.body, 1 \
-             FROM {wanted} CROSS JOIN notification_settings t WHERE t.user_id = wanted.value"
+             FROM {id_list} CROSS JOIN notification_settings t WHERE t.user_id = wanted.value"
         ),
     ];
     format!(
@@ -160,10 +160,10 @@ impl<D: Database> PreferenceStore for D {
         limits: PreferenceLimits,
     ) -> Result<HashMap<UserId, StoredPreferences>, StoreError> {
         let users: BTreeSet<i64> = users.iter().map(|user| user.to_sql()).collect();
-        let asked = Statement::of(preferences_sql::<D>()).bind(numbers(users.into_iter())).bind(now.0);
-        let asked = asked.bind(limit_of(limits.entries)).bind(limit_of(limits.threads));
+        let statement = Statement::of(preferences_sql::<D>()).bind(numbers(users.into_iter())).bind(now.0);
+        let statement = statement.bind(limit_of(limits.entries)).bind(limit_of(limits.threads));
         let mut all = HashMap::new();
-        self.read("preferences", asked).await?.iter().for_each(|row| add(&mut all, row));
+        self.read("preferences", statement).await?.iter().for_each(|row| add(&mut all, row));
         Ok(all)
     }
 

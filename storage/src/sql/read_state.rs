@@ -30,7 +30,7 @@ fn user_and_room(row: &impl Columns) -> (UserId, RoomId) {
     (UserId::from_sql(row.number(0)), RoomId::from_sql(row.number(1)))
 }
 
-async fn unread<D: Database>(database: &D, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
+async fn unread<D: Database>(database: &D, query: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
     let sql = format!(
         "SELECT wanted.value, wanted.other, string_agg(CAST(m.seq AS TEXT), ',') FROM {} \
          CROSS JOIN (SELECT 0 AS everyone UNION ALL SELECT 1) who CROSS JOIN mention m \
@@ -42,7 +42,7 @@ async fn unread<D: Database>(database: &D, asked: &[(UserId, RoomId)]) -> Result
          GROUP BY wanted.value, wanted.other",
         D::pairs(1)
     );
-    let pairs = asked.iter().map(|(user, room)| (user.to_sql(), room.to_sql()));
+    let pairs = query.iter().map(|(user, room)| (user.to_sql(), room.to_sql()));
     let found = database.read("mentions", D::bind_pairs(Statement::of(sql), pairs)).await?;
     let of_row = |row: &D::Row| {
         // A user mentioned by name and by @everyone in one message counts once.
@@ -63,27 +63,27 @@ async fn unread<D: Database>(database: &D, asked: &[(UserId, RoomId)]) -> Result
 /// Lists are texts, because a row costs the drivers more than the database. Mentions of everyone are read once for all
 /// users. Subqueries are scalar, since the planner could turn a join into a read of all threads.
 fn read_states_sql<D: Database>() -> String {
-    let wanted = D::list(1, ListOf::Numbers);
+    let id_list = D::list(1, ListOf::Numbers);
     let places = |seq: &str| format!("string_agg(CAST(room_id AS text) || ':' || CAST({seq} AS text), ',')");
     let (markers, own) = (places("read_seq"), places("seq"));
     let seqs = "SELECT string_agg(CAST(m.seq AS text), ',') FROM mention m";
     let parent = "SELECT t.parent_room FROM room t WHERE t.id";
     format!(
         "WITH wanted_scopes AS MATERIALIZED (SELECT CAST(0 AS bigint) AS scope \
-         UNION SELECT b.community_id FROM {wanted} CROSS JOIN member b WHERE b.user_id = wanted.value \
-         UNION SELECT b.room_id FROM {wanted} CROSS JOIN room_member b WHERE b.user_id = wanted.value), \
+         UNION SELECT b.community_id FROM {id_list} CROSS JOIN member b WHERE b.user_id = wanted.value \
+         UNION SELECT b.room_id FROM {id_list} CROSS JOIN room_member b WHERE b.user_id = wanted.value), \
          wanted_rooms AS MATERIALIZED (SELECT DISTINCT e.room_id FROM wanted_scopes CROSS JOIN everyone_room e \
          WHERE e.scope = wanted_scopes.scope), \
          newest_by_name AS MATERIALIZED (SELECT m.user_id, m.room_id, max(m.seq) AS seq, coalesce((SELECT r.read_seq \
          FROM user_room r WHERE r.user_id = m.user_id AND r.room_id = m.room_id), 0) AS read_seq \
-         FROM {wanted} CROSS JOIN mention m WHERE m.user_id = wanted.value GROUP BY m.user_id, m.room_id) \
+         FROM {id_list} CROSS JOIN mention m WHERE m.user_id = wanted.value GROUP BY m.user_id, m.room_id) \
          SELECT CAST({OF_USER} AS bigint), wanted.value, 0, 0, \
          (SELECT {markers} FROM user_room WHERE user_id = wanted.value), \
          (SELECT {own} FROM mention WHERE user_id = 9223372036854775807 - wanted.value), \
          coalesce((SELECT string_agg(CAST(community_id AS text), ',') FROM member WHERE user_id = wanted.value), '') \
          || ',' || \
          coalesce((SELECT string_agg(CAST(room_id AS text), ',') FROM room_member WHERE user_id = wanted.value), '') \
-         FROM {wanted} \
+         FROM {id_list} \
          UNION ALL SELECT {BY_NAME}, user_id, room_id, ({parent} = newest_by_name.room_id), \
          ({seqs} WHERE m.user_id = newest_by_name.user_id AND m.room_id = newest_by_name.room_id \
          AND m.seq > newest_by_name.read_seq), '', '' FROM newest_by_name WHERE seq > read_seq \
@@ -154,8 +154,8 @@ impl<D: Database> ReadStateStore for D {
         Ok(found.iter().map(|row| (user_and_room(row), Seq::from_sql(row.number(2)))).collect())
     }
 
-    async fn unread_mentions(&self, asked: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
-        unread(self, asked).await
+    async fn unread_mentions(&self, query: &[(UserId, RoomId)]) -> Result<UnreadMentions, StoreError> {
+        unread(self, query).await
     }
 
     async fn put_new_markers(&self, markers: &[(UserId, RoomId, Seq)]) -> Result<(), StoreError> {
@@ -173,8 +173,8 @@ impl<D: Database> ReadStateStore for D {
 
     async fn read_states(&self, users: &[UserId]) -> Result<HashMap<UserId, ReadState>, StoreError> {
         let users: BTreeSet<i64> = users.iter().map(|user| user.to_sql()).collect();
-        let asked = Statement::of(read_states_sql::<D>()).bind(numbers(users.into_iter()));
-        let found = self.read("read markers", asked).await?;
+        let query = Statement::of(read_states_sql::<D>()).bind(numbers(users.into_iter()));
+        let found = self.read("read markers", query).await?;
         let (mut by_name, of_everyone) = (mentioned_rooms(&found, BY_NAME), mentioned_rooms(&found, OF_EVERYONE));
         let of_user = |row: &D::Row| {
             let by_name = by_name.remove(&row.number(1)).unwrap_or_default();

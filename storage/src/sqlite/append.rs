@@ -74,17 +74,17 @@ async fn move_heads(
     if parts.is_empty() {
         return Ok(HashSet::new());
     }
-    let wanted = parts.iter().map(|part| {
+    let requested = parts.iter().map(|part| {
         let (epoch, old, new) = (part.epoch.to_sql(), part.old_head.to_sql(), part.new_head().to_sql());
         format!("[{},{epoch},{old},{new}]", part.shard.0)
     });
-    let wanted = format!("[{}]", wanted.collect::<Vec<_>>().join(","));
+    let requested = format!("[{}]", requested.collect::<Vec<_>>().join(","));
     let moved = sqlx::query(
         "UPDATE shard_fence SET head = wanted.value ->> 3 FROM json_each(?) AS wanted \
          WHERE shard_id = wanted.value ->> 0 AND epoch = wanted.value ->> 1 AND head = wanted.value ->> 2 \
          RETURNING shard_id",
     )
-    .bind(wanted)
+    .bind(requested)
     .fetch_all(connection)
     .await?;
     Ok(moved.iter().map(|row| ShardId(row.get(0))).collect())
@@ -170,10 +170,10 @@ impl LogStore for SqliteStore {
         let failed = read_failed("fences");
         let mut connection = self.reader().await.map_err(&failed)?;
         // One statement, because search polls all shards several times a second.
-        let wanted = format!("{:?}", shards.iter().map(|shard| shard.0).collect::<Vec<_>>());
+        let requested = format!("{:?}", shards.iter().map(|shard| shard.0).collect::<Vec<_>>());
         let sql = "SELECT coalesce(f.epoch, 0), coalesce(f.head, 0) FROM json_each(?) AS wanted \
                    LEFT JOIN shard_fence AS f ON f.shard_id = wanted.value ORDER BY wanted.key";
-        let rows = sqlx::query(sql).bind(wanted).fetch_all(&mut *connection).await.map_err(&failed)?;
+        let rows = sqlx::query(sql).bind(requested).fetch_all(&mut *connection).await.map_err(&failed)?;
         Ok(rows.iter().map(|row| (Epoch::from_sql(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect())
     }
 

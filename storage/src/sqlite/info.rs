@@ -71,16 +71,16 @@ mod tests {
         assert!(SqliteStore::inspect(&file).await.is_err(), "inspecting must not create a store");
         assert!(!file.exists());
         let store = SqliteStore::open(&file).await.expect("a fresh store opens");
-        let wanted = StoreInfo {
+        let expected = StoreInfo {
             durability: Durability::Sqlite { synchronous: 2, journal: "wal".to_owned() },
             clock: None,
             schema: SCHEMA_VERSION,
             schema_known: SCHEMA_VERSION,
         };
-        assert_eq!(store.info().await.expect("a read"), wanted);
+        assert_eq!(store.info().await.expect("a read"), expected);
         store.probe_write().await.expect("a write");
         store.close().await;
         store.probe_write().await.expect_err("it is closed");
-        assert_eq!(SqliteStore::inspect(&file).await.expect("an inspection"), wanted);
+        assert_eq!(SqliteStore::inspect(&file).await.expect("an inspection"), expected);
     }
 }

@@ -91,12 +91,12 @@ async fn run_and_kill(file: &Path, kill: Kill) -> u64 {
         .spawn()
         .expect("this test starts again");
     let mut out = BufReader::new(child.stdout.take().expect("it is piped"));
-    let mut said = String::new();
+    let mut output = String::new();
     let after = match kill {
         Kill::Started(after) => after,
         Kill::Committed(after) => {
-            while !said.contains("committed ") {
-                assert!(out.read_line(&mut said).expect("text") > 0, "the child ended by itself: {said}");
+            while !output.contains("committed ") {
+                assert!(out.read_line(&mut output).expect("text") > 0, "the child ended by itself: {output}");
             }
             after
         }
@@ -104,9 +104,9 @@ async fn run_and_kill(file: &Path, kill: Kill) -> u64 {
     tokio::time::sleep(after).await;
     assert!(child.try_wait().expect("our child").is_none(), "the child ended by itself");
     child.kill().expect("the child was running");
-    out.read_to_string(&mut said).expect("text");
+    out.read_to_string(&mut output).expect("text");
     child.wait().expect("the child has ended");
-    let whole = said.rsplit_once('\n').map_or("", |(lines, _)| lines);
+    let whole = output.rsplit_once('\n').map_or("", |(lines, _)| lines);
     let last = whole.lines().rev().find_map(|line| line.strip_prefix("committed "));
     last.map_or(0, |head| head.parse().expect("a number"))
 }

@@ -48,7 +48,7 @@ pub(crate) async fn check_cluster(
     within(60, || async {
         let mut maps = BTreeSet::new();
         for node in 0..site.members.len() {
-            maps.insert(site.members.tell(node, &["shard", "list", "--json"]).await?);
+            maps.insert(site.members.run_cli(node, &["shard", "list", "--json"]).await?);
         }
         ensure!(maps.len() == 1, "promise 10: the nodes disagree on who owns the shards");
         Ok(())

@@ -23,11 +23,11 @@ pub(crate) enum Figure {
 
 /// Prints each measurement, and returns the summary.
 pub(crate) async fn run(figure: Figure, orders: &Orders, count: usize) -> anyhow::Result<Vec<String>> {
-    let tell = |line: &str| println!("{line}");
+    let report = |line: &str| println!("{line}");
     match figure {
-        Figure::Kill => kill::kill(orders, count, tell).await,
-        Figure::Move => planned::shard_moves(orders, count, tell).await,
-        Figure::Rolling => planned::rolling(orders, count, tell).await,
-        Figure::Spread => spread::spread(orders, tell).await,
+        Figure::Kill => kill::kill(orders, count, report).await,
+        Figure::Move => planned::shard_moves(orders, count, report).await,
+        Figure::Rolling => planned::rolling(orders, count, report).await,
+        Figure::Spread => spread::spread(orders, report).await,
     }
 }

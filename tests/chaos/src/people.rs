@@ -287,7 +287,7 @@ struct Talker {
 
 impl Talker {
     async fn talk(mut self, over: watch::Receiver<bool>) -> Option<LoadBalancer> {
-        let mut said = 0_u64;
+        let mut sent = 0_u64;
         let mut moves_at = self.stays();
         while !*over.borrow() {
             let room = self.rooms[self.random.random_range(0..self.rooms.len())];
@@ -298,8 +298,8 @@ impl Talker {
                 let next = Instant::now() + Duration::from_secs_f64(burst as f64 / self.rate);
                 let texts: Vec<String> = (0..burst)
                     .map(|_| {
-                        said += 1;
-                        format!("{} {} says {said}", secrets::TEXT, self.name)
+                        sent += 1;
+                        format!("{} {} says {sent}", secrets::TEXT, self.name)
                     })
                     .collect();
                 // The sends are queued in this order, and retried independently.

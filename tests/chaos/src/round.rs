@@ -42,7 +42,7 @@ pub(crate) async fn run(setup: Setup, programs: Programs, plan: &[Step], habits:
     let site = Site::start(setup, programs).await?;
     let members = &site.members;
     for node in 0..members.len() {
-        members.ready_within(node, Duration::from_secs(120)).await?;
+        members.wait_until_ready(node, Duration::from_secs(120)).await?;
     }
     if setup != Setup::Single {
         internals::watch_fence(&site)?;
@@ -157,9 +157,9 @@ async fn inject(
     let lasted = begun.elapsed();
     let recovered = at.recover().await;
     at.shared.fault_ends();
-    let (Ok(said) | Err(said)) = &proof;
+    let (Ok(summary) | Err(summary)) = &proof;
     println!(
-        "{time} {title}, {:.1} s, then {:.1} s to recover: {said}",
+        "{time} {title}, {:.1} s, then {:.1} s to recover: {summary}",
         lasted.as_secs_f64(),
         (begun + lasted).elapsed().as_secs_f64()
     );

@@ -94,7 +94,7 @@ pub struct Statement {
 
 /// A batch of requests in flight to `node`, with the keys from `first` to `last`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Ask {
+pub struct EdgeRequest {
     /// The destination node.
     pub node: u8,
     /// The first key.
@@ -123,7 +123,7 @@ pub struct State {
     /// Every statement that may still arrive.
     pub statements: BTreeSet<Statement>,
     /// Every batch that may still arrive.
-    pub asks: BTreeSet<Ask>,
+    pub asks: BTreeSet<EdgeRequest>,
     /// The edge's batch in flight.
     pub batch: Option<(u8, u8)>,
     /// The seq that each key was acknowledged with, or 0 for none.
@@ -152,11 +152,11 @@ pub enum Step {
     /// An owner releases the shard and reports it.
     Release { node: u8 },
     /// The edge sends or resends the keys up to `last`.
-    Ask { last: u8 },
+    EdgeRequest { last: u8 },
     /// The other message reaches a node.
     Other { node: u8 },
     /// A batch reaches a node.
-    Take { ask: Ask },
+    Take { ask: EdgeRequest },
     /// The edge has every answer to its batch.
     Answered,
     /// A statement reaches the store. `heard`: its answer reaches the node.

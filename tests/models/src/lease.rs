@@ -133,7 +133,7 @@ impl Lease {
             return false;
         }
         let since = if self.mutant == Mutant::HastyLeader { 0 } else { since };
-        state.now >= since + LEASE && voter.heard.is_none_or(|heard| state.now >= heard + LEASE)
+        state.now >= since + LEASE && voter.heard.is_none_or(|last_seen| state.now >= last_seen + LEASE)
     }
 
     fn arrive(&self, state: &mut State, sent: u8, at: u8) {

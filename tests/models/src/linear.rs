@@ -52,8 +52,8 @@ impl SequentialSpec for Log {
     type Op = LogRequest;
     type Ret = LogReply;
 
-    fn invoke(&mut self, asked: &LogRequest) -> LogReply {
-        let LogRequest::Send(key) = asked else { return LogReply::Keys(self.0.clone()) };
+    fn invoke(&mut self, request: &LogRequest) -> LogReply {
+        let LogRequest::Send(key) = request else { return LogReply::Keys(self.0.clone()) };
         let at = self.0.iter().position(|stored| stored == key).unwrap_or_else(|| {
             self.0.push(*key);
             self.0.len() - 1

@@ -137,12 +137,12 @@ impl Members {
     ///
     /// # Errors
     /// The command's error output.
-    pub async fn tell(&self, node: usize, arguments: &[&str]) -> anyhow::Result<String> {
+    pub async fn run_cli(&self, node: usize, arguments: &[&str]) -> anyhow::Result<String> {
         let done = self.run(node, arguments).await?;
         if !done.status.success() {
-            let said = String::from_utf8_lossy(&done.stderr);
+            let stderr = String::from_utf8_lossy(&done.stderr);
             // Some commands have a token among their arguments.
-            bail!("hubbub {} of n{node}: {}", arguments.first().unwrap_or(&""), said.trim());
+            bail!("hubbub {} of n{node}: {}", arguments.first().unwrap_or(&""), stderr.trim());
         }
         Ok(String::from_utf8_lossy(&done.stdout).into_owned())
     }
@@ -267,7 +267,7 @@ impl Members {
     ///
     /// # Errors
     /// If it is not ready in time; includes the tail of its log.
-    pub async fn ready_within(&self, node: usize, within: Duration) -> anyhow::Result<()> {
+    pub async fn wait_until_ready(&self, node: usize, within: Duration) -> anyhow::Result<()> {
         let until = Instant::now() + within;
         while Instant::now() < until {
             if self.is_ready(node).await {
@@ -275,31 +275,31 @@ impl Members {
             }
             if !self.runs(node) {
                 if !self.exited_without_database(node) {
-                    bail!("n{node} ended by itself; it said:\n{}", self.last_words(node));
+                    bail!("n{node} ended by itself; it said:\n{}", self.log_tail(node));
                 }
                 self.start(node)?;
             }
             sleep(Duration::from_millis(100)).await;
         }
-        bail!("n{node} is not ready after {} s; it said:\n{}", within.as_secs(), self.last_words(node))
+        bail!("n{node} is not ready after {} s; it said:\n{}", within.as_secs(), self.log_tail(node))
     }
 
     /// Whether a node aborted its startup because the database was unavailable; its service would restart it
     /// (`deploy/systemd`). A node that is already serving must not exit for that reason.
     #[must_use]
     pub fn exited_without_database(&self, node: usize) -> bool {
-        let said = std::fs::read_to_string(self.log(node)).unwrap_or_default();
+        let output = std::fs::read_to_string(self.log(node)).unwrap_or_default();
         // Every start logs the first phrase, and logs the second once the node is serving.
-        let since_start = said.rsplit("clients may hold").next().unwrap_or_default();
+        let since_start = output.rsplit("clients may hold").next().unwrap_or_default();
         let last = since_start.lines().next_back().unwrap_or_default();
         last.starts_with("hubbub: ") && last.contains("the database") && !since_start.contains("this is node")
     }
 
     /// The tail of a node's log.
     #[must_use]
-    pub fn last_words(&self, node: usize) -> String {
-        let said = std::fs::read_to_string(self.log(node)).unwrap_or_default();
-        let lines: Vec<&str> = said.lines().collect();
+    pub fn log_tail(&self, node: usize) -> String {
+        let output = std::fs::read_to_string(self.log(node)).unwrap_or_default();
+        let lines: Vec<&str> = output.lines().collect();
         lines[lines.len().saturating_sub(12)..].join("\n")
     }
 
@@ -319,15 +319,15 @@ impl Members {
     /// Polls the health of all nodes, as a load balancer does. Stops when the last receiver is dropped.
     #[must_use]
     pub fn watched(self: &Arc<Self>) -> Health {
-        let (tell, health) = tokio::sync::watch::channel(vec![true; self.len()]);
+        let (sender, health) = tokio::sync::watch::channel(vec![true; self.len()]);
         let members = Arc::downgrade(self);
         tokio::spawn(async move {
-            while !tell.is_closed() {
+            while !sender.is_closed() {
                 let Some(members) = members.upgrade() else { return };
                 let checks = (0..members.len()).map(|node| members.is_ready(node));
                 let health = futures_util::future::join_all(checks).await;
                 drop(members);
-                tell.send_if_modified(|known| {
+                sender.send_if_modified(|known| {
                     let news = *known != health;
                     *known = health;
                     news

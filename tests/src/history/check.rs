@@ -76,12 +76,12 @@ impl<'a> Check<'a> {
     fn observations_match_log(&mut self, client: &str, room: &str, line: &[&'a Record]) {
         let mut acked: BTreeMap<&str, u64> = BTreeMap::new();
         for record in line {
-            let told: Vec<(u64, Option<&str>)> = match record.op {
+            let reported: Vec<(u64, Option<&str>)> = match record.op {
                 Op::Ack | Op::Event => vec![(record.seq.unwrap_or(0), record.key.as_deref())],
                 Op::History => record.events.iter().map(|(seq, key)| (*seq, Some(key.as_str()))).collect(),
                 _ => continue,
             };
-            for (seq, key) in told {
+            for (seq, key) in reported {
                 match self.stored(room, seq) {
                     None => self.find(1, format!("{client} was told of {seq} in {room}, and the log has none")),
                     Some(stored) if stored != key => {
@@ -142,9 +142,10 @@ impl<'a> Check<'a> {
                 (Op::Read, ..) => at_read.clone_from(&acked),
                 (Op::History, ..) => {
                     let from = record.from.unwrap_or(1);
-                    let told: BTreeSet<_> = record.events.iter().map(|(seq, key)| (*seq, key.as_str())).collect();
+                    let reported: BTreeSet<_> =
+                        record.events.iter().map(|(seq, key)| (*seq, key.as_str())).collect();
                     for (seq, key) in at_read.iter().filter(|(seq, _)| *seq >= from) {
-                        if !told.contains(&(*seq, *key)) {
+                        if !reported.contains(&(*seq, *key)) {
                             self.find(
                                 7,
                                 format!("{client} read {room} after the ack of {key} as {seq} and missed it"),
@@ -159,19 +160,19 @@ impl<'a> Check<'a> {
 
     /// Promises 4 and 5.
     fn events_are_contiguous(&mut self, client: &str, room: &str, line: &[&'a Record]) {
-        let (mut last, mut resumed, mut told) = (None, false, BTreeSet::new());
+        let (mut last, mut resumed, mut reported) = (None, false, BTreeSet::new());
         for record in line {
             let promise = if resumed { 5 } else { 4 };
             match (record.op, record.seq) {
                 (Op::Begin, Some(seq)) => last = Some(seq),
                 (Op::Resume, Some(_)) => resumed = true,
-                (Op::Gap, _) => told.extend(record.from.unwrap_or(1)..=record.to.unwrap_or(0)),
+                (Op::Gap, _) => reported.extend(record.from.unwrap_or(1)..=record.to.unwrap_or(0)),
                 (Op::Event, Some(seq)) => {
                     let before = last.unwrap_or_else(|| seq.saturating_sub(1));
                     if seq <= before {
                         self.find(promise, format!("{client} was handed {seq} of {room} after {before}"));
                     }
-                    if let Some(hole) = (before + 1..seq).find(|hole| !told.contains(hole)) {
+                    if let Some(hole) = (before + 1..seq).find(|hole| !reported.contains(hole)) {
                         self.find(promise, format!("{client} was handed {seq} of {room} and never {hole}"));
                     }
                     (last, resumed) = (Some(before.max(seq)), false);
@@ -179,7 +180,7 @@ impl<'a> Check<'a> {
                 (Op::Quiet, _) => {
                     let head = self.logs.get(room).and_then(|log| log.keys().next_back()).copied().unwrap_or(0);
                     let from = last.unwrap_or(head) + 1;
-                    if let Some(hole) = (from..=head).find(|hole| !told.contains(hole)) {
+                    if let Some(hole) = (from..=head).find(|hole| !reported.contains(hole)) {
                         self.find(promise, format!("{client} was never handed {hole} of {room}, and all is quiet"));
                     }
                 }

@@ -18,15 +18,15 @@ async fn tokens_are_managed_locally_and_remotely() {
         let output = output.expect("the program starts");
         (String::from_utf8_lossy(&output.stdout).into_owned(), ended(&output))
     };
-    let (token, (exit, said)) = elsewhere(&["token", "ada", "--name", "backup", "--ttl", "30 days"]);
-    assert_eq!(exit, Some(0), "{said}");
-    assert!(said.contains("valid for 30 days") && said.contains("revoke"), "{said}");
+    let (token, (exit, output_text)) = elsewhere(&["token", "ada", "--name", "backup", "--ttl", "30 days"]);
+    assert_eq!(exit, Some(0), "{output_text}");
+    assert!(output_text.contains("valid for 30 days") && output_text.contains("revoke"), "{output_text}");
     let me = async || ada.rest.with_token(token.trim()).get::<Value>("/v1/users/@me").await;
     assert_eq!(me().await.expect("it is good")["name"], "ada");
 
     let joining = command(&["token", "list", "--json", "--data-dir", &data]).output().expect("the program starts");
-    let (exit, said) = ended(&joining);
-    assert!(exit == Some(6) && said.contains("`--programs`"), "a node alone has only those: {said}");
+    let (exit, output_text) = ended(&joining);
+    assert!(exit == Some(6) && output_text.contains("`--programs`"), "a node alone has only those: {output_text}");
     let listed = at_home(&["token", "list"]);
     assert!(listed.contains("laptop") && listed.contains("backup"), "{listed}");
     let tokens: Value = serde_json::from_str(&elsewhere(&["token", "list", "ada", "--json"]).0).expect("JSON");
@@ -41,9 +41,12 @@ async fn tokens_are_managed_locally_and_remotely() {
         (&["token", "eve"], 5, "there is no account `eve`"),
         (&["token", "ada", "--name", "two\nlines"], 2, "line"),
     ] {
-        let (_, (exit, said)) = elsewhere(line);
-        assert_eq!(exit, Some(code), "{line:?}: {said}");
-        assert!(said.contains(sentence) && said.trim().lines().count() == 1, "{line:?}: {said}");
+        let (_, (exit, output_text)) = elsewhere(line);
+        assert_eq!(exit, Some(code), "{line:?}: {output_text}");
+        assert!(
+            output_text.contains(sentence) && output_text.trim().lines().count() == 1,
+            "{line:?}: {output_text}"
+        );
     }
     assert_eq!(node.stop(), Some(0));
     let listed = printed(node.folder(), &["token", "list", "--data-dir", &data]);
@@ -60,9 +63,9 @@ async fn password_reset_and_owner_handover_work() {
         (String::from_utf8_lossy(&output.stdout).trim().to_owned(), ended(&output))
     };
     let _lab = ada.rest.create_community("Lab", true).await.expect("allowed for any user");
-    let (once, (exit, said)) = run(&["user", "reset-password", "ADA"]);
-    assert_eq!(exit, Some(0), "{said}");
-    assert!(said.contains(&format!("{}/reset#ada:{once}", node.url())), "{said}");
+    let (once, (exit, printed)) = run(&["user", "reset-password", "ADA"]);
+    assert_eq!(exit, Some(0), "{printed}");
+    assert!(printed.contains(&format!("{}/reset#ada:{once}", node.url())), "{printed}");
     let refused =
         node.rest().login("ada", &once).await.expect_err("the temporary password only allows setting a new one");
     assert!(refused.to_string().contains("password_change_required"), "{refused}");
@@ -72,9 +75,9 @@ async fn password_reset_and_owner_handover_work() {
 
     run(&["user", "promote", "ada"]);
     for line in [&["user", "disable", "ada"], &["user", "demote", "ada"]] {
-        let (_, (exit, said)) = run(line);
-        assert_eq!(exit, Some(6), "{said}");
-        assert!(said.contains("--successor NAME"), "{said}");
+        let (_, (exit, printed)) = run(line);
+        assert_eq!(exit, Some(6), "{printed}");
+        assert!(printed.contains("--successor NAME"), "{printed}");
     }
     assert_eq!(run(&["user", "disable", "ada", "--successor", "bob"]).0, "disabled account ada");
     let communities = run(&["community", "list"]).0;

@@ -33,13 +33,16 @@ async fn config_for_other_node_is_followed_or_reported() {
     describe("usual.toml", usual.port());
 
     let rooms = run("other.toml", &["chat", "rooms", "--token", &bob.signed.access_token]);
-    let (exit, said) = ended(&rooms);
-    assert!(exit == Some(0) && text(&rooms).contains("Sea"), "{said}");
-    assert!(said.contains(&other.url()), "the chosen node is reported: {said}");
+    let (exit, output) = ended(&rooms);
+    assert!(exit == Some(0) && text(&rooms).contains("Sea"), "{output}");
+    assert!(output.contains(&other.url()), "the chosen node is reported: {output}");
     for line in [&["user", "list"][..], &["doctor"], &["search", "status"]] {
-        let (exit, said) = ended(&run("other.toml", line));
-        assert_eq!(exit, Some(0), "{line:?}: {said}");
-        assert!(said.contains(&usual.url()) && said.contains(&other.url()), "{line:?} says which one: {said}");
+        let (exit, output) = ended(&run("other.toml", line));
+        assert_eq!(exit, Some(0), "{line:?}: {output}");
+        assert!(
+            output.contains(&usual.url()) && output.contains(&other.url()),
+            "{line:?} says which one: {output}"
+        );
         for config in ["usual.toml", "nobody.toml"] {
             assert_eq!(ended(&run(config, line)), (Some(0), String::new()), "{line:?}: there is one node");
         }
@@ -62,14 +65,14 @@ async fn flag_overrides_variable_and_empty_variable_is_unset() {
     let elsewhere = elsewhere.each_ref().map(|(name, value)| (*name, value.as_str()));
     let listed = run(&elsewhere, &["user", "list", "--data-dir", &data]);
     assert!(text(&listed).contains("ada"), "the directory is named: {:?}", ended(&listed));
-    let (exit, said) = ended(&run(&elsewhere, &["chat", "rooms", "--data-dir", &data, "--token-file", &token]));
-    assert_eq!(exit, Some(0), "the file is named: {said}");
+    let (exit, output) = ended(&run(&elsewhere, &["chat", "rooms", "--data-dir", &data, "--token-file", &token]));
+    assert_eq!(exit, Some(0), "the file is named: {output}");
 
     let empty = ["HUBBUB_URL", "HUBBUB_CONFIG", "HUBBUB_CA", "HUBBUB_TOKEN"].map(|name| (name, ""));
     let listed = run(&[&empty[..], &[("HUBBUB_DATA_DIR", &data)]].concat(), &["user", "list"]);
     assert!(text(&listed).contains("ada"), "{:?}", ended(&listed));
-    let (exit, said) = ended(&run(&[("HUBBUB_DATA_DIR", "")], &["user", "list"]));
-    assert!(exit == Some(5) && said.contains("./hubbub-data"), "{said}");
+    let (exit, output) = ended(&run(&[("HUBBUB_DATA_DIR", "")], &["user", "list"]));
+    assert!(exit == Some(5) && output.contains("./hubbub-data"), "{output}");
     let checked = run(&[("HUBBUB_BACKUP_PASSPHRASE", "correct horse")], &["config", "check"]);
     assert_eq!(ended(&checked), (Some(0), String::new()), "it is no misspelt key");
 }
@@ -110,9 +113,12 @@ async fn wrong_url_reports_expected_form() {
     ] {
         for line in [&["chat", "rooms"][..], &["user", "list"]] {
             let output = command(&[line, &["--url", &url, "--token", token]].concat()).output();
-            let (code, said) = ended(&output.expect("the program starts"));
-            assert_eq!(code, Some(exit), "{line:?} at {url}: {said}");
-            assert!(said.contains(right) && said.trim().lines().count() == 1, "{line:?} at {url}: {said}");
+            let (code, output_text) = ended(&output.expect("the program starts"));
+            assert_eq!(code, Some(exit), "{line:?} at {url}: {output_text}");
+            assert!(
+                output_text.contains(right) && output_text.trim().lines().count() == 1,
+                "{line:?} at {url}: {output_text}"
+            );
         }
     }
 }

@@ -60,9 +60,9 @@ async fn every_documented_exit_code_occurs() {
         (8, &["doctor", "--data-dir", &none]),
     ];
     for (code, arguments) in cases {
-        let (exit, said) = ended(&command(arguments).output().expect("the program starts"));
-        assert_eq!(exit, Some(code), "{arguments:?}: {said}");
-        assert!(code == 0 || !said.trim().is_empty(), "{arguments:?} says why");
+        let (exit, output) = ended(&command(arguments).output().expect("the program starts"));
+        assert_eq!(exit, Some(code), "{arguments:?}: {output}");
+        assert!(code == 0 || !output.trim().is_empty(), "{arguments:?} says why");
     }
     assert_eq!(cases.iter().map(|(code, _)| *code).collect::<BTreeSet<i32>>(), documented());
 }

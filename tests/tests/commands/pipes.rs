@@ -51,7 +51,7 @@ fn closed_stderr_keeps_exit_code() {
 fn unwritable_stdout_fails_command() {
     let full = OpenOptions::new().write(true).open("/dev/full").expect("a device that is always full");
     let output = command(&["config", "reference"]).stdout(full).output().expect("the program starts");
-    let (exit, said) = ended(&output);
-    assert_eq!(exit, Some(1), "{said}");
-    assert!(said.starts_with("hubbub: cannot write to standard output: No space left"), "{said}");
+    let (exit, printed) = ended(&output);
+    assert_eq!(exit, Some(1), "{printed}");
+    assert!(printed.starts_with("hubbub: cannot write to standard output: No space left"), "{printed}");
 }

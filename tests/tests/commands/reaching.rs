@@ -44,15 +44,16 @@ async fn chat_finds_node_by_data_directory_or_config() {
     fs::write(&config, format!("[listen]\npublic = \"127.0.0.1:{}\"\n", other.port())).expect("a writable folder");
     let mut chat = command(&["chat", "rooms", "--config", "hubbub.toml", "--token", &bob.signed.access_token]);
     let output = chat.current_dir(folder.path()).output().expect("the program starts");
-    let (exit, said) = ended(&output);
-    assert_eq!(exit, Some(0), "{said}");
-    assert!(said.contains(&other.url()), "the chosen node is reported: {said}");
+    let (exit, output_text) = ended(&output);
+    assert_eq!(exit, Some(0), "{output_text}");
+    assert!(output_text.contains(&other.url()), "the chosen node is reported: {output_text}");
     assert!(String::from_utf8_lossy(&output.stdout).contains("Sea"));
 
     let plain = format!("localhost:{}/", one.port());
     for url in [plain.as_str(), &format!("127.0.0.1:{}", one.port())] {
-        let told = printed(folder.path(), &["chat", "rooms", "--url", url, "--token", &ada.signed.access_token]);
-        assert!(told.contains("Lab"), "{url}: {told}");
+        let printed_text =
+            printed(folder.path(), &["chat", "rooms", "--url", url, "--token", &ada.signed.access_token]);
+        assert!(printed_text.contains("Lab"), "{url}: {printed_text}");
     }
 }
 
@@ -75,16 +76,16 @@ async fn token_lifetime_and_expiry_are_reported() {
     let data = node.folder().display().to_string();
     let token = |more: &[&str]| {
         let output = command(&[&["token", "ada", "--data-dir", &data], more].concat()).output().expect("it starts");
-        let (exit, said) = ended(&output);
-        assert_eq!(exit, Some(0), "{said}");
-        (String::from_utf8(output.stdout).expect("a token").trim().to_owned(), said)
+        let (exit, output_text) = ended(&output);
+        assert_eq!(exit, Some(0), "{output_text}");
+        (String::from_utf8(output.stdout).expect("a token").trim().to_owned(), output_text)
     };
-    let (_usual, said) = token(&[]);
-    assert!(said.contains("valid for 15min") && said.contains("--ttl"), "{said}");
-    let (short, said) = token(&["--ttl", "1s"]);
-    assert!(said.contains("valid for 1s"), "{said}");
-    let (long, said) = token(&["--ttl", "90 days"]);
-    assert!(said.contains("valid for 90 days"), "{said}");
+    let (_usual, output_text) = token(&[]);
+    assert!(output_text.contains("valid for 15min") && output_text.contains("--ttl"), "{output_text}");
+    let (short, output_text) = token(&["--ttl", "1s"]);
+    assert!(output_text.contains("valid for 1s"), "{output_text}");
+    let (long, output_text) = token(&["--ttl", "90 days"]);
+    assert!(output_text.contains("valid for 90 days"), "{output_text}");
     let rest = ada.rest.with_token(&short);
     while rest.get::<Value>("/v1/users/@me").await.is_ok() {
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -97,9 +98,12 @@ async fn token_lifetime_and_expiry_are_reported() {
     // With a room id, the first request is the WebSocket upgrade.
     for talk in [&["chat", "rooms"][..], &["chat", "live", general], &["chat", "send", general, "late"]] {
         let all = [talk, &["--data-dir", &data, "--token", &short]].concat();
-        let (exit, said) = ended(&command(&all).stdin(Stdio::piped()).output().expect("the program starts"));
-        assert_eq!(exit, Some(4), "{talk:?}: {said}");
-        assert!(said.contains("token has expired") && said.contains("hubbub token NAME"), "{talk:?}: {said}");
+        let (exit, output_text) = ended(&command(&all).stdin(Stdio::piped()).output().expect("the program starts"));
+        assert_eq!(exit, Some(4), "{talk:?}: {output_text}");
+        assert!(
+            output_text.contains("token has expired") && output_text.contains("hubbub token NAME"),
+            "{talk:?}: {output_text}"
+        );
     }
     printed(node.folder(), &["chat", "send", general, "in time", "--data-dir", &data, "--token", &long]);
 }
@@ -112,15 +116,15 @@ async fn rooms_and_users_resolve_by_name() {
     let reach = ["--data-dir", data.as_str(), "--token", ada.signed.access_token.as_str()];
     let chat = |rest: &[&str]| command(&[&["chat"], rest, &reach].concat()).output().expect("the program starts");
     for room in ["general", "#general", "Lab/general", "#General"] {
-        let (exit, said) = ended(&chat(&["send", room, "hi"]));
-        assert_eq!(exit, Some(0), "{room}: {said}");
+        let (exit, output) = ended(&chat(&["send", room, "hi"]));
+        assert_eq!(exit, Some(0), "{room}: {output}");
     }
     let shown = String::from_utf8(chat(&["messages", "general", "--limit", "1"]).stdout).expect("text");
     assert!(shown.trim().ends_with(" ada: hi"), "{shown}");
     let _made: Value = ada.rest.post("/v1/communities", &json!({"name": "Sea"})).await.expect("a community");
-    let (exit, said) = ended(&chat(&["send", "general", "hi"]));
+    let (exit, output) = ended(&chat(&["send", "general", "hi"]));
     assert_eq!(exit, Some(2));
-    assert!(said.contains("`Lab/general`") && said.contains("`Sea/general`"), "{said}");
+    assert!(output.contains("`Lab/general`") && output.contains("`Sea/general`"), "{output}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -162,9 +166,9 @@ fn foreign_data_directory_is_reported_and_root_backup_is_chowned() {
     } else {
         fs::set_permissions(&data, Permissions::from_mode(0o000)).expect("our own");
     }
-    let (exit, said) = ended(&list.output().expect("the program starts"));
+    let (exit, output) = ended(&list.output().expect("the program starts"));
     fs::set_permissions(&data, Permissions::from_mode(0o700)).expect("our own");
-    assert!(exit == Some(4) && said.contains("as the user that the node runs as"), "{said}");
+    assert!(exit == Some(4) && output.contains("as the user that the node runs as"), "{output}");
 
     if is_root {
         chown(&data, Some(NOBODY), Some(NOBODY)).expect("allowed for root");
@@ -187,9 +191,9 @@ fn folder_given_as_file_is_reported() {
         &["chat", "rooms", "--token-file", &place],
         &["backup", "create", "--passphrase-file", &place],
     ] {
-        let (exit, said) = ended(&command(&[line, &["--data-dir", &data]].concat()).output().expect("it starts"));
-        assert_eq!(exit, Some(1), "{line:?}: {said}");
-        assert!(said.contains(&format!("{place} is a folder: name a file in it")), "{line:?}: {said}");
+        let (exit, output) = ended(&command(&[line, &["--data-dir", &data]].concat()).output().expect("it starts"));
+        assert_eq!(exit, Some(1), "{line:?}: {output}");
+        assert!(output.contains(&format!("{place} is a folder: name a file in it")), "{line:?}: {output}");
     }
     assert!(
         !printed(folder.path(), &["community", "list", "--data-dir", &data]).contains("Lab"),
@@ -216,8 +220,8 @@ async fn node_survives_closed_log_pipe() {
         assert_eq!(printed(folder.path(), &["log-level", level]).trim(), level);
         printed(folder.path(), &["user", "create", level]);
     }
-    let asked = std::process::Command::new("kill").args(["-TERM", &node.id().to_string()]).status();
-    assert!(asked.expect("kill runs").success(), "it runs");
+    let signalled = std::process::Command::new("kill").args(["-TERM", &node.id().to_string()]).status();
+    assert!(signalled.expect("kill runs").success(), "it runs");
     assert_eq!(node.wait().expect("wait for the child").code(), Some(0));
 }
 
@@ -229,7 +233,7 @@ fn unresponsive_database_is_reported_promptly() {
     let folder = TempDir::new().expect("a temporary folder");
     let begun = Instant::now();
     let output = command(&["user", "list"]).env("HUBBUB__STORE__URL", &store).current_dir(folder.path()).output();
-    let (took, (exit, said)) = (begun.elapsed(), ended(&output.expect("the program starts")));
-    assert!(exit == Some(1) && said.contains("cannot reach"), "{said}");
+    let (took, (exit, printed)) = (begun.elapsed(), ended(&output.expect("the program starts")));
+    assert!(exit == Some(1) && printed.contains("cannot reach"), "{printed}");
     assert!(took < Duration::from_secs(9), "{took:?}");
 }

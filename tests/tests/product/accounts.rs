@@ -38,7 +38,7 @@ async fn revocations_and_handover_apply_on_other_node() {
     let token: Value = ada.post("/v1/auth/tokens", &json!({"name": "bot"})).await.expect("a token");
     let text = |field: &str| token[field].as_str().expect("a text").to_owned();
     me(&text("access_token")).await.expect("the token is valid on both nodes");
-    nodes.tell(0, &["token", "revoke", &text("id")]).await.expect("it is revoked");
+    nodes.run_cli(0, &["token", "revoke", &text("id")]).await.expect("it is revoked");
     assert!(me(&text("access_token")).await.is_err(), "from the next request on");
 
     let community = format!("/v1/communities/{}", test_community.id);
@@ -49,7 +49,7 @@ async fn revocations_and_handover_apply_on_other_node() {
     let (former, next) = (test_community.owner_at(&nodes.url(1)), there.with_token(&laptop.access_token));
     rename(&former).await.expect("allowed for the current owner");
     assert!(rename(&next).await.is_err());
-    nodes.tell(0, &["community", "hand-over", "the lab", "--to", "ada"]).await.expect("it is handed over");
+    nodes.run_cli(0, &["community", "hand-over", "the lab", "--to", "ada"]).await.expect("it is handed over");
     assert!(rename(&former).await.is_err(), "from the next event on");
     rename(&next).await.expect("allowed for the new owner");
 }

@@ -39,9 +39,9 @@ pub(crate) fn json(data_dir: &Path, arguments: &[&str]) -> Value {
 /// The exit code and standard error of a command that must fail.
 pub(crate) fn refused(data_dir: &Path, arguments: &[&str]) -> (i32, String) {
     let done = hubbub(data_dir, arguments);
-    let said = String::from_utf8_lossy(&done.stderr).into_owned();
-    assert!(!done.status.success(), "{arguments:?} unexpectedly succeeded: {said}");
-    (done.status.code().expect("it ended by itself"), said)
+    let stderr = String::from_utf8_lossy(&done.stderr).into_owned();
+    assert!(!done.status.success(), "{arguments:?} unexpectedly succeeded: {stderr}");
+    (done.status.code().expect("it ended by itself"), stderr)
 }
 
 pub(crate) fn text(path: &Path) -> &str {
@@ -63,11 +63,11 @@ async fn log(person: &Person, room: RoomId) -> BTreeMap<Seq, Bytes> {
     }
 }
 
-/// Reads updates until `wanted` matches one. Records events in `seen`, and fails on a duplicate.
+/// Reads updates until `predicate` matches one. Records events in `seen`, and fails on a duplicate.
 async fn until<T>(
     updates: &mut Updates,
     seen: &mut BTreeMap<Seq, Bytes>,
-    wanted: impl Fn(&Update, &BTreeMap<Seq, Bytes>) -> Option<T>,
+    predicate: impl Fn(&Update, &BTreeMap<Seq, Bytes>) -> Option<T>,
 ) -> T {
     let reading = async {
         loop {
@@ -75,7 +75,7 @@ async fn until<T>(
             if let Update::Event(event, bytes) = &update {
                 assert!(seen.insert(event.seq, bytes.clone()).is_none(), "{} came twice", event.seq);
             }
-            if let Some(found) = wanted(&update, seen) {
+            if let Some(found) = predicate(&update, seen) {
                 return found;
             }
         }
@@ -120,8 +120,8 @@ async fn clients_rewind_to_restored_backup_without_duplicates() {
     assert_eq!(verified["rows"], made["rows"]);
     assert!(!at("nowhere").exists(), "a look at a backup makes no data directory");
     json(&at("second"), &["backup", "restore", &file, "--json"]);
-    let (code, said) = refused(&at("second"), &["backup", "restore", &file]);
-    assert!(code == 6 && said.contains("a store already exists"), "{code} {said}");
+    let (code, output) = refused(&at("second"), &["backup", "restore", &file]);
+    assert!(code == 6 && output.contains("a store already exists"), "{code} {output}");
 
     let node = Node::over(&at("second"), node.port(), &[]);
     let head = until(&mut updates, &mut seen, |update, _| match update {
@@ -176,11 +176,11 @@ async fn damaged_backup_is_reported_and_leaves_no_files() {
     assert_eq!(names(&backups).len(), 1, "what was left is gone");
     let file = made["file"].as_str().expect("a file");
     let target = at("target");
-    let (code, said) = refused(&target, &["backup", "restore", file]);
-    assert!(code == 2 && said.contains("--passphrase-file"), "{code} {said}");
+    let (code, output) = refused(&target, &["backup", "restore", file]);
+    assert!(code == 2 && output.contains("--passphrase-file"), "{code} {output}");
     fs::write(at("wrong"), "wrong horse").expect("a writable folder");
-    let (code, said) = refused(&target, &["backup", "verify", file, "--passphrase-file", text(&at("wrong"))]);
-    assert!(code == 4 && said.contains("does not open with this passphrase"), "{code} {said}");
+    let (code, output) = refused(&target, &["backup", "verify", file, "--passphrase-file", text(&at("wrong"))]);
+    assert!(code == 4 && output.contains("does not open with this passphrase"), "{code} {output}");
     json(&target, &["backup", "verify", file, "--passphrase-file", text(&secret), "--json"]);
 
     let plain = json(&at("data"), &["backup", "create", text(&backups), "--json"]);
@@ -196,11 +196,11 @@ async fn damaged_backup_is_reported_and_leaves_no_files() {
     let changed_end =
         refused(&target, &["backup", "verify", text(&at("resealed")), "--passphrase-file", text(&secret)]);
     assert!(changed_end.0 == 7 && changed_end.1.contains("is cut short or damaged"), "{changed_end:?}");
-    let (code, said) = refused(&target, &["backup", "verify", text(&backups)]);
-    assert!(code == 1 && said.contains("is a folder"), "{code} {said}");
+    let (code, output) = refused(&target, &["backup", "verify", text(&backups)]);
+    assert!(code == 1 && output.contains("is a folder"), "{code} {output}");
     assert!(Command::new("mkfifo").arg(at("pipe")).status().is_ok_and(|done| done.success()));
-    let (code, said) = refused(&target, &["backup", "verify", text(&at("pipe"))]);
-    assert!(code == 1 && said.contains("is no file on a disk"), "{code} {said}");
+    let (code, output) = refused(&target, &["backup", "verify", text(&at("pipe"))]);
+    assert!(code == 1 && output.contains("is no file on a disk"), "{code} {output}");
     let cases: [(&str, &[u8], &str); 5] = [
         ("short", b"text", "is no backup"),
         ("cut", &whole[..whole.len() - 5], "is cut short: copy"),
@@ -211,8 +211,8 @@ async fn damaged_backup_is_reported_and_leaves_no_files() {
     for (name, bytes, sentence) in cases {
         fs::write(at(name), bytes).expect("a writable folder");
         for command in ["verify", "restore"] {
-            let (code, said) = refused(&target, &["backup", command, text(&at(name))]);
-            assert!(code == 7 && said.contains(sentence), "{command} {name}: {code} {said}");
+            let (code, output) = refused(&target, &["backup", command, text(&at(name))]);
+            assert!(code == 7 && output.contains(sentence), "{command} {name}: {code} {output}");
         }
         assert!(!names(&target).iter().any(|name| name.contains("sqlite")), "{:?}", names(&target));
     }
@@ -283,8 +283,9 @@ fn interrupted_verify_cleans_up_and_partial_restore_is_not_served() {
 
     fs::create_dir(at("half")).expect("a writable folder");
     fs::write(at("half").join("hubbub.sqlite.restoring"), "half").expect("a writable folder");
-    let (code, said) = refused(&at("half"), &["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"]);
-    assert!(code == 7 && said.contains("repeat `hubbub backup restore`"), "{code} {said}");
+    let (code, output) =
+        refused(&at("half"), &["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"]);
+    assert!(code == 7 && output.contains("repeat `hubbub backup restore`"), "{code} {output}");
     json(&at("half"), &["backup", "restore", &file, "--json"]);
     // The first node's store is unused, so a restore may replace it.
     json(&at("data"), &["backup", "restore", &file, "--json"]);
@@ -320,8 +321,8 @@ fn heavy_backup_reserves_disk_space_for_store() {
     };
     let left = 6 * 1024 * 1024;
     fs::write(mount.path.join("ballast"), vec![0; free() - left]).expect("enough disk space");
-    let (code, said) = refused(&data, &["backup", "create"]);
-    assert!(code == 1 && said.contains("beside what the store needs"), "{code} {said}");
+    let (code, output) = refused(&data, &["backup", "create"]);
+    assert!(code == 1 && output.contains("beside what the store needs"), "{code} {output}");
     assert!(free() > left * 3 / 4 && names(&data.join("backups")).is_empty(), "nothing is left of it");
 }
 
@@ -356,16 +357,16 @@ fn unwritable_backup_target_reports_remedy() {
     fs::write(&password, "correct horse battery").expect("a writable folder");
     json(&data, &["user", "create", "ada", "--owner", "--password-file", text(&password), "--json"]);
     fs::write(folder.path().join("file"), "").expect("a writable folder");
-    let (code, said) = refused(&data, &["backup", "create", text(&folder.path().join("file"))]);
-    assert!(code == 1 && said.contains("is no folder"), "{code} {said}");
+    let (code, output) = refused(&data, &["backup", "create", text(&folder.path().join("file"))]);
+    assert!(code == 1 && output.contains("is no folder"), "{code} {output}");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=8k") else { return };
     fs::write(mount.path.join("ballast"), [0; 8 * 1024]).expect("enough disk space");
-    let (code, said) = refused(&data, &["backup", "create", text(&mount.path)]);
-    assert!(code == 1 && said.contains("is full: free up space"), "{code} {said}");
+    let (code, output) = refused(&data, &["backup", "create", text(&mount.path)]);
+    assert!(code == 1 && output.contains("is full: free up space"), "{code} {output}");
     assert_eq!(names(&mount.path), ["ballast"]);
     mount.again("ro");
-    let (code, said) = refused(&data, &["backup", "create", text(&mount.path)]);
-    assert!(code == 1 && said.contains("make it writable"), "{code} {said}");
+    let (code, output) = refused(&data, &["backup", "create", text(&mount.path)]);
+    assert!(code == 1 && output.contains("make it writable"), "{code} {output}");
     json(&data, &["backup", "create", "--json"]);
     assert_eq!(names(&data.join("backups")).len(), 1);
 }

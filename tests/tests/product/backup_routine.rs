@@ -59,8 +59,8 @@ fn manual_backup_uses_schedule_settings() {
 
     fs::remove_dir_all(at("offsite")).expect("a writable folder");
     std::os::unix::fs::symlink("/nonexistent/offsite", at("offsite")).expect("a writable folder");
-    let (code, said) = refused(&at("data"), &["backup", "create"]);
-    assert!(code == 1 && said.contains("the backup is made, but `backup.command` failed"), "{code} {said}");
+    let (code, output) = refused(&at("data"), &["backup", "create"]);
+    assert!(code == 1 && output.contains("the backup is made, but `backup.command` failed"), "{code} {output}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use std::{
 use hubbub_protocol::ids::RoomId;
 use hubbub_tests::{
     Node, Person, free_port, program,
-    raw::{Raw, Said, get},
+    raw::{Raw, Received, get},
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -34,10 +34,10 @@ fn refused(arguments: &[&str]) -> (Option<i32>, String) {
 fn failed_serve(data_dir: &Path, further: &[&str]) -> (Option<i32>, String) {
     let data_dir = data_dir.display().to_string();
     let begin = ["serve", "--data-dir", &data_dir, "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];
-    let (exit, said) = refused(&[&begin, further].concat());
-    assert_eq!(said.lines().filter(|line| line.starts_with("hubbub: ")).count(), 1, "one sentence: {said}");
-    assert!(said.lines().last().is_some_and(|line| line.starts_with("hubbub: ")), "{said}");
-    (exit, said)
+    let (exit, output) = refused(&[&begin, further].concat());
+    assert_eq!(output.lines().filter(|line| line.starts_with("hubbub: ")).count(), 1, "one sentence: {output}");
+    assert!(output.lines().last().is_some_and(|line| line.starts_with("hubbub: ")), "{output}");
+    (exit, output)
 }
 
 async fn room_of(owner: &Person) -> RoomId {
@@ -47,7 +47,7 @@ async fn room_of(owner: &Person) -> RoomId {
 
 /// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
-    raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
+    raw.send_request(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
@@ -79,18 +79,18 @@ async fn heavy_thousand_subscriptions_use_bounded_memory() {
     let person = node.person("bob").await;
     let quiet = room_of(&person).await;
     let mut raw = Raw::greeted(&node);
-    raw.ask(&json!({"id": 1, "op": "identify", "token": greedy.signed.access_token, "device": "greedy"}));
+    raw.send_request(&json!({"id": 1, "op": "identify", "token": greedy.signed.access_token, "device": "greedy"}));
     let answer = raw.answer(1);
     let rooms = answer["ok"]["rooms"].as_array().expect("visible to the owner");
     let rooms: Vec<&str> = rooms.iter().filter_map(|room| room["room"].as_str()).collect();
     let before = node.memory_bytes();
     let (mut followed, mut unknown) = (0, 0);
     // Existing rooms first, then unknown ones.
-    let wanted = rooms.iter().map(|room| (*room).to_owned()).chain((0..).map(|at| format!("{:013}", at + 1)));
-    let wanted: Vec<String> = wanted.take(SUBSCRIPTIONS).collect();
-    for (at, some) in wanted.chunks(32).enumerate() {
+    let requested = rooms.iter().map(|room| (*room).to_owned()).chain((0..).map(|at| format!("{:013}", at + 1)));
+    let requested: Vec<String> = requested.take(SUBSCRIPTIONS).collect();
+    for (at, some) in requested.chunks(32).enumerate() {
         for (beside, room) in some.iter().enumerate() {
-            raw.ask(&json!({"id": at * 32 + beside + 10, "op": "subscribe", "room": room}));
+            raw.send_request(&json!({"id": at * 32 + beside + 10, "op": "subscribe", "room": room}));
         }
         for _ in some {
             let answer = next_response(&mut raw);
@@ -106,17 +106,17 @@ async fn heavy_thousand_subscriptions_use_bounded_memory() {
     let grown = node.memory_bytes().saturating_sub(before);
     assert!(grown < followed as u64 * ROOM_BYTES_MAX, "{grown} bytes for {followed} rooms");
     let mut other = Raw::identified(&node, &person);
-    let asked = Instant::now();
+    let started = Instant::now();
     assert_eq!(send(&mut other, quiet, Uuid::now_v7(), "undisturbed")["ok"]["seq"], 1);
-    assert!(asked.elapsed() < Duration::from_secs(10), "{:?}", asked.elapsed());
+    assert!(started.elapsed() < Duration::from_secs(10), "{:?}", started.elapsed());
     assert!(get(node.admin(), "/readyz", "").0.starts_with("HTTP/1.1 200"));
 }
 
 fn next_response(raw: &mut Raw) -> Value {
     loop {
         match raw.hear() {
-            Said::Json(value) if value["re"].is_u64() => return value,
-            Said::Json(_) => {}
+            Received::Json(value) if value["re"].is_u64() => return value,
+            Received::Json(_) => {}
             other => panic!("no answer but {other:?}"),
         }
     }
@@ -128,9 +128,9 @@ async fn owner(node: &Node) -> Person {
     let file = folder.path().join("password");
     fs::write(&file, hubbub_tests::PASSWORD).expect("a writable folder");
     let (file, data_dir) = (file.display().to_string(), node.folder().display().to_string());
-    let (exit, said) =
+    let (exit, output) =
         refused(&["user", "create", "root", "--owner", "--password-file", &file, "--data-dir", &data_dir]);
-    assert_eq!(exit, Some(0), "{said}");
+    assert_eq!(exit, Some(0), "{output}");
     node.signs_in("root").await
 }
 
@@ -148,14 +148,14 @@ fn newer_data_directory_is_refused_unchanged() {
         // They are absent after a clean shutdown.
         let _ = fs::remove_file(data.join(journal));
     }
-    let (exit, said) = failed_serve(&data, &[]);
-    assert_eq!(exit, Some(7), "{said}");
-    assert!(said.contains("newer version") && said.contains("start that version"), "{said}");
+    let (exit, output) = failed_serve(&data, &[]);
+    assert_eq!(exit, Some(7), "{output}");
+    assert!(output.contains("newer version") && output.contains("start that version"), "{output}");
     assert_eq!(fs::read(&store).expect("the store"), bytes, "not a byte was changed");
     fs::write(data.join("format"), "99\n").expect("a writable folder");
-    let (exit, said) = failed_serve(&data, &[]);
-    assert_eq!(exit, Some(7), "{said}");
-    assert!(said.contains("newer version") && said.contains("start that version"), "{said}");
+    let (exit, output) = failed_serve(&data, &[]);
+    assert_eq!(exit, Some(7), "{output}");
+    assert!(output.contains("newer version") && output.contains("start that version"), "{output}");
 }
 
 #[test]
@@ -164,14 +164,14 @@ fn unwritable_data_directory_reports_remedy() {
     // Even root cannot create a directory below a file.
     fs::write(folder.path().join("file"), "").expect("a writable folder");
     for path in ["file", "file/data"] {
-        let (exit, said) = failed_serve(&folder.path().join(path), &[]);
-        assert_eq!(exit, Some(1), "{said}");
-        assert!(said.contains("data directory") && said.contains("--data-dir"), "{said}");
+        let (exit, output) = failed_serve(&folder.path().join(path), &[]);
+        assert_eq!(exit, Some(1), "{output}");
+        assert!(output.contains("data directory") && output.contains("--data-dir"), "{output}");
     }
     // No user can create a directory in procfs.
-    let (exit, said) = failed_serve(Path::new("/proc/hubbub-data"), &[]);
-    assert_eq!(exit, Some(1), "{said}");
-    assert!(said.contains("/proc/hubbub-data"), "{said}");
+    let (exit, output) = failed_serve(Path::new("/proc/hubbub-data"), &[]);
+    assert_eq!(exit, Some(1), "{output}");
+    assert!(output.contains("/proc/hubbub-data"), "{output}");
 }
 
 #[test]
@@ -182,20 +182,20 @@ fn port_in_use_reports_remedy() {
     for flag in ["--listen", "--admin-listen"] {
         let data_dir = folder.path().join("data").display().to_string();
         let other = if flag == "--listen" { "--admin-listen" } else { "--listen" };
-        let (exit, said) = refused(&["serve", "--data-dir", &data_dir, flag, &address, other, "127.0.0.1:0"]);
-        assert_eq!(exit, Some(6), "{said}");
+        let (exit, output) = refused(&["serve", "--data-dir", &data_dir, flag, &address, other, "127.0.0.1:0"]);
+        assert_eq!(exit, Some(6), "{output}");
         let sentence = format!("{address} is in use: stop what listens there, or choose another address");
-        assert!(said.lines().last().is_some_and(|line| line.contains(&sentence)), "{said}");
+        assert!(output.lines().last().is_some_and(|line| line.contains(&sentence)), "{output}");
     }
 }
 
 #[test]
 fn second_node_on_same_data_leaves_first_serving() {
     let node = Node::fresh(&[]);
-    let (exit, said) = failed_serve(node.folder(), &[]);
-    assert_eq!(exit, Some(6), "{said}");
-    assert!(said.contains(&format!("process {}", node.pid())), "{said}");
-    assert!(said.contains("stop that node first, or choose another --data-dir"), "{said}");
+    let (exit, output) = failed_serve(node.folder(), &[]);
+    assert_eq!(exit, Some(6), "{output}");
+    assert!(output.contains(&format!("process {}", node.pid())), "{output}");
+    assert!(output.contains("stop that node first, or choose another --data-dir"), "{output}");
     assert!(get(node.admin(), "/readyz", "").0.starts_with("HTTP/1.1 200"));
 }
 
@@ -210,10 +210,10 @@ fn malformed_config_reports_location_and_remedy() {
         (b"{\"edge\": {}}", "line 1"),
     ] {
         fs::write(&file, garbage).expect("a writable folder");
-        let (exit, said) = failed_serve(&folder.path().join("data"), &["--config", &file.display().to_string()]);
-        assert_eq!(exit, Some(2), "{said}");
-        assert!(said.contains("hubbub.toml") && said.contains(place), "{said}");
-        assert!(said.contains("`hubbub config reference`"), "{said}");
+        let (exit, output) = failed_serve(&folder.path().join("data"), &["--config", &file.display().to_string()]);
+        assert_eq!(exit, Some(2), "{output}");
+        assert!(output.contains("hubbub.toml") && output.contains(place), "{output}");
+        assert!(output.contains("`hubbub config reference`"), "{output}");
     }
     assert!(!folder.path().join("data").exists(), "nothing was begun");
 }

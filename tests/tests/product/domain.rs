@@ -120,7 +120,11 @@ async fn heavy_acme_certificate_is_issued_and_renewed_and_http_redirects() {
     let pebble = Pebble::start(http).await;
     let (node, root) = (Node::configured(&pebble.settings(http)), pebble.root().await);
     let origin = format!("https://{DOMAIN}:{}", node.port());
-    assert!(node.said().iter().any(|line| line.contains(&format!("{origin}/setup#"))), "{:?}", node.said());
+    assert!(
+        node.startup_log().iter().any(|line| line.contains(&format!("{origin}/setup#"))),
+        "{:?}",
+        node.startup_log()
+    );
 
     let (first, is_strict) = until(async || shown(&root, &origin).await).await;
     assert!(is_strict);

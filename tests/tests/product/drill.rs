@@ -86,8 +86,8 @@ fn uploads(path: &Path) -> Vec<PathBuf> {
 }
 
 async fn last_pass(node: &Node) -> u64 {
-    let said = node.log_with(&["health and metrics on "]).await;
-    let address = said.split("health and metrics on ").nth(1).and_then(|rest| rest.split_whitespace().next());
+    let log_text = node.log_with(&["health and metrics on "]).await;
+    let address = log_text.split("health and metrics on ").nth(1).and_then(|rest| rest.split_whitespace().next());
     let page = reqwest::get(format!("{}/metrics", address.expect("an address"))).await.expect("it listens");
     let page = page.text().await.expect("a body");
     let value = page.lines().find_map(|line| line.strip_prefix("hubbub_drill_last_pass_timestamp_seconds "));

@@ -3,7 +3,7 @@
 use hubbub_protocol::{frame::Format, limits::FRAME_BYTES_MAX, op::Op};
 use hubbub_tests::{
     Node,
-    raw::{Raw, Said, asking, frame},
+    raw::{Raw, Received, asking, frame},
 };
 use serde_json::json;
 
@@ -22,7 +22,7 @@ async fn split_and_fragmented_requests_are_reassembled() {
     raw.send(&frame(0x01, one));
     raw.send(&frame(0x89, b"are you there?"));
     raw.send(&[frame(0x00, two), frame(0x80, three)].concat());
-    assert_eq!(raw.hear(), Said::Pong(b"are you there?".to_vec()));
+    assert_eq!(raw.hear(), Received::Pong(b"are you there?".to_vec()));
     assert!(raw.answer(3)["ok"]["time"].is_string());
 }
 
@@ -32,8 +32,8 @@ async fn close_frame_is_echoed_before_disconnect() {
     let person = node.person("ada").await;
     let mut raw = Raw::identified(&node, &person);
     raw.send(&frame(0x88, &1_000_u16.to_be_bytes()));
-    assert_eq!(raw.hear(), Said::Close(1_000));
-    assert_eq!(raw.hear(), Said::End);
+    assert_eq!(raw.hear(), Received::Close(1_000));
+    assert_eq!(raw.hear(), Received::End);
 }
 
 #[tokio::test]
@@ -42,7 +42,7 @@ async fn msgpack_session_works_and_refuses_text_frames() {
     let person = node.person("ada").await;
     let mut raw = Raw::connect(&node, "hubbub.v1.msgpack");
     let hear = |raw: &mut Raw| match raw.hear() {
-        Said::Binary(payload) => Format::MessagePack.read(&payload).expect("MessagePack"),
+        Received::Binary(payload) => Format::MessagePack.read(&payload).expect("MessagePack"),
         other => panic!("no binary message but {other:?}"),
     };
     assert_eq!(hear(&mut raw)["ev"], "hello");

@@ -2,7 +2,7 @@
 
 use hubbub_tests::{
     Node,
-    raw::{Raw, Said, asking, upgrade},
+    raw::{Raw, Received, asking, upgrade},
 };
 use serde_json::{Value, json};
 
@@ -64,9 +64,9 @@ async fn frames_pipelined_with_upgrade_are_read() {
     // Answers come as they are ready, in any order.
     let mut answered = [false; 2];
     while answered != [true; 2] {
-        let Said::Json(said) = raw.hear() else { panic!("the connection ended") };
-        answered[0] |= said["re"] == 1 && said["ok"]["session"].is_string();
-        answered[1] |= said["re"] == 2 && said["ok"]["time"].is_string();
+        let Received::Json(frame) = raw.hear() else { panic!("the connection ended") };
+        answered[0] |= frame["re"] == 1 && frame["ok"]["session"].is_string();
+        answered[1] |= frame["re"] == 2 && frame["ok"]["time"].is_string();
     }
 }
 
@@ -74,7 +74,7 @@ async fn frames_pipelined_with_upgrade_are_read() {
 async fn first_known_subprotocol_selects_format() {
     let node = Node::fresh(&[]);
     let mut raw = Raw::connect(&node, "chat, hubbub.v1.msgpack, hubbub.v1.json");
-    let Said::Binary(hello) = raw.hear() else { panic!("no binary hello") };
+    let Received::Binary(hello) = raw.hear() else { panic!("no binary hello") };
     assert_eq!(hello[0] & 0xF0, 0x80, "a map");
     assert!(hello.windows(5).any(|five| five == b"hello"));
 }

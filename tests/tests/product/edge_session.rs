@@ -6,7 +6,7 @@ use hubbub_tests::{Node, PASSWORD, raw::Raw};
 use serde_json::{Value, json};
 
 fn reauth(raw: &mut Raw, id: u64, token: &str) -> Value {
-    raw.ask(&json!({"id": id, "op": "reauth", "token": token}));
+    raw.send_request(&json!({"id": id, "op": "reauth", "token": token}));
     raw.answer(id)
 }
 
@@ -49,12 +49,12 @@ async fn abandoned_resume_does_not_take_over_session() {
     let mut given_up = Raw::greeted(&node);
     node.paused(|| {
         let token = &ada.signed.access_token;
-        given_up.ask(&json!({"id": 1, "op": "resume", "token": token, "session": session, "cursors": {}}));
+        given_up.send_request(&json!({"id": 1, "op": "resume", "token": token, "session": session, "cursors": {}}));
         drop(given_up);
     });
     // Allow ample time for the node to read the buffered resume.
     for id in 10..30 {
-        newer.ask(&json!({"id": id, "op": "heartbeat"}));
+        newer.send_request(&json!({"id": id, "op": "heartbeat"}));
         assert!(newer.answer(id)["ok"].is_object());
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

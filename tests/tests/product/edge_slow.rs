@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use hubbub_protocol::ids::{MessageKey, RoomId};
 use hubbub_tests::{
     Node, Person,
-    raw::{Raw, Said, asking, upgrade},
+    raw::{Raw, Received, asking, upgrade},
 };
 use serde_json::json;
 use uuid::Uuid;
@@ -31,7 +31,7 @@ async fn slow_reader(node: &Node, person: &Person) -> Raw {
 }
 
 fn follow(raw: &mut Raw, room: RoomId) {
-    raw.ask(&json!({"id": 2, "op": "subscribe", "room": room, "after": 0}));
+    raw.send_request(&json!({"id": 2, "op": "subscribe", "room": room, "after": 0}));
     assert!(raw.answer(2)["ok"]["head"].is_u64());
 }
 
@@ -43,7 +43,7 @@ fn fill(raw: &mut Raw, room: RoomId, count: usize) -> u64 {
         let ids = first..count.min(first + 16);
         for id in ids.clone() {
             let key = Uuid::now_v7();
-            raw.ask(&json!({"id": id + 100, "op": "send", "room": room, "key": key, "text": text}));
+            raw.send_request(&json!({"id": id + 100, "op": "send", "room": room, "key": key, "text": text}));
         }
         for id in ids {
             last = raw.answer(id as u64 + 100)["ok"]["seq"].as_u64().expect("sent");
@@ -57,8 +57,8 @@ fn cover(raw: &mut Raw, room: RoomId, head: u64) -> (u64, u64) {
     let (mut covered, mut events, mut gaps) = (0, 0, 0);
     while covered < head {
         let push = match raw.hear() {
-            Said::Json(push) if push["room"] == room.to_string() => push,
-            Said::Json(_) => continue,
+            Received::Json(push) if push["room"] == room.to_string() => push,
+            Received::Json(_) => continue,
             other => panic!("{other:?} after {covered} of {head}"),
         };
         let (from, to) = match push["ev"].as_str() {
@@ -122,11 +122,11 @@ async fn heavy_unread_responses_apply_backpressure() {
     let mut answered = 0;
     while answered < waves * 32 {
         match greedy.hear() {
-            Said::Json(value) if value["re"].is_u64() => answered += 1,
-            Said::Json(_) => {}
+            Received::Json(value) if value["re"].is_u64() => answered += 1,
+            Received::Json(_) => {}
             other => panic!("{other:?} after {answered} answers"),
         }
     }
-    greedy.ask(&json!({"id": 7, "op": "heartbeat"}));
+    greedy.send_request(&json!({"id": 7, "op": "heartbeat"}));
     assert!(greedy.answer(7)["ok"]["time"].is_string());
 }

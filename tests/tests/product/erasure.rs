@@ -17,14 +17,14 @@ const MARKER: &str = "zqmarker";
 pub(crate) async fn call(by: &Person, request: &str, body: Value) -> Value {
     let (method, path) = request.split_once(' ').expect("a method and a path");
     let method = Method::from_bytes(method.as_bytes()).expect("a method");
-    let asked = reqwest::Client::new().request(method, format!("{}{path}", by.rest.base()));
-    let asked = asked.bearer_auth(&by.signed.access_token);
-    let asked = if body.is_null() {
-        asked
+    let pending = reqwest::Client::new().request(method, format!("{}{path}", by.rest.base()));
+    let pending = pending.bearer_auth(&by.signed.access_token);
+    let pending = if body.is_null() {
+        pending
     } else {
-        asked.header("content-type", "application/json").body(body.to_string())
+        pending.header("content-type", "application/json").body(body.to_string())
     };
-    let answer = asked.send().await.expect("an answer");
+    let answer = pending.send().await.expect("an answer");
     let (status, body) = (answer.status(), answer.text().await.expect("a body"));
     assert!(status.is_success(), "{request}: {body}");
     serde_json::from_str(&body).unwrap_or_default()

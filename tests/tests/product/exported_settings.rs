@@ -27,8 +27,8 @@ async fn voice_message(node: &Node, by: &Person) -> String {
     fs::write(&path, [&b"OggS\0\x02"[..], &[0; 20], b"\x01\x13OpusHead\x01\x01", &[0; 9]].concat())
         .expect("a folder");
     let voice = Some(Voice { duration_ms: 1_500, waveform: vec![0, 255] });
-    let wanted = CreateFile { name: "voice.ogg".to_owned(), voice, ..CreateFile::default() };
-    by.rest.upload_as(&path, wanted, |_, _| {}).await.expect("an upload").id.to_string()
+    let request = CreateFile { name: "voice.ogg".to_owned(), voice, ..CreateFile::default() };
+    by.rest.upload_as(&path, request, |_, _| {}).await.expect("an upload").id.to_string()
 }
 
 /// A community in which Bob moderates, and so sees `staff`, but is shut out of `help`.

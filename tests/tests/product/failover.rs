@@ -148,7 +148,7 @@ async fn heavy_dump_restored_under_running_node_is_detected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn heavy_rollback_of_embedded_store_is_detected() {
-    for (put_back, told) in [("hubbub.sqlite", "at least 1 acknowledged"), (".", "may have gone back in time")] {
+    for (put_back, message) in [("hubbub.sqlite", "at least 1 acknowledged"), (".", "may have gone back in time")] {
         let folder = TempDir::new().expect("a temporary folder");
         let (data, copy) = (folder.path().join("data"), folder.path().join("copy"));
         let cp = |from: &str, to: &str| {
@@ -171,7 +171,7 @@ async fn heavy_rollback_of_embedded_store_is_detected() {
 
         // At another port first, so that the log has grown past the client's cursor when it comes back.
         let mut elsewhere = Node::over(&data, free_port(), &[]);
-        elsewhere.log_with(&[told]).await;
+        elsewhere.log_with(&[message]).await;
         say(&elsewhere, &ada, room, "new").await;
         say(&elsewhere, &ada, room, "newer").await;
         elsewhere.stop();

@@ -36,7 +36,7 @@ async fn room_of(owner: &Person) -> RoomId {
 
 /// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
-    raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
+    raw.send_request(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
@@ -94,8 +94,8 @@ async fn assert_all_there(person: &Person, room: RoomId, acknowledged: &[u64], l
             break;
         }
     }
-    let wanted: Vec<u64> = acknowledged.iter().copied().chain([last]).collect();
-    assert_eq!(found, wanted, "acknowledged and found");
+    let expected: Vec<u64> = acknowledged.iter().copied().chain([last]).collect();
+    assert_eq!(found, expected, "acknowledged and found");
 }
 
 #[tokio::test]
@@ -136,8 +136,9 @@ fn heavy_import_resumes_after_full_disk() {
     };
 
     let stopped = import();
-    let said = [stopped.stdout, stopped.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat();
-    assert!(stopped.status.code() == Some(1) && said.contains("free up space if its disk is full"), "{said}");
+    let output =
+        [stopped.stdout, stopped.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat();
+    assert!(stopped.status.code() == Some(1) && output.contains("free up space if its disk is full"), "{output}");
     mount.again("size=64m");
     let counts = || {
         let done: Value = serde_json::from_slice(&import().stdout).expect("a report");
@@ -153,9 +154,9 @@ fn full_disk_at_startup_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=64k") else { return };
     fs::write(mount.path.join("ballast"), vec![0; 60 * 1024]).expect("enough disk space");
-    let (exit, said) = failed_serve(&mount.path.join("data"));
-    assert_eq!(exit, Some(1), "{said}");
-    assert!(said.contains("is full: free up space and start again"), "{said}");
+    let (exit, output) = failed_serve(&mount.path.join("data"));
+    assert_eq!(exit, Some(1), "{output}");
+    assert!(output.contains("is full: free up space and start again"), "{output}");
 }
 
 #[test]
@@ -163,7 +164,7 @@ fn read_only_disk_reports_remedy() {
     let folder = TempDir::new().expect("a temporary folder");
     let Some(mount) = Mount::tmpfs(folder.path(), "size=4m") else { return };
     mount.again("ro");
-    let (exit, said) = failed_serve(&mount.path.join("data"));
-    assert_eq!(exit, Some(1), "{said}");
-    assert!(said.contains("make it writable"), "{said}");
+    let (exit, output) = failed_serve(&mount.path.join("data"));
+    assert_eq!(exit, Some(1), "{output}");
+    assert!(output.contains("make it writable"), "{output}");
 }

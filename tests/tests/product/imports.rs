@@ -51,15 +51,15 @@ fn refused_large_import_reports_reason() {
     {
         let file = large(beginning);
         for flags in [&["--direct"][..], &[]] {
-            let (is_done, said) = import(&node, &file, "Old", flags);
-            assert!(!is_done && said.contains(reason), "{flags:?}: {said}");
+            let (is_done, output) = import(&node, &file, "Old", flags);
+            assert!(!is_done && output.contains(reason), "{flags:?}: {output}");
         }
         let socket = UnixStream::connect(node.folder().join("admin.sock")).expect("the node's socket");
         let answer = post(socket, "Old", &file);
         assert!(answer.contains(reason), "{answer}");
     }
-    let (is_done, said) = import(&node, &large(b""), " ", &["--direct"]);
-    assert!(!is_done && said.contains("may not be empty"), "{said}");
+    let (is_done, output) = import(&node, &large(b""), " ", &["--direct"]);
+    assert!(!is_done && output.contains("may not be empty"), "{output}");
     let stranger = TcpStream::connect(node.url().trim_start_matches("http://")).expect("the node's port");
     let answer = post(stranger, "Old", &large(b""));
     assert!(answer.starts_with("HTTP/1.1 401"), "{answer}");
@@ -77,8 +77,8 @@ async fn colliding_room_names_are_renamed() {
     }));
     let archive = hubbub_tests::archive::written(&lines);
     for (community, flags) in [("Stored", &["--direct"][..]), ("Replayed", &[])] {
-        let (is_done, said) = import(&node, &archive, community, flags);
-        assert!(is_done && said.contains("`staff (2)`") && said.contains("`General`"), "{said}");
+        let (is_done, output) = import(&node, &archive, community, flags);
+        assert!(is_done && output.contains("`staff (2)`") && output.contains("`General`"), "{output}");
         assert!(import(&node, &archive, community, flags).0, "the same archive again");
         let (_, open) = run(&node, &["export", "jsonl", "--community", community, "-o", "-"]);
         let open = open.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
@@ -86,7 +86,7 @@ async fn colliding_room_names_are_renamed() {
             .filter_map(|line| Some(format!("{} {}", line["text"].as_str()?, line["room"].as_str()?)))
             .collect();
         places.sort();
-        let wanted = ["1 staff (2)", "2 General", "3 café", "4 cafe\u{301} (2)", "5 staff (2) (2)"];
-        assert_eq!(places, wanted, "{community}");
+        let expected = ["1 staff (2)", "2 General", "3 café", "4 cafe\u{301} (2)", "5 staff (2) (2)"];
+        assert_eq!(places, expected, "{community}");
     }
 }

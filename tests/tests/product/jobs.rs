@@ -39,12 +39,12 @@ async fn receive(listener: &TcpListener) -> String {
     mail.expect("a mail")
 }
 
-/// Waits until the jobs of `kind` satisfy `wanted`.
-async fn jobs_when(data: &Path, kind: &str, wanted: impl Fn(&Value) -> bool) -> Value {
+/// Waits until the jobs of `kind` satisfy `predicate`.
+async fn jobs_when(data: &Path, kind: &str, predicate: impl Fn(&Value) -> bool) -> Value {
     let listed = async {
         loop {
             let jobs = command(data, &["job", "list", "--kind", kind, "--json"]);
-            if wanted(&jobs) {
+            if predicate(&jobs) {
                 return jobs;
             }
             tokio::time::sleep(Duration::from_millis(100)).await;

@@ -119,7 +119,7 @@ fn killed_in_the_middle(whole: Duration, mut import: impl FnMut(&Path, Duration)
 #[test]
 fn offline_import_resumes_after_kill() {
     let archive = an_archive();
-    let (wanted, whole) = archive.undisturbed();
+    let (expected, whole) = archive.undisturbed();
     let Killed { _folder, data, kills } = killed_in_the_middle(whole, |data, after| {
         let mut import = archive.importing(data);
         std::thread::park_timeout(after);
@@ -128,15 +128,15 @@ fn offline_import_resumes_after_kill() {
         so_far(data)
     });
     archive.import(&data);
-    assert!(export(&data) == wanted, "the export differs after {kills} kills");
+    assert!(export(&data) == expected, "the export differs after {kills} kills");
     archive.import(&data);
-    assert!(export(&data) == wanted, "importing what is there changed it");
+    assert!(export(&data) == expected, "importing what is there changed it");
 }
 
 #[test]
 fn heavy_online_import_resumes_after_node_is_killed() {
     let archive = an_archive();
-    let (wanted, whole) = archive.undisturbed();
+    let (expected, whole) = archive.undisturbed();
     let port = free_port();
     let Killed { _folder, data, kills } = killed_in_the_middle(whole, |data, after| {
         let mut node = Node::over(data, port, &[]);
@@ -150,15 +150,15 @@ fn heavy_online_import_resumes_after_node_is_killed() {
     });
     let mut node = Node::over(&data, port, &[]);
     archive.import(&data);
-    assert!(export(&data) == wanted, "the running node's export differs after {kills} kills");
+    assert!(export(&data) == expected, "the running node's export differs after {kills} kills");
     assert_eq!(node.stop(), Some(0));
-    assert!(export(&data) == wanted, "the stopped node's export differs");
+    assert!(export(&data) == expected, "the stopped node's export differs");
 }
 
 #[test]
 fn heavy_online_import_resumes_after_command_is_killed() {
     let archive = an_archive();
-    let (wanted, whole) = archive.undisturbed();
+    let (expected, whole) = archive.undisturbed();
     let mut running: Option<(PathBuf, Node)> = None;
     let Killed { _folder, data, kills } = killed_in_the_middle(whole, |data, after| {
         if running.as_ref().is_none_or(|(known, _)| known != data) {
@@ -171,7 +171,7 @@ fn heavy_online_import_resumes_after_command_is_killed() {
         so_far(data)
     });
     archive.import(&data);
-    assert!(export(&data) == wanted, "the export differs after {kills} kills");
+    assert!(export(&data) == expected, "the export differs after {kills} kills");
     // Stop the node before its folder is removed.
     drop(running);
 }

@@ -73,8 +73,8 @@ async fn send_rest_requests(node: &Node, room: &str, token: &str) {
     for (method, path, body) in bodies {
         for bearer in [token, "canary-of-a-bearer"] {
             let method = reqwest::Method::from_bytes(method.as_bytes()).expect("a method");
-            let asked = client.request(method, format!("{url}{path}")).bearer_auth(bearer).json(&body);
-            let answer = asked.send().await.expect("answered");
+            let request = client.request(method, format!("{url}{path}")).bearer_auth(bearer).json(&body);
+            let answer = request.send().await.expect("answered");
             assert!(answer.status().as_u16() < 500, "{path}: {}", answer.status());
         }
     }
@@ -100,23 +100,24 @@ async fn logs_contain_no_user_text_or_credentials() {
         let session = raw.identify(&ada);
         for (id, mut request) in (10..).zip(requests(&room, &token)) {
             request["id"] = id.into();
-            raw.ask(&request);
+            raw.send_request(&request);
             raw.answer(id);
         }
         send_rest_requests(&node, &room, &token).await;
         let mut back = Raw::greeted(&node);
-        back.ask(&json!({"id": 2, "op": "resume", "token": token, "session": session, "cursors": {}}));
+        back.send_request(&json!({"id": 2, "op": "resume", "token": token, "session": session, "cursors": {}}));
         assert!(back.answer(2)["ok"].is_object());
         let mut strangers = [Raw::greeted(&node), Raw::greeted(&node)];
-        strangers[0]
-            .ask(&json!({"id": 1, "op": "identify", "token": "canary-of-a-token", "device": "canary-of-a-device"}));
+        strangers[0].send_request(
+            &json!({"id": 1, "op": "identify", "token": "canary-of-a-token", "device": "canary-of-a-device"}),
+        );
         strangers[1].send(&frame(0x81, b"canary-of-a-frame"));
         assert!(strangers.iter_mut().all(|raw| raw.code().is_some()), "both are sent away");
         // "stopped" is the last line, so the log is then complete.
         assert_eq!(node.stop(), Some(0));
         let log = node.log_with(&["stopped"]).await;
-        for told in ["send", "resume", "NotFound", "client"] {
-            assert!(log.contains(told), "nothing was logged of {told}: {log}");
+        for message in ["send", "resume", "NotFound", "client"] {
+            assert!(log.contains(message), "nothing was logged of {message}: {log}");
         }
         for secret in [CANARY, &token, &ada.signed.refresh_token, &session, hubbub_tests::PASSWORD] {
             let line = log.lines().find(|line| line.contains(secret));
@@ -147,15 +148,15 @@ async fn log_level_changes_at_runtime_and_rejects_typos() {
     assert_eq!(log_level(&node, &[]), (Some(0), "info".to_owned(), String::new()));
     let ada = node.person("ada").await;
     drop(Raw::identified(&node, &ada));
-    let (code, shown, told) = log_level(&node, &["info,hubbub=trace"]);
+    let (code, shown, message) = log_level(&node, &["info,hubbub=trace"]);
     assert_eq!((code, shown.as_str()), (Some(0), "info,hubbub=trace"));
-    assert!(told.contains("--reset") && told.contains("started with info"), "{told}");
+    assert!(message.contains("--reset") && message.contains("started with info"), "{message}");
     node.log_with(&["the levels of the log have changed"]).await;
     drop(Raw::identified(&node, &ada));
     node.log_with(&[" TRACE "]).await;
-    let (code, shown, told) = log_level(&node, &["inof"]);
+    let (code, shown, message) = log_level(&node, &["inof"]);
     assert_eq!((code, shown.as_str()), (Some(2), ""));
-    assert!(told.contains("`inof` is no level") && told.contains("info,hubbub_actors=debug"), "{told}");
+    assert!(message.contains("`inof` is no level") && message.contains("info,hubbub_actors=debug"), "{message}");
     let shown: Value = serde_json::from_str(&log_level(&node, &["--json"]).1).expect("JSON");
     assert_eq!(shown, json!({"filter": "info,hubbub=trace", "configured": "info"}));
     assert_eq!(log_level(&node, &["--reset"]), (Some(0), "info".to_owned(), String::new()));
@@ -165,6 +166,6 @@ async fn log_level_changes_at_runtime_and_rejects_typos() {
     assert_eq!(node.stop(), Some(0));
     node.log_with(&["stopped"]).await;
     assert_eq!(node.log().matches(" TRACE ").count(), quiet, "they are as they were");
-    let (code, _, told) = log_level(&node, &[]);
-    assert_eq!(code, Some(3), "{told}");
+    let (code, _, message) = log_level(&node, &[]);
+    assert_eq!(code, Some(3), "{message}");
 }

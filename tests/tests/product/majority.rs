@@ -26,7 +26,7 @@ async fn heavy_node_without_majority_names_missing_peers() {
     let folder = TempDir::new().expect("a temporary folder");
     let nodes = Members::found(Lab::open(3, true), Server::start(), &program(), folder.path()).await;
     let nodes = nodes.expect("a cluster of three");
-    nodes.tell(0, &["user", "create", "ada", "--owner"]).await.expect("an account");
+    nodes.run_cli(0, &["user", "create", "ada", "--owner"]).await.expect("an account");
 
     // Three nodes have started, met and chosen their voters.
     for node in 0..3 {
@@ -40,7 +40,7 @@ async fn heavy_node_without_majority_names_missing_peers() {
         nodes.kill(node);
     }
     let stopped = nodes.run(1, &["user", "list"]).await.expect("it terminates");
-    assert_eq!(stopped.status.code(), Some(3), "a member that does not run: {}", told(&stopped));
+    assert_eq!(stopped.status.code(), Some(3), "a member that does not run: {}", output_text(&stopped));
     nodes.start(0).expect("the program starts");
     let begun = Instant::now();
     while !folder.path().join("n0/admin.sock").exists() {
@@ -48,7 +48,7 @@ async fn heavy_node_without_majority_names_missing_peers() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     // The node reports opening its store before it reports missing peers.
-    while !told(&nodes.run(0, &["status"]).await.expect("it terminates")).contains("majority") {
+    while !output_text(&nodes.run(0, &["status"]).await.expect("it terminates")).contains("majority") {
         assert!(begun.elapsed() < Duration::from_secs(30), "its store is opened");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -65,18 +65,18 @@ async fn heavy_node_without_majority_names_missing_peers() {
     ];
     for command in commands {
         let begun = Instant::now();
-        let said = nodes.run(0, command).await.expect("it terminates");
-        let (took, said) = (begun.elapsed(), told(&said));
-        assert!(took < RESPONSE_TIMEOUT, "{command:?} took {took:?}: {said}");
+        let output = nodes.run(0, command).await.expect("it terminates");
+        let (took, output) = (begun.elapsed(), output_text(&output));
+        assert!(took < RESPONSE_TIMEOUT, "{command:?} took {took:?}: {output}");
         for what in ["majority", "`n1`", "`n2`"] {
-            assert!(said.contains(what), "{command:?} says nothing of {what}: {said}");
+            assert!(output.contains(what), "{command:?} says nothing of {what}: {output}");
         }
     }
     nodes.start(1).expect("the program starts");
-    nodes.ready_within(0, Duration::from_secs(60)).await.expect("two of three are a majority");
+    nodes.wait_until_ready(0, Duration::from_secs(60)).await.expect("two of three are a majority");
 }
 
-fn told(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
     format!("{}{}", text(&output.stdout), text(&output.stderr))
 }

@@ -44,8 +44,8 @@ fn commands(heading: &str) -> Vec<String> {
 }
 
 /// The commands that `init` prints, in their order.
-fn printed(said: &str) -> Vec<String> {
-    said.lines().filter_map(|line| line.strip_prefix("  ")).map(str::to_owned).collect()
+fn printed(output: &str) -> Vec<String> {
+    output.lines().filter_map(|line| line.strip_prefix("  ")).map(str::to_owned).collect()
 }
 
 /// A shell session on one machine.
@@ -91,7 +91,7 @@ impl<'a> Machine<'a> {
 
     /// Runs the lines, with `serve` in the background. Returns the last command's output.
     fn types(&mut self, lines: &[String]) -> String {
-        let mut said = String::new();
+        let mut output = String::new();
         for line in lines.iter().filter(|line| !line.trim().is_empty()) {
             let line = self.known.iter().fold(line.clone(), |line, (word, value)| line.replace(word, value));
             if line.starts_with("export ") {
@@ -99,36 +99,36 @@ impl<'a> Machine<'a> {
             } else if line.contains(" serve") {
                 self.serves(&line);
             } else {
-                said = self.ends(&line);
+                output = self.ends(&line);
             }
         }
-        said
+        output
     }
 
     fn ends(&self, line: &str) -> String {
         let output: Output =
             self.shell(&format!("timeout {} {line}", TIMEOUT.as_secs())).output().expect("a shell");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let said = format!("{}{}", text(&output.stderr), text(&output.stdout));
-        assert!(output.status.success(), "`{line}` ended with {}: {said}", output.status);
-        said
+        let printed = format!("{}{}", text(&output.stderr), text(&output.stdout));
+        assert!(output.status.success(), "`{line}` ended with {}: {printed}", output.status);
+        printed
     }
 
     fn serves(&mut self, line: &str) {
         let mut node = self.shell(line).stderr(Stdio::piped()).spawn().expect("a shell");
         let log = BufReader::new(node.stderr.take().expect("piped"));
         self.serving.push(node);
-        let (tell, told) = mpsc::sync_channel(LINES_MAX);
-        thread::spawn(move || log.lines().map_while(Result::ok).for_each(|line| drop(tell.send(line))));
-        let mut said = Vec::new();
-        while !said.iter().any(|line: &String| line.starts_with("listening on http")) {
-            match told.recv_timeout(TIMEOUT) {
-                Ok(line) => said.push(line),
-                Err(_) => panic!("`{line}` does not serve: {said:#?}"),
+        let (sender, receiver) = mpsc::sync_channel(LINES_MAX);
+        thread::spawn(move || log.lines().map_while(Result::ok).for_each(|line| drop(sender.send(line))));
+        let mut output = Vec::new();
+        while !output.iter().any(|line: &String| line.starts_with("listening on http")) {
+            match receiver.recv_timeout(TIMEOUT) {
+                Ok(line) => output.push(line),
+                Err(_) => panic!("`{line}` does not serve: {output:#?}"),
             }
         }
         // Keep draining the node's log.
-        thread::spawn(move || told.into_iter().for_each(drop));
+        thread::spawn(move || receiver.into_iter().for_each(drop));
     }
 
     /// Waits until `hubbub status` shows `nodes` nodes as up.
@@ -145,8 +145,8 @@ impl<'a> Machine<'a> {
     }
 }
 
-fn token(said: &str) -> String {
-    said.lines().last().expect("the token is the last line").to_owned()
+fn token(output: &str) -> String {
+    output.lines().last().expect("the token is the last line").to_owned()
 }
 
 fn password(url: &str) -> &str {
@@ -169,14 +169,14 @@ fn single_machine_cluster_guide_works() {
     let mut machine = Machine::new(&lab, 0, &[("PASSWORD", password(&url))]);
     let lines = commands("**On one machine**");
     let init = lines.iter().position(|line| line == "hubbub init").expect("it founds the cluster");
-    let said = machine.types(&lines[..=init]);
-    machine.knows("TOKEN", &token(&said));
+    let output = machine.types(&lines[..=init]);
+    machine.knows("TOKEN", &token(&output));
     machine.types(&lines[init + 1..]);
     machine.shows(2);
 
     // The commands that `init` printed also work, for a third node.
-    let printed = printed(&said);
-    assert_eq!(printed[0], "hubbub serve", "{said}");
+    let printed = printed(&output);
+    assert_eq!(printed[0], "hubbub serve", "{output}");
     let third = printed.iter().rposition(|line| line.starts_with("export ")).expect("a store");
     machine.types(&printed[third..]);
     machine.shows(3);
@@ -200,10 +200,10 @@ fn heavy_multi_machine_cluster_guide_works() {
     let mut first = Machine::new(&lab, 0, &known);
     let lines = commands("On the first:");
     let init = lines.iter().position(|line| line.starts_with("hubbub init")).expect("it founds the cluster");
-    let said = first.types(&lines[..=init]);
+    let output = first.types(&lines[..=init]);
     first.types(&lines[init + 1..]);
     let mut second = Machine::new(&lab, 1, &known);
-    second.knows("TOKEN", &token(&said));
+    second.knows("TOKEN", &token(&output));
     second.types(&commands("On the second"));
     second.shows(2);
     for node in 0..2 {
@@ -211,8 +211,8 @@ fn heavy_multi_machine_cluster_guide_works() {
     }
 
     // The third one only does what `init` printed.
-    let printed = printed(&said);
-    assert_eq!(printed[0], "hubbub serve --listen 0.0.0.0:8080", "{said}");
+    let printed = printed(&output);
+    assert_eq!(printed[0], "hubbub serve --listen 0.0.0.0:8080", "{output}");
     let mut third = Machine::new(&lab, 2, &known[..1]);
     third.types(&printed[1..]);
     third.shows(3);

@@ -43,8 +43,8 @@ fn promtool_check(what: &[&str], given: &str) -> (bool, String) {
     let mut checking = promtool.spawn().expect("promtool starts");
     checking.stdin.take().expect("piped").write_all(given.as_bytes()).expect("it reads");
     let done = checking.wait_with_output().expect("it terminates");
-    let said = [done.stdout, done.stderr].concat();
-    (done.status.success(), String::from_utf8_lossy(&said).into_owned())
+    let output = [done.stdout, done.stderr].concat();
+    (done.status.success(), String::from_utf8_lossy(&output).into_owned())
 }
 
 /// A node that has handled sends, a history read and a refused request.
@@ -55,16 +55,16 @@ async fn busy() -> (Node, Raw, String) {
     let room =
         ada.rest.create_room(community.id, "lab", false).await.expect("allowed for the owner").id.to_string();
     let mut raw = Raw::identified(&node, &ada);
-    raw.ask(&json!({"id": 2, "op": "subscribe", "room": room}));
+    raw.send_request(&json!({"id": 2, "op": "subscribe", "room": room}));
     assert!(raw.answer(2)["ok"].is_object());
     for id in 10..20 {
         let key = format!("00000000-0000-4000-8000-{id:012}");
-        raw.ask(&json!({"id": id, "op": "send", "room": room, "key": key, "text": "hello"}));
+        raw.send_request(&json!({"id": id, "op": "send", "room": room, "key": key, "text": "hello"}));
         assert!(raw.answer(id)["ok"].is_object());
     }
-    raw.ask(&json!({"id": 3, "op": "history", "room": room}));
+    raw.send_request(&json!({"id": 3, "op": "history", "room": room}));
     assert!(raw.answer(3)["ok"].is_object());
-    raw.ask(&json!({"id": 4, "op": "edit", "room": room, "seq": 999, "text": "no"}));
+    raw.send_request(&json!({"id": 4, "op": "edit", "room": room, "seq": 999, "text": "no"}));
     assert_eq!(raw.answer(4)["error"]["code"], "not_found");
     (node, raw, room)
 }
@@ -73,8 +73,8 @@ async fn busy() -> (Node, Raw, String) {
 async fn metrics_count_traffic_and_pass_promtool() {
     let (node, mut raw, room) = busy().await;
     let metrics = metrics(&node);
-    let (fine, said) = promtool_check(&["metrics"], &metrics);
-    assert!(fine && said.trim().is_empty(), "{said}");
+    let (fine, output) = promtool_check(&["metrics"], &metrics);
+    assert!(fine && output.trim().is_empty(), "{output}");
     for (name, least) in [
         ("hubbub_ops_total{op=\"send\"}", 10.0),
         ("hubbub_op_seconds_count{op=\"send\"}", 10.0),
@@ -100,7 +100,7 @@ async fn metrics_count_traffic_and_pass_promtool() {
     ] {
         assert!(value(&metrics, name) >= least, "{name} is {}", value(&metrics, name));
     }
-    raw.ask(&json!({"id": 5, "op": "unsubscribe", "room": room}));
+    raw.send_request(&json!({"id": 5, "op": "unsubscribe", "room": room}));
     assert!(raw.answer(5)["ok"].is_object());
     let left = std::time::Instant::now();
     while value(&self::metrics(&node), "hubbub_subscriptions") > 0.0 {
@@ -117,9 +117,11 @@ async fn client_input_adds_no_series() {
             let (_, body) = get(&address, &format!("/v1/evil-{id}?x={id}"), &format!("X-Evil: evil-{id}"));
             assert!(body.contains("not_found"), "{body}");
             let _: (String, String) = get(&address, &format!("/v1/rooms/evil-{id}/messages"), "");
-            raw.ask(&json!({"id": id, "op": format!("evil-{id}"), "room": "evil"}));
+            raw.send_request(&json!({"id": id, "op": format!("evil-{id}"), "room": "evil"}));
             assert_eq!(raw.answer(id)["error"]["code"], "bad_request");
-            raw.ask(&json!({"id": id, "op": "send", "room": format!("evil-{id}"), "key": "evil", "text": 1}));
+            raw.send_request(
+                &json!({"id": id, "op": "send", "room": format!("evil-{id}"), "key": "evil", "text": 1}),
+            );
             assert_eq!(raw.answer(id)["error"]["code"], "not_found", "what is no id names no room");
         }
         let odd = reqwest::Method::from_bytes(b"EVIL").expect("a token");
@@ -167,6 +169,6 @@ async fn readyz_lists_reasons_and_warnings() {
 #[test]
 fn alert_rules_pass_promtool() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/prometheus/alerts.yml");
-    let (fine, said) = promtool_check(&["rules", file], "");
-    assert!(fine && said.contains("SUCCESS"), "{said}");
+    let (fine, output) = promtool_check(&["rules", file], "");
+    assert!(fine && output.contains("SUCCESS"), "{output}");
 }

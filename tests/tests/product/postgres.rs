@@ -37,7 +37,7 @@ fn hubbub(arguments: &[&str]) -> Output {
     Command::new(program()).args(arguments).output().expect("the program starts")
 }
 
-fn said(done: &Output) -> String {
+fn output_text(done: &Output) -> String {
     String::from_utf8_lossy(&done.stderr).into_owned()
 }
 
@@ -69,14 +69,14 @@ async fn heavy_database_restart_under_load_stores_each_message_once() {
     let owner = node.person("owner").await;
     let community = owner.rest.create_community("testers", true).await.expect("allowed for any user");
     let room = owner.rest.create_room(community.id, "hall", false).await.expect("allowed for the owner").id;
-    let told = Arc::new(AtomicUsize::new(0));
+    let reported = Arc::new(AtomicUsize::new(0));
     let mut senders = Vec::new();
     for number in 0..3 {
         let person = node.person(&format!("person-{number}")).await;
         person.rest.join(community.id).await.expect("it is public");
         let (client, mut quiet) = person.connects().await;
         tokio::spawn(async move { while quiet.next().await.is_some() {} });
-        let told = told.clone();
+        let reported = reported.clone();
         senders.push(tokio::spawn(async move {
             let mut acknowledged = Vec::new();
             for count in 0..MESSAGES {
@@ -86,14 +86,14 @@ async fn heavy_database_restart_under_load_stores_each_message_once() {
                     .await
                     .expect("the send eventually succeeds");
                 acknowledged.push((key, sent.seq));
-                told.fetch_add(1, Ordering::Relaxed);
+                reported.fetch_add(1, Ordering::Relaxed);
             }
             acknowledged
         }));
     }
     for stop in [Server::stop, Server::crash] {
-        let before = told.load(Ordering::Relaxed);
-        while told.load(Ordering::Relaxed) < (before + 60).min(3 * MESSAGES) {
+        let before = reported.load(Ordering::Relaxed);
+        while reported.load(Ordering::Relaxed) < (before + 60).min(3 * MESSAGES) {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
         let server = server.clone();
@@ -103,7 +103,7 @@ async fn heavy_database_restart_under_load_stores_each_message_once() {
         });
         stopped.await.expect("the server stops and starts");
     }
-    assert!(told.load(Ordering::Relaxed) < 3 * MESSAGES, "the server was stopped while they sent");
+    assert!(reported.load(Ordering::Relaxed) < 3 * MESSAGES, "the server was stopped while they sent");
     let mut acknowledged = Vec::new();
     for sender in senders {
         acknowledged.extend(sender.await.expect("no sender panicked"));
@@ -129,7 +129,7 @@ fn export(folder: &Path, flags: &[&str]) -> Vec<u8> {
     let folder = folder.display().to_string();
     let first = ["export", "jsonl", "--community", "testers", "--private", "--data-dir", folder.as_str()];
     let done = hubbub(&[&first, flags].concat());
-    assert!(done.status.success(), "{}", said(&done));
+    assert!(done.status.success(), "{}", output_text(&done));
     done.stdout
 }
 
@@ -161,25 +161,32 @@ async fn migration_from_sqlite_keeps_all_data() {
     let place = data.display().to_string();
     let migrate = ["store", "migrate", "--from", "sqlite", "--to", &url, "--data-dir", &place];
     let done = hubbub(&migrate);
-    assert_eq!(done.status.code(), Some(0), "{}", said(&done));
-    let told = String::from_utf8_lossy(&done.stdout).into_owned();
-    assert!(told.starts_with("moved ") && told.contains("start the node with the store postgres://"), "{told}");
+    assert_eq!(done.status.code(), Some(0), "{}", output_text(&done));
+    let reported = String::from_utf8_lossy(&done.stdout).into_owned();
+    assert!(
+        reported.starts_with("moved ") && reported.contains("start the node with the store postgres://"),
+        "{reported}"
+    );
     let password = url.split_once("hubbub:").and_then(|(_, rest)| rest.split_once('@')).expect("a password").0;
-    assert!(!told.contains(password), "{told}");
+    assert!(!reported.contains(password), "{reported}");
     let again = hubbub(&migrate);
-    assert_eq!(again.status.code(), Some(6), "{}", said(&again));
-    assert!(said(&again).contains("is not empty") && said(&again).lines().count() == 1, "{}", said(&again));
+    assert_eq!(again.status.code(), Some(6), "{}", output_text(&again));
+    assert!(
+        output_text(&again).contains("is not empty") && output_text(&again).lines().count() == 1,
+        "{}",
+        output_text(&again)
+    );
 
     // With the node stopped, the command reads the configured store.
     let set = [("HUBBUB__STORE__URL", url.as_str())];
     let mut command = Command::new(program());
     command.args(["export", "jsonl", "--community", "testers", "--private", "--data-dir", &place]).envs(set);
     let after = command.output().expect("the program starts");
-    assert!(after.status.success(), "{}", said(&after));
+    assert!(after.status.success(), "{}", output_text(&after));
     assert!(after.stdout == before, "the export of the moved store is the same, byte for byte");
 
     let node = node_on(&url, &data);
-    assert!(!node.said().iter().any(|line| line.contains(password)), "{:?}", node.said());
+    assert!(!node.startup_log().iter().any(|line| line.contains(password)), "{:?}", node.startup_log());
     node.rest().login("owner", PASSWORD).await.expect("the account moved");
     let kept = node.rest().with_token(&owner.signed.access_token);
     let hall = kept.rooms(community.id).await.expect("keys and sessions moved, so the token still counts");
@@ -206,18 +213,18 @@ async fn postgres_backup_restores_into_sqlite() {
     }
     let before = stored(&owner, room).await;
     let at_work = hubbub(&["backup", "create", &path("one"), "--data-dir", &path("first")]);
-    assert!(at_work.status.success(), "{}", said(&at_work));
+    assert!(at_work.status.success(), "{}", output_text(&at_work));
     node.kill();
     let mut command = Command::new(program());
     command.args(["backup", "create", &path("two"), "--data-dir", &path("none")]).env("HUBBUB__STORE__URL", &url);
     let stopped = command.output().expect("the program starts");
-    assert!(stopped.status.success(), "{}", said(&stopped));
+    assert!(stopped.status.success(), "{}", output_text(&stopped));
     for name in ["one", "two"] {
         let file =
             std::fs::read_dir(path(name)).expect("a folder").next().expect("a backup").expect("an entry").path();
         let data = path(&format!("{name} restored"));
         let restored = hubbub(&["backup", "restore", &file.display().to_string(), "--data-dir", &data]);
-        assert!(restored.status.success(), "{}", said(&restored));
+        assert!(restored.status.success(), "{}", output_text(&restored));
         let node = Node::over(Path::new(&data), free_port(), &[]);
         assert_eq!(stored(&node.signs_in("owner").await, room).await, before);
     }
@@ -231,7 +238,7 @@ fn restore_keeps_cluster_identity_only_for_member() {
         let mut command = Command::new(program());
         command.args(arguments).args(["--data-dir", &path(data)]).env("HUBBUB__STORE__URL", url);
         let done = command.output().expect("the program starts");
-        assert!(done.status.success(), "{arguments:?}: {}", said(&done));
+        assert!(done.status.success(), "{arguments:?}: {}", output_text(&done));
     };
     let url = fresh_database();
     run(&url, "member", &["init", "--advertise", &format!("127.0.0.1:{}", free_port())]);
@@ -273,7 +280,7 @@ fn store_errors_are_one_line_without_password() {
         (migrate("g", "postgres:/chat:hunter22@nowhere"), 2, "write it as postgres://USER:PASSWORD@HOST"),
     ];
     for (done, code, sentence) in cases {
-        let text = said(&done);
+        let text = output_text(&done);
         assert_eq!(done.status.code(), Some(code), "{text}");
         assert!(text.contains(sentence), "{sentence} in {text}");
         let sentences = text.lines().filter(|line| line.starts_with("hubbub: ")).count();

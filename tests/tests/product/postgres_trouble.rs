@@ -50,10 +50,10 @@ fn served(url: &str, folder: &Path) -> Output {
 }
 
 fn assert_refused(done: &Output, remedy: &str) {
-    let said = String::from_utf8_lossy(&done.stderr);
-    assert_eq!(done.status.code(), Some(1), "{said}");
-    let sentences: Vec<&str> = said.lines().filter(|line| line.starts_with("hubbub: ")).collect();
-    assert!(sentences.len() == 1 && sentences[0].contains(remedy), "{remedy:?} in {said}");
+    let stderr = String::from_utf8_lossy(&done.stderr);
+    assert_eq!(done.status.code(), Some(1), "{stderr}");
+    let sentences: Vec<&str> = stderr.lines().filter(|line| line.starts_with("hubbub: ")).collect();
+    assert!(sentences.len() == 1 && sentences[0].contains(remedy), "{remedy:?} in {stderr}");
 }
 
 async fn until(what: &str, mut holds: impl FnMut() -> bool) {
@@ -226,8 +226,8 @@ async fn heavy_node_recovers_from_full_wal_disk() {
     server.sql("SELECT pg_switch_wal()");
     sender.sends_until_refused(&text, 3, 10_000);
     wait_until_unready(&node, "the database cannot be reached: start it, or check the network to it").await;
-    let said = fs::read_to_string(server.place().join("data/server.log")).expect("the server's log");
-    assert!(said.contains("No space left on device"), "{said}");
+    let output = fs::read_to_string(server.place().join("data/server.log")).expect("the server's log");
+    assert!(output.contains("No space left on device"), "{output}");
     fs::remove_file(ballast).expect("our own file");
     server.start_again();
     assert_recovers(node, &url, sender, &text).await;
@@ -270,9 +270,9 @@ async fn heavy_commands_fail_promptly_when_database_is_down() {
     for line in [&["user", "create", "eve"][..], &["user", "list"], &["token", "ada"], &["backup", "create"]] {
         let begun = Instant::now();
         let done = Command::new(program()).args(line).args(["--data-dir", &data]).output().expect("it starts");
-        let (took, said) = (begun.elapsed(), String::from_utf8_lossy(&done.stderr).into_owned());
-        assert!(done.status.code() == Some(1) && said.contains("`hubbub doctor` says why"), "{line:?}: {said}");
-        assert!(took < Duration::from_secs(9), "{line:?} took {took:?}: {said}");
+        let (took, output) = (begun.elapsed(), String::from_utf8_lossy(&done.stderr).into_owned());
+        assert!(done.status.code() == Some(1) && output.contains("`hubbub doctor` says why"), "{line:?}: {output}");
+        assert!(took < Duration::from_secs(9), "{line:?} took {took:?}: {output}");
     }
     // An outage of minutes does not fill the log.
     let log = node.log();

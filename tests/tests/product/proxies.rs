@@ -89,12 +89,12 @@ async fn heavy_real_proxies_carry_chat_and_client_addresses() {
         let sessions = at(own + 1).get(format!("{url}/v1/auth/sessions")).bearer_auth(&ada.signed.access_token);
         let sessions: Value = sessions.send().await.expect("an answer").json().await.expect("JSON");
         assert_eq!(sessions["items"][0]["address"], format!("127.0.0.{}", own + 1), "{kind}: {sessions}");
-        let (client, mut told) =
+        let (client, mut updates) =
             Client::connect(Config::new(&url, &ada.signed.access_token)).await.expect("a WebSocket");
         client.subscribe(general, None, Mode::Live).await.expect("a member");
         client.send(general, kind, None).await.expect("sent");
-        let heard = async { while !matches!(told.next().await.expect("connected"), Update::Event(..)) {} };
-        tokio::time::timeout(READ_TIMEOUT, heard).await.expect("an update before the timeout");
+        let received = async { while !matches!(updates.next().await.expect("connected"), Update::Event(..)) {} };
+        tokio::time::timeout(READ_TIMEOUT, received).await.expect("an update before the timeout");
         let moved = at(own).get(format!("{}/app", proxy.clear_url())).send().await.expect("an answer");
         assert_eq!(moved.status(), StatusCode::MOVED_PERMANENTLY, "{kind}: to HTTPS");
         let rest = Rest::new(&url);
@@ -113,11 +113,11 @@ async fn connected(node: &Node, from: u8) -> TcpStream {
     socket.connect(([127, 0, 0, 1], node.port()).into()).await.expect("it listens")
 }
 
-/// Sends `said`, and reads until the connection ends.
-async fn answer_to(mut stream: impl AsyncRead + AsyncWrite + Unpin, said: &[u8]) -> String {
+/// Sends `preamble`, and reads until the connection ends.
+async fn answer_to(mut stream: impl AsyncRead + AsyncWrite + Unpin, preamble: &[u8]) -> String {
     let mut answer = Vec::new();
     let speaking = async {
-        stream.write_all(said).await?;
+        stream.write_all(preamble).await?;
         stream.flush().await?;
         // A connection reset is acceptable too.
         stream.read_to_end(&mut answer).await
@@ -135,7 +135,7 @@ async fn proxy_header_is_accepted_only_from_trusted_proxies() {
     authority.sign(1);
     let (plain, _folder) = node(r#""127.0.0.2""#);
     let whole = [HEADER, REQUEST].concat();
-    for (from, said, is_served) in [
+    for (from, preamble, is_served) in [
         (2, &whole[..], true),
         (2, REQUEST, true),
         (3, REQUEST, true),
@@ -145,8 +145,8 @@ async fn proxy_header_is_accepted_only_from_trusted_proxies() {
         (2, &[HEADER, &whole].concat(), false),
     ] {
         let begun = Instant::now();
-        let answer = answer_to(connected(&plain, from).await, said).await;
-        let text = String::from_utf8_lossy(said);
+        let answer = answer_to(connected(&plain, from).await, preamble).await;
+        let text = String::from_utf8_lossy(preamble);
         assert_eq!(answer.starts_with("HTTP/1.1 200"), is_served, "{from} says {text}: {answer}");
         assert!(begun.elapsed() < Duration::from_secs(8), "{from} says {text}: it has a bound");
     }

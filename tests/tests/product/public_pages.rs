@@ -27,7 +27,7 @@ async fn public_page_reflects_changes_made_on_other_node() {
 
     let (messages, path) = (format!("/v1/rooms/{room}/messages"), format!("/v1/rooms/{room}"));
     owner.patch::<Value>(&path, &json!({"published": true})).await.expect("allowed for the owner");
-    let said: Value = owner.post(&messages, &json!({"text": "high water at noon"})).await.expect("a message");
+    let posted: Value = owner.post(&messages, &json!({"text": "high water at noon"})).await.expect("a message");
     let is_shown = async {
         while !page().await.1.contains("high water at noon") {
             sleep(Duration::from_millis(20)).await;
@@ -35,7 +35,7 @@ async fn public_page_reflects_changes_made_on_other_node() {
     };
     timeout(Duration::from_secs(10), is_shown).await.expect("what is new is shown soon");
 
-    let message = format!("{messages}/{}", said["seq"]);
+    let message = format!("{messages}/{}", posted["seq"]);
     owner.patch::<Value>(&message, &json!({"text": "high water at one"})).await.expect("allowed for the author");
     let (status, text) = page().await;
     assert!(status == 200 && text.contains("at one") && !text.contains("at noon"), "{text}");

@@ -44,7 +44,7 @@ async fn cluster(folder: &TempDir, redis: Option<&Server>) -> Members {
 
 /// The first differing line in each part of two transcripts.
 fn difference(one: &Transcript, other: &Transcript) -> String {
-    let mut said = String::new();
+    let mut output = String::new();
     for (what, one, other) in [
         ("log", &one.log, &other.log),
         ("ada", &one.ada, &other.ada),
@@ -54,10 +54,10 @@ fn difference(one: &Transcript, other: &Transcript) -> String {
         let at = one.iter().zip(other).position(|(one, other)| one != other);
         let at = at.or_else(|| (one.len() != other.len()).then(|| one.len().min(other.len())));
         if let Some(at) = at {
-            let _ = write!(said, "{what} {at}:\n  {:?}\n  {:?}\n", one.get(at), other.get(at));
+            let _ = write!(output, "{what} {at}:\n  {:?}\n  {:?}\n", one.get(at), other.get(at));
         }
     }
-    said
+    output
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -67,7 +67,7 @@ async fn heavy_redis_faults_do_not_change_what_clients_see() {
         let members = cluster(&folders[0], None).await;
         converse(&members, None, Fault::Absent).await
     };
-    assert!(without.told.log.len() > 150 && without.told.bob.len() > 150, "they talked");
+    assert!(without.transcript.log.len() > 150 && without.transcript.bob.len() > 150, "they talked");
     let redis = Arc::new(Server::start());
     let members = cluster(&folders[1], Some(&redis)).await;
     let hits = || metric(&members, "hubbub_redis_hits_total");
@@ -76,7 +76,11 @@ async fn heavy_redis_faults_do_not_change_what_clients_see() {
     for fault in [Fault::Well, Fault::Forgets, Fault::Hangs, Fault::Killed, Fault::Gone] {
         let before = (hits(), missed());
         let with = converse(&members, Some(&redis), fault).await;
-        assert!(with.told == without.told, "{fault:?}:\n{}", difference(&without.told, &with.told));
+        assert!(
+            with.transcript == without.transcript,
+            "{fault:?}:\n{}",
+            difference(&without.transcript, &with.transcript)
+        );
         let longest_allowed = without.longest + EXTRA_LATENCY_MAX;
         assert!(
             with.longest < longest_allowed,
@@ -111,9 +115,9 @@ fn invalid_redis_url_is_refused_without_password() {
         let data = folder.path().join("data");
         let files = ["--config", &config.display().to_string(), "--data-dir", &data.display().to_string()];
         let done = hubbub(&[&["serve"], &files[..]].concat());
-        let said = String::from_utf8_lossy(&done.stderr);
-        assert_eq!(done.status.code(), Some(2), "{said}");
-        assert!(said.contains("`redis.url`") && said.contains(why) && !said.contains("secret"), "{said}");
+        let stderr = String::from_utf8_lossy(&done.stderr);
+        assert_eq!(done.status.code(), Some(2), "{stderr}");
+        assert!(stderr.contains("`redis.url`") && stderr.contains(why) && !stderr.contains("secret"), "{stderr}");
     }
 }
 
@@ -126,8 +130,8 @@ async fn node_starts_without_redis_and_doctor_warns() {
     std::fs::write(&config, format!("[redis]\nurl = \"{}\"\n", redis.url())).expect("a writable folder");
     let config = config.display().to_string();
     let node = Node::fresh(&["--config", &config]);
-    let said = node.said().join("\n");
-    assert!(said.contains("Redis does not answer") && said.contains("goes on without it"), "{said}");
+    let output = node.startup_log().join("\n");
+    assert!(output.contains("Redis does not answer") && output.contains("goes on without it"), "{output}");
     let password = redis.url().split([':', '@']).nth(2).expect("it has one");
     let data = node.folder().display().to_string();
     let looks = || hubbub(&["doctor", "--json", "--data-dir", &data, "--config", &config]);
@@ -140,7 +144,7 @@ async fn node_starts_without_redis_and_doctor_warns() {
     let (code, finding) = found(looks());
     assert_eq!((code, finding["state"].as_str()), (Some(0), Some("warning")), "{finding}");
     assert!(finding["remedy"].as_str().is_some_and(|remedy| remedy.contains("redis.url")), "{finding}");
-    for text in [&said, &finding.to_string()] {
+    for text in [&output, &finding.to_string()] {
         assert!(!text.contains(password), "the password is in {text}");
     }
     redis.start_again();

@@ -25,9 +25,9 @@ fn region_command(place: &Place, arguments: &[&str]) -> Command {
 /// The exit code, and the JSON or the error.
 fn outcome(done: io::Result<Output>) -> (i32, Value) {
     let done = done.expect("the program starts");
-    let said =
+    let output =
         serde_json::from_slice(&done.stdout).unwrap_or_else(|_| String::from_utf8_lossy(&done.stderr).into());
-    (done.status.code().unwrap_or(-1), said)
+    (done.status.code().unwrap_or(-1), output)
 }
 
 fn region(place: &Place, arguments: &[&str]) -> (i32, Value) {

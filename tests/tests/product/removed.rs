@@ -58,14 +58,14 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     }
     sleep(Duration::from_secs(1)).await;
     let number = nodes.node_id(1).to_string();
-    nodes.tell(0, &["node", "drain", &number, "--wait"]).await.expect("the other takes its rooms");
+    nodes.run_cli(0, &["node", "drain", &number, "--wait"]).await.expect("the other takes its rooms");
     let moved = nodes.run(0, &["shard", "move", "0", "--to", &number]).await.expect("it terminates");
-    let said = String::from_utf8_lossy(&moved.stderr).into_owned();
-    assert!(moved.status.code() == Some(6) && said.contains("it is draining"), "{said}");
-    nodes.tell(0, &["node", "remove", &number, "--wait"]).await.expect("the node is removed");
+    let output = String::from_utf8_lossy(&moved.stderr).into_owned();
+    assert!(moved.status.code() == Some(6) && output.contains("it is draining"), "{output}");
+    nodes.run_cli(0, &["node", "remove", &number, "--wait"]).await.expect("the node is removed");
     let until = Instant::now() + EXIT_TIMEOUT;
     while nodes.runs(1) {
-        assert!(Instant::now() < until, "it goes on; it said:\n{}", nodes.last_words(1));
+        assert!(Instant::now() < until, "it goes on; it said:\n{}", nodes.log_tail(1));
         sleep(Duration::from_millis(20)).await;
     }
     sleep(Duration::from_secs(1)).await;
@@ -97,13 +97,13 @@ async fn heavy_removed_node_exits_and_its_clients_lose_nothing() {
     assert_eq!(texts.len(), sent);
 
     let again = nodes.run(1, &["serve"]).await.expect("it terminates");
-    let said = String::from_utf8_lossy(&again.stderr).into_owned();
-    assert_eq!(again.status.code(), Some(4), "{said}");
-    let sentence = said.lines().last().unwrap_or_default();
-    assert!(sentence.starts_with("hubbub: ") && sentence.contains("removed"), "{said}");
+    let output = String::from_utf8_lossy(&again.stderr).into_owned();
+    assert_eq!(again.status.code(), Some(4), "{output}");
+    let sentence = output.lines().last().unwrap_or_default();
+    assert!(sentence.starts_with("hubbub: ") && sentence.contains("removed"), "{output}");
     // `doctor` must not advise starting it.
     let looked = nodes.run(1, &["doctor"]).await.expect("it terminates");
-    let said = String::from_utf8_lossy(&looked.stdout).into_owned();
-    assert_eq!(looked.status.code(), Some(8), "{said}");
-    assert!(said.contains("removed this node") && !said.contains("start it with"), "{said}");
+    let output = String::from_utf8_lossy(&looked.stdout).into_owned();
+    assert_eq!(looked.status.code(), Some(8), "{output}");
+    assert!(output.contains("removed this node") && !output.contains("start it with"), "{output}");
 }

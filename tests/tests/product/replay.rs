@@ -52,7 +52,7 @@ fn text<'a>(line: &'a Value, field: &str) -> &'a str {
 }
 
 /// The expected texts of each room and thread. A thread's first message is in its parent room.
-fn wanted(lines: &[Value]) -> Vec<String> {
+fn expected_messages(lines: &[Value]) -> Vec<String> {
     let mut rooms: BTreeMap<(&str, Option<&str>), Vec<String>> = BTreeMap::new();
     // Empty messages are not sent, and start no thread.
     for line in lines.iter().filter(|line| !text(line, "text").trim().is_empty()) {
@@ -97,7 +97,7 @@ fn summary(output: &Output) -> Value {
 async fn logs(rest: &Rest, rooms: &[RoomId]) -> (Ledger, Vec<String>) {
     let (mut log, mut texts, mut open) = (Ledger::default(), Vec::new(), rooms.to_vec());
     while let Some(room) = open.pop() {
-        let (mut said, mut after) = (Vec::new(), Some(Seq(0)));
+        let (mut output, mut after) = (Vec::new(), Some(Seq(0)));
         log.begin(room, Seq(0));
         while let Some(from) = after {
             let (pushes, next) = rest.events(room, from, 100).await.expect("a member reads the log");
@@ -105,14 +105,14 @@ async fn logs(rest: &Rest, rooms: &[RoomId]) -> (Ledger, Vec<String>) {
                 let event: Event = Event::decode(&push).expect("an event");
                 log.note(room, event.seq, &push);
                 match event.body {
-                    EventBody::MessageCreated(created) => said.push(created.text),
+                    EventBody::MessageCreated(created) => output.push(created.text),
                     EventBody::ThreadCreated { room, .. } => open.push(room),
                     _ => {}
                 }
             }
             after = next;
         }
-        texts.push(said);
+        texts.push(output);
     }
     (log, sorted(texts.into_iter()))
 }
@@ -187,15 +187,15 @@ async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
             }
         }
     };
-    let said = summary(&output);
+    let printed = summary(&output);
     let texts = lines.iter().filter(|line| !text(line, "text").trim().is_empty()).count();
-    assert_eq!(said["messages"], texts, "{said}");
-    assert_eq!(said["refused"], 0, "{said}");
+    assert_eq!(printed["messages"], texts, "{printed}");
+    assert_eq!(printed["refused"], 0, "{printed}");
 
     let (log, texts) = logs(&owner.rest, &rooms).await;
-    let wanted = wanted(&lines);
-    let odd: Vec<_> = texts.iter().zip(&wanted).filter(|(got, wanted)| got != wanted).take(2).collect();
-    assert!(texts.len() == wanted.len() && odd.is_empty(), "the archive's texts, room by room: {odd:#?}");
+    let expected = expected_messages(&lines);
+    let odd: Vec<_> = texts.iter().zip(&expected).filter(|(got, expected)| got != expected).take(2).collect();
+    assert!(texts.len() == expected.len() && odd.is_empty(), "the archive's texts, room by room: {odd:#?}");
 
     let until = Instant::now() + DELIVERY_TIMEOUT;
     while !recording_clients.iter().all(|recorder| recorder.has_all_of(&log)) && Instant::now() < until {
@@ -210,7 +210,7 @@ async fn check_replay(lines: Vec<Value>, accounts: usize) -> usize {
 
     let again = summary(&replay(&node, &file).await);
     assert_eq!((&again["messages"], &again["threads"], &again["reactions"]), (&0.into(), &0.into(), &0.into()));
-    assert_eq!(again["repeated"], said["messages"]);
+    assert_eq!(again["repeated"], printed["messages"]);
     let (after, _) = logs(&owner.rest, &rooms).await;
     assert!(log.lines().eq(after.lines()), "a second replay changed a log");
     cuts
@@ -229,7 +229,7 @@ async fn replay_into_stopped_node_reports_remedy() {
         .output()
         .await
         .expect("the program runs");
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(output.status.code(), Some(3), "{said}");
-    assert!(said.contains("hubbub serve") && said.contains("--direct"), "{said}");
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(output.status.code(), Some(3), "{stderr}");
+    assert!(stderr.contains("hubbub serve") && stderr.contains("--direct"), "{stderr}");
 }

@@ -6,7 +6,7 @@ use hubbub_protocol::{rest::SignedIn, time::Timestamp};
 use hubbub_tests::{
     Node, free_port,
     postgres::fresh_database,
-    raw::{Raw, Said},
+    raw::{Raw, Received},
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -37,7 +37,7 @@ async fn is_refused(node: &Node, signed: &SignedIn) -> bool {
 }
 
 fn restored_at(node: &Node) -> Option<Timestamp> {
-    let Said::Json(hello) = Raw::connect(node, "hubbub.v1.json").hear() else { panic!("no hello") };
+    let Received::Json(hello) = Raw::connect(node, "hubbub.v1.json").hear() else { panic!("no hello") };
     hello.get("restored_at").map(|time| Timestamp::parse(time.as_str().expect("a text")).expect("a time"))
 }
 
@@ -88,7 +88,7 @@ async fn restore_is_announced_and_refuses_older_resumes() {
     let resume = |node: &Node, session: &str| {
         let mut raw = Raw::greeted(node);
         let token = &ada.signed.access_token;
-        raw.ask(&json!({"id": 1, "op": "resume", "token": token, "session": session, "cursors": {}}));
+        raw.send_request(&json!({"id": 1, "op": "resume", "token": token, "session": session, "cursors": {}}));
         raw
     };
     let before = Raw::greeted(&node).identify(&ada);

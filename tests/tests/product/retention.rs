@@ -109,7 +109,7 @@ async fn old_messages_leave_everything(store: &str, dump: impl Fn(&Node) -> Stri
             node = Node::over(node.folder(), node.port(), &["--store", store]);
         }
         let mut socket = Raw::identified(&node, &ada);
-        socket.ask(&json!({"id": 2, "op": "subscribe", "room": talk, "after": fresh - 10}));
+        socket.send_request(&json!({"id": 2, "op": "subscribe", "room": talk, "after": fresh - 10}));
         assert_eq!(socket.answer(2)["ok"]["gap"], true, "a client from before the cut is told");
     }
     let head = ada.rest.history(talk, "").await.expect("allowed for a member").head.0;

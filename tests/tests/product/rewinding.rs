@@ -42,23 +42,23 @@ async fn client_rewinds_after_restore_and_drops_stale_delete() {
     elsewhere.kill();
     let _node = Node::over(&at("second"), node.port(), &[]);
 
-    let mut told = Vec::new();
-    while told.last().is_none_or(|last| last != "newer") {
+    let mut received = Vec::new();
+    while received.last().is_none_or(|last| last != "newer") {
         match tokio::time::timeout(TIMEOUT, updates.next())
             .await
             .expect("an update before the timeout")
             .expect("an update")
         {
-            Update::Rewound { head, .. } => told.push(format!("back to {head}")),
+            Update::Rewound { head, .. } => received.push(format!("back to {head}")),
             Update::Event(event, _) => {
                 if let EventBody::MessageCreated(created) = event.body {
-                    told.push(created.text);
+                    received.push(created.text);
                 }
             }
             _ => {}
         }
     }
-    assert_eq!(told, [format!("back to {}", kept.seq).as_str(), "new", "newer"]);
+    assert_eq!(received, [format!("back to {}", kept.seq).as_str(), "new", "newer"]);
     let deleted = deleting.await.expect("no panic");
     assert!(matches!(&deleted, Err(RequestError::Refused(no)) if no.code == ErrorCode::Conflict), "{deleted:?}");
 }

@@ -20,11 +20,11 @@ fn refused(arguments: &[&str]) -> (Option<i32>, String) {
 async fn first_start_prints_one_setup_link() {
     let node = Node::fresh(&[]);
     let begins = format!("make the owner account at http://127.0.0.1:{}/setup#", node.port());
-    let links = node.said().iter().filter(|line| line.starts_with(&begins)).count();
-    assert_eq!(links, 1, "{:?}", node.said());
+    let links = node.startup_log().iter().filter(|line| line.starts_with(&begins)).count();
+    assert_eq!(links, 1, "{:?}", node.startup_log());
     let again = node.kill_and_restart(&[]);
-    let kept = again.said().iter().any(|line| line.starts_with(&begins));
-    assert!(kept, "nobody has used it, so it still stands: {:?}", again.said());
+    let kept = again.startup_log().iter().any(|line| line.starts_with(&begins));
+    assert!(kept, "nobody has used it, so it still stands: {:?}", again.startup_log());
 }
 
 #[tokio::test]
@@ -83,13 +83,13 @@ fn startup_errors_have_one_line_and_exit_code() {
     ];
     for (arguments, code, sentence) in cases {
         let all = [arguments, &["--listen", free, "--admin-listen", free]].concat();
-        let (exit, said) = refused(&all);
-        assert_eq!(exit, Some(code), "{arguments:?}: {said}");
-        assert!(said.contains(sentence), "{arguments:?}: {said}");
-        assert_eq!(said.lines().count(), 1, "{said}");
+        let (exit, output) = refused(&all);
+        assert_eq!(exit, Some(code), "{arguments:?}: {output}");
+        assert!(output.contains(sentence), "{arguments:?}: {output}");
+        assert_eq!(output.lines().count(), 1, "{output}");
     }
-    let (exit, said) = refused(&["--data-dir", &path("e"), "--listen", &taken, "--admin-listen", free]);
-    assert_eq!(exit, Some(6), "{said}");
-    assert!(said.contains("is in use: stop what listens there"), "{said}");
+    let (exit, output) = refused(&["--data-dir", &path("e"), "--listen", &taken, "--admin-listen", free]);
+    assert_eq!(exit, Some(6), "{output}");
+    assert!(output.contains("is in use: stop what listens there"), "{output}");
     assert!(!Path::new(&path("e")).join("admin.sock").exists());
 }

@@ -69,8 +69,8 @@ fn files_created_by_root_belong_to_service_user() {
     json(&service.at("old"), &["user", "create", "ada", "--json"]);
     let made = json(&service.at("old"), &["backup", "create", text(&service.at("saved")), "--json"]);
     let file = made["file"].as_str().expect("a file");
-    let said = service.run(&["backup", "restore", file]).expect_err("only root can read it");
-    assert!(said.contains("Permission denied") && said.contains("sudo"), "{said}");
+    let output = service.run(&["backup", "restore", file]).expect_err("only root can read it");
+    assert!(output.contains("Permission denied") && output.contains("sudo"), "{output}");
 
     json(&service.data, &["backup", "restore", file, "--json"]);
     assert_eq!(foreign(&service.data), [] as [PathBuf; 0]);
@@ -109,10 +109,10 @@ fn root_owned_files_report_remedy() {
         .and_then(|()| fs::set_permissions(&key, Permissions::from_mode(0o600)))
         .expect("a writable folder");
     let tls = ["--tls-cert", text(&key), "--tls-key", text(&key)];
-    let said = service.run(&[&serve[..], &tls].concat()).expect_err("only root can read the key");
-    assert!(said.contains("key.pem") && said.contains("--deploy-hook"), "{said}");
+    let output = service.run(&[&serve[..], &tls].concat()).expect_err("only root can read the key");
+    assert!(output.contains("key.pem") && output.contains("--deploy-hook"), "{output}");
 
     chown(service.data.join("hubbub.sqlite"), Some(0), Some(0)).expect("we are root");
-    let said = service.run(&serve).expect_err("only root can write the store");
-    assert!(said.contains("hubbub.sqlite belongs to root") && said.contains("`chown -R "), "{said}");
+    let output = service.run(&serve).expect_err("only root can write the store");
+    assert!(output.contains("hubbub.sqlite belongs to root") && output.contains("`chown -R "), "{output}");
 }

@@ -21,7 +21,7 @@ async fn sign_out_key_rotation_and_security_log_span_nodes() {
     let nodes = nodes.expect("a cluster of two");
     let rest = [0, 1].map(|node| Rest::new(&nodes.url(node)));
     let laptop = rest[0].register("ada", PASSWORD).await.expect("registration is open");
-    nodes.tell(0, &["keys", "rotate"]).await.expect("a new key");
+    nodes.run_cli(0, &["keys", "rotate"]).await.expect("a new key");
     let phone = rest[0].login("ada", PASSWORD).await.expect("her password");
     for device in [&laptop, &phone] {
         rest[1].with_token(&device.access_token).get::<Value>("/v1/users/@me").await.expect("both keys are known");
@@ -29,7 +29,7 @@ async fn sign_out_key_rotation_and_security_log_span_nodes() {
 
     let mut socket =
         Raw::greeted_at(nodes.url(1).rsplit(':').next().and_then(|port| port.parse().ok()).expect("a port"));
-    socket.ask(&json!({"id": 1, "op": "identify", "token": phone.access_token, "device": "phone"}));
+    socket.send_request(&json!({"id": 1, "op": "identify", "token": phone.access_token, "device": "phone"}));
     assert_eq!(socket.answer(1)["ok"]["user"]["name"], "ada");
     rest[0].with_token(&laptop.access_token).delete("/v1/auth/sessions").await.expect("her other devices");
     let acknowledged = Instant::now();
@@ -40,8 +40,8 @@ async fn sign_out_key_rotation_and_security_log_span_nodes() {
     for round in 0..4 {
         rest[round % 2].login("ada", "not her password").await.expect_err("refused");
     }
-    nodes.tell(1, &["audit", "verify"]).await.expect("the chain is whole");
-    nodes.tell(0, &["audit", "verify"]).await.expect("the chain is whole");
-    let tail = nodes.tell(0, &["audit", "tail"]).await.expect("the log");
+    nodes.run_cli(1, &["audit", "verify"]).await.expect("the chain is whole");
+    nodes.run_cli(0, &["audit", "verify"]).await.expect("the chain is whole");
+    let tail = nodes.run_cli(0, &["audit", "tail"]).await.expect("the log");
     assert_eq!(tail.matches("sign_in.password refused").count(), 4, "{tail}");
 }

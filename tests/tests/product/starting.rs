@@ -14,18 +14,18 @@ use tempfile::TempDir;
 /// Exit code of `hubbub health`, and what it says.
 fn health(data: &Path) -> (Option<i32>, String) {
     let output = Command::new(program()).arg("--data-dir").arg(data).arg("health").output().expect("it starts");
-    let said = [output.stdout, output.stderr].concat();
-    (output.status.code(), String::from_utf8_lossy(&said).into_owned())
+    let printed = [output.stdout, output.stderr].concat();
+    (output.status.code(), String::from_utf8_lossy(&printed).into_owned())
 }
 
 #[test]
 fn health_exit_code_reflects_node_state() {
     let mut node = Node::fresh(&[]);
-    let (code, said) = health(node.folder());
-    assert_eq!((code, said.lines().next()), (Some(0), Some("the node is serving")), "{said}");
+    let (code, output) = health(node.folder());
+    assert_eq!((code, output.lines().next()), (Some(0), Some("the node is serving")), "{output}");
     assert_eq!(node.stop(), Some(0));
-    let (code, said) = health(node.folder());
-    assert_eq!(code, Some(3), "{said}");
+    let (code, output) = health(node.folder());
+    assert_eq!(code, Some(3), "{output}");
 }
 
 /// As PID 1 in a container, a node ignores signals for which it has no handler.
@@ -44,14 +44,14 @@ fn node_waiting_for_store_reports_it_and_handles_sigterm() {
         .spawn()
         .expect("it starts");
     let begun = Instant::now();
-    let said = loop {
+    let output = loop {
         match health(&data) {
-            (Some(1), said) => break said,
-            (code, said) => assert!(begun.elapsed() < Duration::from_secs(30), "{code:?}: {said}"),
+            (Some(1), output) => break output,
+            (code, output) => assert!(begun.elapsed() < Duration::from_secs(30), "{code:?}: {output}"),
         }
     };
-    assert!(said.contains("it opens its store"), "{said}");
-    let told = Command::new("kill").arg(node.id().to_string()).status().expect("kill runs");
-    assert!(told.success(), "it runs");
+    assert!(output.contains("it opens its store"), "{output}");
+    let signalled = Command::new("kill").arg(node.id().to_string()).status().expect("kill runs");
+    assert!(signalled.success(), "it runs");
     assert_eq!(node.wait().expect("a child").code(), Some(0), "it ends as it was told to");
 }

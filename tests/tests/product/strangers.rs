@@ -14,7 +14,7 @@ use tokio::{
 };
 
 /// Asks once on a new connection from `from`. Returns the status line, or nothing if the connection was closed.
-async fn ask(node: &Node, from: [u8; 4]) -> String {
+async fn status_line(node: &Node, from: [u8; 4]) -> String {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.bind((from, 0).into()).expect("an address of loopback");
     let mut stream = socket.connect(([127, 0, 0, 1], node.port()).into()).await.expect("it listens");
@@ -27,10 +27,10 @@ async fn ask(node: &Node, from: [u8; 4]) -> String {
 #[tokio::test]
 async fn connection_flood_is_limited_per_address() {
     let node = Node::fresh(&["--rate-limits", "on"]);
-    let flood = stream::iter(0..5_000).map(|_| ask(&node, [127, 0, 0, 2])).buffer_unordered(16);
+    let flood = stream::iter(0..5_000).map(|_| status_line(&node, [127, 0, 0, 2])).buffer_unordered(16);
     let served = flood.take_while(|status| ready(!status.is_empty())).count().await;
     assert!((500..5_000).contains(&served), "{served}");
-    assert_eq!(ask(&node, [127, 0, 0, 3]).await, "HTTP/1.1 200 OK");
+    assert_eq!(status_line(&node, [127, 0, 0, 3]).await, "HTTP/1.1 200 OK");
 }
 
 #[tokio::test]
@@ -64,12 +64,12 @@ async fn audit_commands_show_log_and_detect_tampering() {
     );
     assert_eq!(run(&["audit", "verify"]).0, Some(0));
 
-    for (change, said) in [
+    for (change, message) in [
         ("DELETE FROM security_log WHERE seq = 2", "is gone"),
         ("UPDATE security_log SET body = body || ' '", "entry 1 was changed"),
     ] {
         postgres::sql(&url, change);
         let (code, printed) = run(&["audit", "verify"]);
-        assert!(code == Some(7) && printed.contains(said), "{printed}");
+        assert!(code == Some(7) && printed.contains(message), "{printed}");
     }
 }

@@ -67,12 +67,12 @@ async fn syncing_client_gets_rooms_and_badges() {
     assert_eq!((reader.lists().await.expect("lists").rooms().count(), reader.rooms().len()), (3, 0));
 
     writer.send(rooms[1], "@everyone", None).await.expect("allowed for a member");
-    let told = async {
+    let notified = async {
         while reader.lists().await.expect("lists").badge(rooms[1]).mentions == 0 {
             updates.next().await.expect("the client is running");
         }
     };
-    tokio::time::timeout(TIMEOUT, told).await.expect("a badge");
+    tokio::time::timeout(TIMEOUT, notified).await.expect("a badge");
     assert!(!reader.lists().await.expect("lists").badge(rooms[0]).is_unread());
 }
 
@@ -196,19 +196,19 @@ async fn removed_member_receives_no_further_events() {
     owner.rest.delete(&path).await.expect("allowed for the owner");
     sender.send(rooms[0], "after", None).await.expect("allowed for a member");
     let mut seen = Vec::new();
-    let mut told = false;
+    let mut notified = false;
     loop {
         // Wait as long as needed for the expected updates, and then briefly for an unexpected one.
-        let wait = if told && !seen.is_empty() { Duration::from_millis(600) } else { TIMEOUT };
+        let wait = if notified && !seen.is_empty() { Duration::from_millis(600) } else { TIMEOUT };
         let Ok(Some(update)) = tokio::time::timeout(wait, updates.next()).await else { break };
         match update {
             Update::Event(event, _) => seen.push(event.seq),
-            Update::Push(hubbub_protocol::push::Push::Community { removed: true, .. }) => told = true,
+            Update::Push(hubbub_protocol::push::Push::Community { removed: true, .. }) => notified = true,
             _ => {}
         }
     }
     assert_eq!(seen, [before.seq]);
-    assert!(told, "the removed member's device was not told");
+    assert!(notified, "the removed member's device was not told");
     let refused = client.request(Op::Typing { room: rooms[0] }).await;
     assert!(refused.is_err(), "a removed member may still type");
 }

@@ -20,8 +20,8 @@ fn hubbub(arguments: &[&str]) -> Output {
 /// The output of a command that must succeed.
 fn printed(arguments: &[&str]) -> String {
     let output = hubbub(arguments);
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(output.status.code(), Some(0), "{arguments:?}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(output.status.code(), Some(0), "{arguments:?}: {stderr}");
     String::from_utf8(output.stdout).expect("it prints text")
 }
 
@@ -64,11 +64,11 @@ async fn chat_commands_send_list_and_follow() {
     let mut lines = BufReader::new(live.stdout.take().expect("standard output is piped")).lines();
     writeln!(typing, "typed").expect("it reads");
     let mut next = || lines.next().expect("a line").expect("text");
-    let told = next();
-    assert!(told.starts_with("3 ") && told.ends_with(": typed"), "{told}");
+    let output = next();
+    assert!(output.starts_with("3 ") && output.ends_with(": typed"), "{output}");
     chat(&["send", "general", "heard"]);
-    let told = next();
-    assert!(told.ends_with(": heard"), "{told}");
+    let output = next();
+    assert!(output.ends_with(": heard"), "{output}");
     drop(typing);
     assert_eq!(live.wait().expect("it terminates").code(), Some(0), "the end of the input ends it");
     assert_eq!(node.stop(), Some(0));
@@ -91,9 +91,9 @@ async fn exit_codes_distinguish_failures() {
     ];
     for (arguments, code, sentence) in cases {
         let output = hubbub(arguments);
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.code(), Some(code), "{arguments:?}: {said}");
-        assert!(said.contains(sentence), "{arguments:?}: {said}");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(code), "{arguments:?}: {stderr}");
+        assert!(stderr.contains(sentence), "{arguments:?}: {stderr}");
         assert_eq!(output.stdout, b"", "{arguments:?}");
     }
 }
@@ -148,9 +148,9 @@ async fn archive_round_trips_on_running_and_stopped_nodes() {
     fs::write(folder.path().join("bad.jsonl"), format!("{out}{{\"id\":\"5\"}}\n")).expect("a writable folder");
     let bad = path("bad.jsonl");
     let output = hubbub(&[&["import", "jsonl", "--community", "Bad", &bad][..], &reach].concat());
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("bad.jsonl") && said.contains('5'), "names the file and the line: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{stderr}");
+    assert!(stderr.contains("bad.jsonl") && stderr.contains('5'), "names the file and the line: {stderr}");
     assert_eq!(node.stop(), Some(0));
 }
 

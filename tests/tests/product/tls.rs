@@ -34,11 +34,11 @@ fn on_disk(file: &Path) -> CertificateDer<'static> {
 }
 
 /// The seqs received up to `last`. Fails on a disconnect.
-async fn seqs_until(told: &mut Updates, last: u64) -> Vec<u64> {
+async fn seqs_until(updates: &mut Updates, last: u64) -> Vec<u64> {
     let mut seqs = Vec::new();
     let reading = async {
         while seqs.last() != Some(&last) {
-            match told.next().await {
+            match updates.next().await {
                 Some(Update::Event(event, _)) => seqs.push(event.seq.0),
                 Some(Update::Disconnected | Update::Ended(_)) | None => panic!("cut off after {seqs:?}"),
                 Some(_) => {}
@@ -56,15 +56,15 @@ async fn certificate_renewal_keeps_tls_connections() {
     authority.sign(1);
     trust::only(&authority.file("ca.pem")).expect("a root");
     let mut node = node_of(&authority);
-    assert!(node.url().starts_with("https://"), "{:?}", node.said());
-    let setup = node.said().iter().find(|line| line.contains("/setup#")).expect("a link for the owner");
+    assert!(node.url().starts_with("https://"), "{:?}", node.startup_log());
+    let setup = node.startup_log().iter().find(|line| line.contains("/setup#")).expect("a link for the owner");
     assert!(setup.contains("https://127.0.0.1:"), "{setup}");
     let (ada, bob) = (node.person("ada").await, node.person("bob").await);
     let lab = ada.rest.create_community("Lab", true).await.expect("a community");
     bob.rest.join(lab.id).await.expect("it is public");
     let general = ada.rest.rooms(lab.id).await.expect("its rooms")[0].id;
     let (ada_client, _) = ada.connects().await;
-    let (bob_client, mut told) = bob.connects().await;
+    let (bob_client, mut updates) = bob.connects().await;
     bob_client.subscribe(general, None, Mode::Live).await.expect("a member");
     // At three bytes per character, this spans several TLS records.
     let long = "語".repeat(7_900);
@@ -80,15 +80,15 @@ async fn certificate_renewal_keeps_tls_connections() {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     ada_client.send(general, "after the renewal", None).await.expect("the connection is open");
-    assert_eq!(seqs_until(&mut told, 51).await, (1..=51).collect::<Vec<_>>(), "on one connection");
+    assert_eq!(seqs_until(&mut updates, 51).await, (1..=51).collect::<Vec<_>>(), "on one connection");
     let shell = std::process::Command::new(program())
         .args(["chat", "messages", "general", "--limit", "1", "--json", "--url", &node.url()])
         .env("HUBBUB_TOKEN", &bob.signed.access_token)
         .env("HUBBUB_CA", authority.file("ca.pem"))
         .output()
         .expect("the program starts");
-    let said = String::from_utf8_lossy(&shell.stdout);
-    assert!(shell.status.success() && said.contains("after the renewal"), "{shell:?}");
+    let output = String::from_utf8_lossy(&shell.stdout);
+    assert!(shell.status.success() && output.contains("after the renewal"), "{shell:?}");
     assert_eq!(node.stop(), Some(0));
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use hubbub_protocol::ids::RoomId;
 use hubbub_tests::{
     Node, Person,
-    raw::{Raw, Said, asking},
+    raw::{Raw, Received, asking},
 };
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -17,15 +17,15 @@ async fn room_of(owner: &Person) -> RoomId {
 
 /// Sends a text over the socket, and returns the response.
 fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
-    raw.ask(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
+    raw.send_request(&json!({"id": 9, "op": "send", "room": room, "key": key, "text": text, "retry": true}));
     raw.answer(9)
 }
 
 fn next_response(raw: &mut Raw) -> Value {
     loop {
         match raw.hear() {
-            Said::Json(value) if value["re"].is_u64() => return value,
-            Said::Json(_) => {}
+            Received::Json(value) if value["re"].is_u64() => return value,
+            Received::Json(_) => {}
             other => panic!("no answer but {other:?}"),
         }
     }

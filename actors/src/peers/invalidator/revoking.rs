@@ -102,13 +102,13 @@ impl Invalidator {
     async fn followers(&self, scope: Scope, only: Option<UserId>) -> BTreeMap<RoomId, BTreeSet<UserId>> {
         let may_be_covered = |room| self.metadata_cache.cached_room(room).is_none_or(|room| covers(scope, &room));
         let relays = self.slots.relays().into_iter().filter(|(room, _)| may_be_covered(*room));
-        let asked = relays.map(|(_, relay)| {
+        let requests = relays.map(|(_, relay)| {
             let (reply, wait) = oneshot::channel();
             // If the relay dies, its successor rechecks the followers.
             let _ = relay.cast(RelayMessage::ListFollowers { only, reply });
             wait
         });
-        let answers = join_all(asked.collect::<Vec<_>>()).await.into_iter().flatten().flatten();
+        let answers = join_all(requests.collect::<Vec<_>>()).await.into_iter().flatten().flatten();
         let mut followers: BTreeMap<RoomId, BTreeSet<UserId>> =
             answers.filter(|(room, _)| covers(scope, room)).map(|(room, users)| (room.id, users)).collect();
         for (session, room) in self.member_lists.watchers(only.map(|user| self.sessions.of_user(user))) {

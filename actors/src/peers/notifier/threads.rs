@@ -24,13 +24,13 @@ impl Notifier {
     async fn announce(&self, room: RoomId, head: Seq, author: UserId) {
         let thread = self.metadata_cache.room(room).await.ok().flatten().filter(|room| room.parent.is_some());
         let Some(thread) = thread else { return };
-        let told = self.sessions.users_without_sync();
+        let recipients = self.sessions.users_without_sync();
         for user in self.users_here(thread.community).await {
             tokio::task::coop::consume_budget().await;
             // Also for those who do not see the thread now, but may later.
             self.markers.note_room(user, room);
-            let is_told = user != author && told.binary_search(&user).is_ok();
-            if !is_told || self.metadata_cache.access(user, room).await.is_err() {
+            let is_notified = user != author && recipients.binary_search(&user).is_ok();
+            if !is_notified || self.metadata_cache.access(user, room).await.is_err() {
                 continue;
             }
             let (_, mentions) = self.markers.of(user, room);

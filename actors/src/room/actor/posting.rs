@@ -93,16 +93,16 @@ impl RoomState {
         }
     }
 
-    /// **Append**: submits events requested at `asked` to the appender, with the `effects` that commit with them. The
+    /// **Append**: submits events from `requested_at` to the appender, with the `effects` that commit with them. The
     /// room's state is then ahead of the disk.
-    pub(super) fn append(&mut self, asked: Stamp, accepted: Vec<Accepted>, effects: Vec<Effect>) {
-        self.append_all(asked, accepted, effects, false);
+    pub(super) fn append(&mut self, requested_at: Stamp, accepted: Vec<Accepted>, effects: Vec<Effect>) {
+        self.append_all(requested_at, accepted, effects, false);
     }
 
     /// The same, also for events of an archive.
     pub(super) fn append_all(
         &mut self,
-        asked: Stamp,
+        requested_at: Stamp,
         mut accepted: Vec<Accepted>,
         effects: Vec<Effect>,
         is_archive: bool,
@@ -128,7 +128,7 @@ impl RoomState {
         };
         self.deps.env.meters.live_appends.fetch_add(u64::from(!is_archive), Ordering::Relaxed);
         let submitted_at = self.deps.env.meters.stamp();
-        self.deps.env.meters.queue.observe(asked, submitted_at);
+        self.deps.env.meters.queue.observe(requested_at, submitted_at);
         let mut taken = Vec::with_capacity(accepted.len());
         for Accepted { event, reply } in accepted {
             let message = event.target().and_then(|seq| self.messages.get(&seq));

@@ -36,7 +36,8 @@ impl Rooms {
     ) -> Result<(Message, bool), Refusal> {
         let access = self.metadata_cache().access(caller.user, room).await?;
         let (permissions, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
-        let sent = self.ask(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
+        let sent =
+            self.call(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
         if sent.repeat
             && let Ok(message) = self.read_for_author(caller, room, sent.seq).await
         {
@@ -111,9 +112,9 @@ mod tests {
             MessageContent { text: text.clone(), reply_to: Some(Seq(1)), mentions, ..MessageContent::default() };
         let body = EventBody::MessageCreated(Box::new(created));
         let event = Event { room, seq: sent.seq, ts: sent.ts, by: user, key: Some(key), body };
-        let told = MessageState::begin(&event).expect("a message").seen_by(user, None);
+        let state = MessageState::begin(&event).expect("a message").seen_by(user, None);
         let post = NewPost { key, text, reply_to: Some(Seq(1)), files: Vec::new(), retry: false, extras: None };
         let caller = Caller { user, device: DeviceId::from_raw(1) };
-        assert_eq!(as_sent(caller, room, post, sent, permissions), told);
+        assert_eq!(as_sent(caller, room, post, sent, permissions), state);
     }
 }

@@ -33,7 +33,7 @@ struct Stage {
     /// Two open rooms, one for the role, a conversation, and a thread in an open room and in that of the role.
     rooms: Vec<RoomId>,
     devices: Vec<Device>,
-    said: Vec<(Caller, RoomId, Seq)>,
+    posted: Vec<(Caller, RoomId, Seq)>,
     steps: Vec<String>,
 }
 
@@ -58,7 +58,7 @@ impl Stage {
         for person in people.iter().chain(&people[1..]) {
             devices.push(Device::open(nodes.node(dice.pick(&[1, 2, 3])), *person, dice.one_in(2)).await);
         }
-        Self { nodes, dice, people, community, role, rooms, devices, said: Vec::new(), steps: Vec::new() }
+        Self { nodes, dice, people, community, role, rooms, devices, posted: Vec::new(), steps: Vec::new() }
     }
 
     fn text(&mut self) -> String {
@@ -72,17 +72,17 @@ impl Stage {
     /// Runs one random operation. Refusals are expected, such as for hidden rooms.
     async fn step(&mut self) {
         let (text, kind) = (self.text(), self.dice.below(16));
-        let Self { nodes, dice, people, rooms, devices, said, .. } = self;
+        let Self { nodes, dice, people, rooms, devices, posted, .. } = self;
         let (world, person, room) = (nodes.node(dice.pick(&[1, 2, 3])), dice.pick(people), dice.pick(rooms));
         let device = &mut devices[dice.pick(&[0, 1, 2, 3, 4])];
-        let earlier = said.len().checked_sub(dice.pick(&[1, 1, 2, 5])).map(|at| said[at]);
+        let earlier = posted.len().checked_sub(dice.pick(&[1, 1, 2, 5])).map(|at| posted[at]);
         self.steps
             .push(format!("{kind}: {} or {} in {room}, {text:?}, {earlier:?}", person.user, device.caller.user));
         match (kind, earlier) {
             (0 | 1, Some((by, room, seq))) => drop(world.hub.rooms().delete(by, room, seq, None).await),
             (2, Some((by, room, seq))) => drop(world.hub.rooms().edit(by, room, seq, text).await),
             (3..=5, Some((_, room, seq))) if sees(world, device.caller.user, room).await => {
-                device.ask(Op::Read { room, seq }).await;
+                device.call(Op::Read { room, seq }).await;
             }
             (6, _) => {
                 device.disconnect();
@@ -101,11 +101,11 @@ impl Stage {
             }
             (10, _) if dice.one_in(2) => nodes.hand_over(room, 1 + dice.below(3)).await,
             (10, _) => {
-                device.ask(Op::Subscribe { room, after: None, mode: Mode::Live }).await;
+                device.call(Op::Subscribe { room, after: None, mode: Mode::Live }).await;
                 post(world, person, room, text).await;
-                device.ask(Op::Unsubscribe { room }).await;
+                device.call(Op::Unsubscribe { room }).await;
             }
-            _ => said.extend(post(world, person, room, text).await.map(|seq| (person, room, seq))),
+            _ => posted.extend(post(world, person, room, text).await.map(|seq| (person, room, seq))),
         }
         tokio::time::sleep(dice.ms(0, 120)).await;
     }

@@ -33,16 +33,16 @@ async fn any_node_reports_room_cost_per_node() {
     }
     talk(one, ada, general, 10, Duration::ZERO).await;
     // Activity within a second of the first event is reported when that second ends.
-    let mut told = Vec::new();
+    let mut reports = Vec::new();
     for _ in 0..500 {
-        let asked = three.hub.hot_rooms(Measure::Deliveries).await;
-        told = asked.iter().map(|(node, told)| (node.0, told.as_ref().map(deliveries))).collect();
-        if told == [(1, Some(0)), (2, Some(20)), (3, Some(10))] && committed(three, general).await == 10 {
+        let response = three.hub.hot_rooms(Measure::Deliveries).await;
+        reports = response.iter().map(|(node, reports)| (node.0, reports.as_ref().map(deliveries))).collect();
+        if reports == [(1, Some(0)), (2, Some(20)), (3, Some(10))] && committed(three, general).await == 10 {
             return;
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    panic!("{told:?}, and {} committed", committed(three, general).await);
+    panic!("{reports:?}, and {} committed", committed(three, general).await);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -53,11 +53,11 @@ async fn unresponsive_node_is_reported_as_silent() {
         nodes.node(number).hub.set_node_status(Box::new(move || says.clone()));
     }
     nodes.cut(1, 3, true);
-    let told = nodes.node(1).hub.node_statuses().await;
-    let said = |number: u64| Some(Bytes::from(format!("node {number}")));
-    assert_eq!(told, [(NodeId(1), said(1)), (NodeId(2), said(2)), (NodeId(3), None)]);
+    let reports = nodes.node(1).hub.node_statuses().await;
+    let payload = |number: u64| Some(Bytes::from(format!("node {number}")));
+    assert_eq!(reports, [(NodeId(1), payload(1)), (NodeId(2), payload(2)), (NodeId(3), None)]);
     let hot = nodes.node(1).hub.hot_rooms(Measure::Bytes).await;
-    assert_eq!(hot.iter().map(|(_, told)| told.is_some()).collect::<Vec<_>>(), [true, true, false]);
+    assert_eq!(hot.iter().map(|(_, reports)| reports.is_some()).collect::<Vec<_>>(), [true, true, false]);
     nodes.kill(3);
     assert_eq!(nodes.node(1).hub.node_statuses().await.len(), 2, "a member that is down is not asked");
 }

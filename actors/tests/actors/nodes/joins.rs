@@ -164,7 +164,7 @@ async fn first_markers_reach_every_node_before_join_response() {
         }
         let phone = crowd.nodes.node(3).connect(crowd.people[0]).await;
         crowd.join(None).await.remove(0).expect("it is open");
-        let answer = phone.ask(2, Op::Subscribe { room: crowd.general, after: None, mode: Mode::Unread }).await;
+        let answer = phone.call(2, Op::Subscribe { room: crowd.general, after: None, mode: Mode::Unread }).await;
         assert_eq!([&answer["ok"]["read"], &answer["ok"]["mentions"]], [1, 0], "{answer}");
         assert_eq!(told(crowd.nodes.node(2), crowd.people[0], crowd.general).await, [1, 1, 0]);
     }

@@ -17,11 +17,11 @@ async fn nickname_propagates_without_extra_history_reads() {
     let (community, room) = here.community(ada, &[bob]).await;
     here.say(bob, room, "hi").await;
     let (of_ada, of_bob) = (there.connect(ada).await, there.connect(bob).await);
-    of_ada.ask(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room })).await;
+    of_ada.call(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room })).await;
     let eve = here.user("eve").await;
     let (_, elsewhere) = here.community(eve, &[bob]).await;
     let of_eve = there.connect(eve).await;
-    of_eve.ask(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room: elsewhere })).await;
+    of_eve.call(2, Op::Watch(WatchTarget::UsersAndList { users: vec![bob.user], room: elsewhere })).await;
     let history = async || {
         let before = there.store.faults().reads();
         let page = there.hub.rooms().history(ada, room, Page::Newest, 9).await.expect("she has permission");
@@ -34,10 +34,10 @@ async fn nickname_propagates_without_extra_history_reads() {
     let nicknames = json!({community.to_string(): "Skipper"});
     assert_eq!(history().await.0, nicknames);
     of_bob.until("told", |frame| frame["ev"] == "user" && frame["nicknames"] == nicknames).await;
-    let told = of_ada.until("told", |frame| frame["ev"] == "members").await;
-    assert_eq!((&told["changed"], &told["joined"]), (&json!([bob.user]), &json!([])));
-    let told = of_ada.until("told", |frame| frame["ev"] == "nickname").await;
-    assert_eq!(told, json!({"ev": "nickname", "community": community, "user": bob.user, "nickname": "Skipper"}));
+    let pushed = of_ada.until("told", |frame| frame["ev"] == "members").await;
+    assert_eq!((&pushed["changed"], &pushed["joined"]), (&json!([bob.user]), &json!([])));
+    let pushed = of_ada.until("told", |frame| frame["ev"] == "nickname").await;
+    assert_eq!(pushed, json!({"ev": "nickname", "community": community, "user": bob.user, "nickname": "Skipper"}));
     assert!(of_eve.frames().iter().all(|frame| frame["ev"] != "nickname"));
     assert!(history().await.1 <= reads);
     assert_eq!(there.connect(bob).await.frames()[0]["ok"]["user"]["nicknames"], nicknames);

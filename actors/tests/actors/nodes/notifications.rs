@@ -55,7 +55,7 @@ async fn here_mention_reaches_only_connected_users_on_any_owner() {
     let (_, general) = nodes.node(1).community(ada, &[bob, eve]).await;
     nodes.give(general, 1);
     let of_bob = nodes.node(3).connect(bob).await;
-    of_bob.ask(2, Op::Subscribe { room: general, after: None, mode: Mode::Unread }).await;
+    of_bob.call(2, Op::Subscribe { room: general, after: None, mode: Mode::Unread }).await;
     let seq = nodes.node(1).say(ada, general, "@here lunch").await;
     nodes.hand_over(general, 2).await;
     for node in 1..=3 {
@@ -80,13 +80,13 @@ async fn invisible_user_stays_hidden_and_uncounted_on_new_node() {
     let (of_ada, of_bob) = (world.connect(ada).await, world.connect(bob).await);
     of_bob.follow(2, general).await;
     assert_eq!(of_ada.follow(2, general).await["ok"]["online"], 2);
-    of_bob.ask(3, Op::Presence { status: Status::Invisible, text: None, emoji: None }).await;
+    of_bob.call(3, Op::Presence { status: Status::Invisible, text: None, emoji: None }).await;
     let watch = || Op::Watch(WatchTarget::Users(vec![bob.user]));
-    assert_eq!(of_ada.ask(3, watch()).await["ok"]["users"][0]["status"], "offline");
+    assert_eq!(of_ada.call(3, watch()).await["ok"]["users"][0]["status"], "offline");
     assert_eq!(of_ada.follow(4, general).await["ok"]["online"], 1);
 
     let no_cache = std::sync::Arc::new(hubbub_storage::NoCache);
     let restarted = crate::support::World::with_cache(Default::default(), world.store.clone(), no_cache).await;
     let (_of_bob, of_ada) = (restarted.connect(bob).await, restarted.connect(ada).await);
-    assert_eq!(of_ada.ask(2, watch()).await["ok"]["users"][0]["status"], "offline");
+    assert_eq!(of_ada.call(2, watch()).await["ok"]["users"][0]["status"], "offline");
 }

@@ -30,7 +30,7 @@ fn home(of: Caller) -> RoomId {
 }
 
 async fn watch(client: &Client, id: u32, whom: Caller) -> String {
-    let answer = client.ask(id, Op::Watch(WatchTarget::Users(vec![whom.user]))).await;
+    let answer = client.call(id, Op::Watch(WatchTarget::Users(vec![whom.user]))).await;
     answer["ok"]["users"][0]["status"].as_str().expect("a presence").to_owned()
 }
 
@@ -90,13 +90,13 @@ async fn presence_is_the_same_on_every_node() {
         let of_bob = nodes.node(3).connect(bob).await;
         until_pushed(&of_ada, bob, "online").await;
         let busy = Op::Presence { status: Status::Dnd, text: Some("deep work".into()), emoji: None };
-        let _ = of_bob.ask(3, busy).await;
+        let _ = of_bob.call(3, busy).await;
         until_pushed(&of_ada, bob, "dnd").await;
         assert_eq!(watch(&of_ada, 4, bob).await, "dnd");
         // A status set later on another node's device wins.
         let other = nodes.node(1).connect(bob).await;
         assert_eq!(watch(&other, 2, bob).await, "dnd", "the home at {home_node}");
-        let _ = other.ask(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
+        let _ = other.call(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
         until_pushed(&of_ada, bob, "idle").await;
         other.disconnect();
         tokio::time::sleep(OFFLINE_AFTER * 2).await;
@@ -137,20 +137,20 @@ async fn watch_survives_home_move_or_failure() {
     let (nodes, ada, bob, _) = acquainted(3).await;
     let of_ada = nodes.node(2).connect(ada).await;
     let of_bob = nodes.node(3).connect(bob).await;
-    let _ = of_bob.ask(2, Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
+    let _ = of_bob.call(2, Op::Presence { status: Status::Dnd, text: None, emoji: None }).await;
     // A status takes a moment to reach other nodes.
     of_ada.until("told", |_| true).await;
     tokio::time::sleep(Duration::from_millis(50)).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "dnd");
     nodes.hand_over(home(bob), 3).await;
-    let _ = of_bob.ask(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
+    let _ = of_bob.call(3, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
     until_pushed(&of_ada, bob, "idle").await;
     nodes.hand_over(home(bob), 1).await;
     nodes.kill(1);
     tokio::time::sleep(Duration::from_millis(50)).await;
     assert_eq!(watch(&of_ada, 4, bob).await, "idle", "the last known presence is shown");
     nodes.give(home(bob), 2);
-    let _ = of_bob.ask(5, Op::Presence { status: Status::Online, text: None, emoji: None }).await;
+    let _ = of_bob.call(5, Op::Presence { status: Status::Online, text: None, emoji: None }).await;
     until_pushed(&of_ada, bob, "online").await;
     assert!(!pushed(&of_ada, bob).contains(&"offline".to_owned()), "bob was there all the time");
     of_bob.disconnect();
@@ -178,10 +178,10 @@ async fn presence_survives_partition_and_catches_up() {
     let of_bob = nodes.node(1).connect(bob).await;
     assert_eq!(watch(&of_ada, 2, bob).await, "online");
     nodes.cut(1, 2, true);
-    let _ = of_bob.ask(2, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
-    let asked = tokio::time::Instant::now();
+    let _ = of_bob.call(2, Op::Presence { status: Status::Idle, text: None, emoji: None }).await;
+    let started = tokio::time::Instant::now();
     assert_eq!(watch(&of_ada, 3, bob).await, "online", "the known presence is kept");
-    assert!(asked.elapsed() < Duration::from_millis(900), "nobody waits for a home that is known to be cut off");
+    assert!(started.elapsed() < Duration::from_millis(900), "nobody waits for a home that is known to be cut off");
     nodes.cut(1, 2, false);
     until_pushed(&of_ada, bob, "idle").await;
 }
@@ -251,15 +251,15 @@ async fn connected_device_misses_no_push_while_homes_move() {
         phone
     };
     let (phone, ()) = tokio::join!(telling, moving);
-    let told = |phone: &Client| {
+    let pushed = |phone: &Client| {
         let frames = phone.frames();
         let read = frames.iter().filter(|frame| frame["ev"] == "read");
         let mut seqs: Vec<u64> = read.filter_map(|frame| frame["seq"].as_u64()).collect();
         seqs.sort_unstable();
         seqs
     };
-    phone.until("told of the last", |_| told(&phone).len() >= 150).await;
-    assert_eq!(told(&phone), (1..=150).collect::<Vec<_>>());
+    phone.until("told of the last", |_| pushed(&phone).len() >= 150).await;
+    assert_eq!(pushed(&phone), (1..=150).collect::<Vec<_>>());
 }
 
 #[tokio::test(start_paused = true)]
@@ -376,7 +376,7 @@ async fn watcher_added_between_changes_gets_final_presence() {
     let (nodes, ada, bob, _) = acquainted(1).await;
     let one = nodes.node(1);
     let (of_bob, first, second) = (one.connect(bob).await, one.connect(ada).await, one.connect(ada).await);
-    let choose = async |id, status| of_bob.ask(id, Op::Presence { status, text: None, emoji: None }).await;
+    let choose = async |id, status| of_bob.call(id, Op::Presence { status, text: None, emoji: None }).await;
     watch(&first, 2, bob).await;
     choose(2, Status::Idle).await;
     choose(3, Status::Dnd).await;

@@ -30,7 +30,7 @@ async fn sign_in_sees_recent_read_from_other_node() {
                 assert_eq!(told(nodes.node(3), bob, room).await, [1, 0, 0]);
             }
             let phone = nodes.node(2).connect(bob).await;
-            phone.ask(2, Op::Read { room, seq }).await;
+            phone.call(2, Op::Read { room, seq }).await;
             let seen = told(nodes.node(3), bob, room).await;
             assert_eq!(seen, [1, 1, 0], "home: {home}, was there: {was_there}");
         }
@@ -81,7 +81,7 @@ async fn acknowledged_read_holds_everywhere_despite_slow_links() {
             let (phone, there) = (nodes.node(2).connect(bob).await, nodes.node(3));
             let laptop = if door == "identify" { None } else { Some(there.connect(bob).await) };
             if let Some(laptop) = laptop.as_ref().filter(|_| door == "resume") {
-                laptop.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+                laptop.call(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
                 laptop.disconnect();
             }
             for (from, to) in [(2, 1), (2, 3), (1, 3)] {
@@ -90,7 +90,7 @@ async fn acknowledged_read_holds_everywhere_despite_slow_links() {
             if door == "identify" {
                 nodes.slow_link(1, 3, Duration::ZERO);
             }
-            phone.ask(2, Op::Read { room, seq: Seq(1) }).await;
+            phone.call(2, Op::Read { room, seq: Seq(1) }).await;
             let marker = match laptop {
                 None => {
                     let [_, read, mentions] = told(there, bob, room).await;
@@ -100,7 +100,7 @@ async fn acknowledged_read_holds_everywhere_despite_slow_links() {
                     resumed(there, bob, &laptop).await["markers"][room.to_string()].clone()
                 }
                 Some(laptop) => {
-                    laptop.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await["ok"].clone()
+                    laptop.call(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await["ok"].clone()
                 }
             };
             assert_eq!([&marker["read"], &marker["mentions"]], [1, 0], "home: {home}, {door}");
@@ -113,7 +113,7 @@ async fn missed_read_is_repaired_at_next_sign_in() {
     let (nodes, _, bob, room) = mentioned(1).await;
     let (phone, _laptop) = (nodes.node(1).connect(bob).await, nodes.node(3).connect(bob).await);
     nodes.cut(1, 3, true);
-    phone.ask(2, Op::Read { room, seq: Seq(1) }).await;
+    phone.call(2, Op::Read { room, seq: Seq(1) }).await;
     tokio::time::sleep(Duration::from_secs(20)).await;
     nodes.cut(1, 3, false);
     assert_eq!(told(nodes.node(3), bob, room).await, [1, 1, 0]);
@@ -124,8 +124,8 @@ async fn missed_read_is_repaired_at_next_sign_in() {
 async fn mention_arriving_after_deletion_does_not_count() {
     let (nodes, ada, bob, room) = mentioned(2).await;
     let laptop = nodes.node(3).connect(bob).await;
-    laptop.ask(2, Op::Read { room, seq: Seq(1) }).await;
-    laptop.ask(3, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+    laptop.call(2, Op::Read { room, seq: Seq(1) }).await;
+    laptop.call(3, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
     nodes.slow_link(1, 2, SLOW);
     let seq = nodes.node(1).say(ada, room, &format!("<@{}>, oops", bob.user)).await;
     nodes.node(1).hub.rooms().delete(ada, room, seq, None).await.expect("her own");

@@ -125,7 +125,7 @@ async fn revoking_room_ends_member_list_watch() {
     let Stage { nodes, ada, bob, room, owner } = &stage;
     let (of_ada, of_bob) = (nodes.node(2).connect(*ada).await, nodes.node(2).connect(*bob).await);
     for client in [&of_ada, &of_bob] {
-        let watched = client.ask(2, Op::Watch(WatchTarget::UsersAndList { users: Vec::new(), room: *room })).await;
+        let watched = client.call(2, Op::Watch(WatchTarget::UsersAndList { users: Vec::new(), room: *room })).await;
         assert!(watched["ok"].is_object(), "{watched}");
     }
     stage.inflict(Loss::EveryonesOverwrite).await;

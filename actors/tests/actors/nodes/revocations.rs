@@ -175,7 +175,8 @@ async fn s3_member_without_history_gets_no_earlier_messages() {
         .expect("stored");
     world.say(stage.moderator, stage.room, "before").await;
     let client = world.connect(bob).await;
-    let subscribed = client.ask(2, Op::Subscribe { room: stage.room, after: Some(Seq(0)), mode: Mode::Live }).await;
+    let subscribed =
+        client.call(2, Op::Subscribe { room: stage.room, after: Some(Seq(0)), mode: Mode::Live }).await;
     assert_eq!(subscribed["ok"]["gap"], true);
     world.say(stage.moderator, stage.room, "after").await;
     client.until("sent the new message", |frame| frame["data"]["text"] == "after").await;

@@ -126,11 +126,11 @@ async fn failed_recheck_disconnects_follower_until_resume() {
 #[tokio::test(start_paused = true)]
 async fn failed_membership_read_disconnects_watcher() {
     let Scene { nodes, ada, bob, community, phone, .. } = Scene::with_bob_on(1).await;
-    assert!(phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada.user]))).await["ok"].is_object());
-    phone.ask(4, Op::Visibility { hidden: true }).await;
+    assert!(phone.call(3, Op::Watch(WatchTarget::Users(vec![ada.user]))).await["ok"].is_object());
+    phone.call(4, Op::Visibility { hidden: true }).await;
     nodes.node(1).hub.metadata_cache().forget_member(community, bob.user);
     nodes.store.faults().fail_reads(true);
-    phone.ask(5, Op::Visibility { hidden: false }).await;
+    phone.call(5, Op::Visibility { hidden: false }).await;
     assert_eq!(phone.closed(), Some(CloseCode::GoingAway));
 }
 
@@ -138,7 +138,7 @@ async fn failed_membership_read_disconnects_watcher() {
 async fn failed_recheck_after_user_leaves_disconnects_watcher() {
     let scene = Scene::with_bob_on(2).await;
     let (ada, community) = (scene.ada.user, scene.community);
-    assert!(scene.phone.ask(3, Op::Watch(WatchTarget::Users(vec![ada]))).await["ok"].is_object());
+    assert!(scene.phone.call(3, Op::Watch(WatchTarget::Users(vec![ada]))).await["ok"].is_object());
     scene.nodes.node(2).hub.metadata_cache().forget_member(community, ada);
     scene.nodes.store.faults().fail_reads(true);
     let recheck = Recheck { scope: Scope::Community(community), user: Some(ada), has_left: true };

@@ -18,7 +18,7 @@ const LONG_AGO: &str = "2020-04-20T10:00:00.000Z";
 
 async fn counting(world: &World, whom: Caller, room: RoomId) -> Client {
     let client = world.connect(whom).await;
-    client.ask(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+    client.call(2, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
     client
 }
 
@@ -84,7 +84,7 @@ async fn import_preserves_unread_state() {
 
     let new = world.public_room(ada, community, "from an archive").await;
     import(&world, ada, new).await;
-    let answer = of_bob.ask(3, Op::Subscribe { room: new, after: None, mode: Mode::Unread }).await;
+    let answer = of_bob.call(3, Op::Subscribe { room: new, after: None, mode: Mode::Unread }).await;
     assert_eq!([&answer["ok"]["head"], &answer["ok"]["read"]], [1, 1]);
 }
 

@@ -110,8 +110,8 @@ async fn unread_follower_is_notified_of_messages_from_others() {
     let (_, room) = world.community(ada, &[bob]).await;
     let first = world.say(ada, room, "hi").await;
     let client = world.connect(bob).await;
-    client.ask(2, Op::Read { room, seq: first }).await;
-    client.ask(3, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+    client.call(2, Op::Read { room, seq: first }).await;
+    client.call(3, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
     world.hub.rooms().react(ada, room, first, thumb()).await.expect("a reaction");
     world.say(bob, room, "from another device").await;
     let news = world.say(ada, room, "news").await;
@@ -128,8 +128,8 @@ async fn resume_reports_unread_rooms() {
     let phone = world.connect(bob).await;
     for (id, room) in [(10, general), (20, quiet)] {
         let seq = world.say(ada, room, "hi").await;
-        phone.ask(id, Op::Read { room, seq }).await;
-        phone.ask(id + 1, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
+        phone.call(id, Op::Read { room, seq }).await;
+        phone.call(id + 1, Op::Subscribe { room, after: None, mode: Mode::Unread }).await;
     }
     phone.disconnect();
     world.hub.rooms().react(ada, quiet, Seq(1), thumb()).await.expect("a reaction");
@@ -141,8 +141,8 @@ async fn resume_reports_unread_rooms() {
     back.until("resumed", |frame| frame["ev"] == "resumed").await;
     let of = |room: RoomId| {
         let frames = back.frames();
-        let told = frames.into_iter().find(|frame| frame["room"] == room.to_string().as_str()).expect("a push");
-        [told["ev"].clone(), told["head"].clone(), told["mentions"].clone(), told["seq"].clone()]
+        let pushed = frames.into_iter().find(|frame| frame["room"] == room.to_string().as_str()).expect("a push");
+        [pushed["ev"].clone(), pushed["head"].clone(), pushed["mentions"].clone(), pushed["seq"].clone()]
     };
     assert_eq!(of(general), [json!("unread"), json!(2), json!(1), json!(null)]);
     assert_eq!(of(quiet), [json!("read"), json!(null), json!(null), json!(2)]);
@@ -227,12 +227,12 @@ async fn s4_deleted_text_is_not_sent_to_later_readers() {
     here.until("told", |frame| frame["data"]["text"] == "good").await;
 
     let late = world.connect(bob).await;
-    late.ask(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
+    late.call(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
     late.until("told", |frame| frame["data"]["text"] == "good").await;
     assert_eq!(words(&late.frames()), ["", "", "", "good"]);
     let shown = rooms.message(bob, room, seq).await.expect("its place");
     assert_eq!(shown.thread.map(|thread| thread.title).as_deref(), Some("thread"));
-    let history = late.ask(3, Op::Subscribe { room: thread, after: None, mode: Mode::Live }).await;
+    let history = late.call(3, Op::Subscribe { room: thread, after: None, mode: Mode::Live }).await;
     assert!(history["ok"].is_object(), "{history}");
     assert!(!json!(late.frames()).to_string().contains("SWORDFISH"), "{:#?}", late.frames());
 }
@@ -244,7 +244,7 @@ async fn sending_message_ends_typing() {
     let (_, room) = world.community(ada, &[bob]).await;
     let (typist, reader) = (world.connect(ada).await, world.connect(bob).await);
     reader.follow(2, room).await;
-    typist.ask(2, Op::Typing { room }).await;
+    typist.call(2, Op::Typing { room }).await;
     reader.until("told who types", |frame| frame["ev"] == "typing" && frame["users"] == json!([ada.user])).await;
     world.say(ada, room, "there").await;
     reader.until("told that nobody does", |frame| frame["ev"] == "typing" && frame["users"] == json!([])).await;
@@ -274,8 +274,8 @@ async fn partial_read_clears_earlier_mention() {
     world.say(ada, room, "@everyone").await;
     world.say(ada, room, "and more").await;
     let phone = world.connect(bob).await;
-    phone.ask(2, Op::Read { room, seq: first }).await;
+    phone.call(2, Op::Read { room, seq: first }).await;
     assert_eq!(told(&world, bob, room).await, [3, 1, 1]);
-    phone.ask(3, Op::Read { room, seq: first.next() }).await;
+    phone.call(3, Op::Read { room, seq: first.next() }).await;
     assert_eq!(phone.follow(4, room).await["ok"]["mentions"], 0);
 }

@@ -40,9 +40,9 @@ async fn sign_in_lists_threads_with_unread_mentions() {
     assert_eq!(threads_at_sign_in(&world, ada).await, json!([]));
 
     let phone = world.connect(bob).await;
-    let answer = phone.ask(2, Op::Subscribe { room: by_name, after: None, mode: Mode::Unread }).await;
+    let answer = phone.call(2, Op::Subscribe { room: by_name, after: None, mode: Mode::Unread }).await;
     assert_eq!(answer["ok"]["mentions"], 1);
-    phone.ask(3, Op::Read { room: by_name, seq: Seq(1) }).await;
+    phone.call(3, Op::Read { room: by_name, seq: Seq(1) }).await;
     world.hub.rooms().delete(ada, for_all, Seq(1), None).await.expect("her own");
     assert_eq!(threads_at_sign_in(&world, bob).await, json!([]));
 }

@@ -22,7 +22,7 @@ async fn title(world: &World, reader: Caller, room: RoomId, seq: Seq) -> String 
         thread.title
     );
     let late = world.connect(reader).await;
-    late.ask(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
+    late.call(2, Op::Subscribe { room, after: Some(Seq(0)), mode: Mode::Live }).await;
     let is_created = |frame: &Value| frame["type"] == "thread.created" && frame["data"]["target"] == seq.0;
     assert_eq!(late.until("replayed", is_created).await["data"]["title"], thread.title);
     thread.title

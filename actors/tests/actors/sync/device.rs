@@ -124,12 +124,12 @@ impl Device {
     }
 
     async fn sync(&self, hidden: bool) -> Value {
-        let answer = self.ask(Op::Sync { cursors: self.lists().cursors(), hidden, preferences: None }).await;
+        let answer = self.call(Op::Sync { cursors: self.lists().cursors(), hidden, preferences: None }).await;
         assert!(answer["ok"].is_object(), "{answer}");
         answer["ok"].clone()
     }
 
-    pub(crate) async fn ask(&self, op: Op) -> Value {
+    pub(crate) async fn call(&self, op: Op) -> Value {
         let id = self.last_id.fetch_add(1, Ordering::SeqCst) + 1;
         if let Op::Read { room, seq } = op {
             self.line.lists.lock().read(room, seq);

@@ -14,7 +14,7 @@ use super::{Stage, device::Device, stage};
 
 async fn since(device: &Device, cursor: &str) -> SyncedPreferences {
     let sync = Op::Sync { cursors: ListCursors::new(), hidden: false, preferences: Some(cursor.to_owned()) };
-    serde_json::from_value(device.ask(sync).await["ok"].clone()).expect("an answer")
+    serde_json::from_value(device.call(sync).await["ok"].clone()).expect("an answer")
 }
 
 #[tokio::test(start_paused = true)]
@@ -63,7 +63,7 @@ async fn followed_thread_is_listed_while_unread_and_visible() {
 
     let reply = world.say(ada, thread, "an answer").await;
     assert_eq!(unread().await, [(thread, reply)]);
-    device.ask(Op::Read { room: thread, seq: reply }).await;
+    device.call(Op::Read { room: thread, seq: reply }).await;
     assert_eq!(unread().await, []);
 
     world.say(ada, thread, "a secret").await;

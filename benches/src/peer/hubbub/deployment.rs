@@ -171,7 +171,7 @@ impl Deployment {
         match &self.nodes {
             Nodes::One { program: Some(program), .. } => program.run_command(self.data.path(), arguments).await,
             Nodes::One { program: None, .. } => bail!("the node was not started here"),
-            Nodes::Cluster(members) => members.tell(0, arguments).await.map(drop),
+            Nodes::Cluster(members) => members.run_cli(0, arguments).await.map(drop),
         }
     }
 
@@ -258,7 +258,7 @@ impl Deployment {
             Nodes::Cluster(members) => {
                 // Skip nodes that the benchmark killed.
                 for node in (0..members.len()).filter(|node| members.pid(*node).is_some()) {
-                    ensure!(members.runs(node), "n{node} ended by itself; its log:\n{}", members.last_words(node));
+                    ensure!(members.runs(node), "n{node} ended by itself; its log:\n{}", members.log_tail(node));
                     // Draining is slow, and the chaos tests measure it.
                     members.kill(node);
                 }

@@ -30,14 +30,14 @@ impl HubbubPeer {
             let (rest, token) = (self.rest.clone(), token.to_owned());
             async move { rest.call(Method::POST, &path, Some(&token), Some(&body)).await }
         };
-        let said = in_parallel(MESSAGES, CALLS_AT_ONCE, |number| {
+        let posted = in_parallel(MESSAGES, CALLS_AT_ONCE, |number| {
             let body = json!({"text": texts.text(number as u64)});
             post(format!("/rooms/{room}/messages"), &tokens[number % PEOPLE], body)
         });
-        let said = said.await.context("filling the room")?;
+        let posted = posted.await.context("filling the room")?;
         // Spread the threads evenly, up to the newest message.
         let begun = in_parallel(THREADS, CALLS_AT_ONCE, |number| {
-            let seq = &said[(number + 1) * MESSAGES / THREADS - 1]["seq"];
+            let seq = &posted[(number + 1) * MESSAGES / THREADS - 1]["seq"];
             post(format!("/rooms/{room}/messages/{seq}/thread"), &owner, json!({}))
         });
         let threads: Vec<String> =

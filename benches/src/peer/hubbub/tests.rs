@@ -100,8 +100,8 @@ async fn idle_connections_stay_open() {
 #[tokio::test]
 async fn send_and_heartbeat_match_protocol() {
     let peer = peer_of(&FakeNode::start(Fault::None).await).await;
-    let said = peer.say(7, "0AXS751X00W7C", Uuid::nil(), &crate::scan::text_of(7, 120));
-    let request: Value = serde_json::from_str(&said).expect("JSON");
+    let frame = peer.say(7, "0AXS751X00W7C", Uuid::nil(), &crate::scan::text_of(7, 120));
+    let request: Value = serde_json::from_str(&frame).expect("JSON");
     assert_eq!((&request["op"], &request["id"]), (&json!("send"), &json!(7)));
     assert_eq!(request["text"].as_str().map(str::len), Some(120));
     let heartbeat = peer.heartbeat().expect("a node wants one");

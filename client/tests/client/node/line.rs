@@ -55,8 +55,8 @@ pub(super) async fn serve(stream: TcpStream, state: Shared) {
     }
     let mut format = Format::Json;
     #[expect(clippy::result_large_err, reason = "the shape is the library's")]
-    let choose = |asked: &Asked, mut response: Response| {
-        let name = asked.headers()["sec-websocket-protocol"].clone();
+    let choose = |request: &Asked, mut response: Response| {
+        let name = request.headers()["sec-websocket-protocol"].clone();
         format = Format::negotiate(name.to_str().expect("ASCII")).expect("one of ours");
         response.headers_mut().insert("sec-websocket-protocol", name);
         Ok(response)
@@ -137,12 +137,12 @@ impl Line {
     }
 
     async fn asked(&mut self, payload: &[u8]) -> bool {
-        let asked = self.format.read(payload).expect("a readable request");
+        let request = self.format.read(payload).expect("a readable request");
         let Request { id, op } = Request::decode(payload, self.format).expect("an answerable request");
         let op = op.expect("a good request");
         let outs = {
             let mut state = self.state();
-            state.asked.push(asked);
+            state.asked.push(request);
             if state.faults.mute { Vec::new() } else { self.answer(&mut state, id, op) }
         };
         for out in outs {

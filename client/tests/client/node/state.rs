@@ -127,7 +127,7 @@ impl State {
 
     /// How often `op` was asked.
     pub(crate) fn count(&self, op: &str) -> usize {
-        self.asked.iter().filter(|asked| asked["op"] == op).count()
+        self.asked.iter().filter(|request| request["op"] == op).count()
     }
 
     fn chance(&mut self, chance: f64) -> bool {

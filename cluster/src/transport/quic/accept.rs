@@ -112,8 +112,8 @@ async fn exchange_hello(shared: &Shared, incoming: Incoming) -> Result<Accepted,
     let purpose = purpose_of(&connection).ok_or(PeerFault::OtherProtocol)?;
     let peer = certified(shared, &connection).ok_or(PeerFault::OtherNode { ours: false })?;
     let (mut sender, mut receiver) = connection.accept_bi().await?;
-    let heard = hello::receive::<Hello>(&mut receiver).await;
-    let theirs = heard.inspect_err(|fault| {
+    let received = hello::receive::<Hello>(&mut receiver).await;
+    let theirs = received.inspect_err(|fault| {
         connection.close(CLOSE_VIOLATION.into(), fault.to_string().as_bytes());
     })?;
     let ours = Hello::new(shared.trust.cluster().to_string(), shared.me, shared.incarnation);

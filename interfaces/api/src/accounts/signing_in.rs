@@ -56,8 +56,8 @@ pub(crate) async fn note_account(app: &App, parts: &Parts, name: &str) -> ApiRes
 }
 
 /// The language for a mail: the one asked for, or else the client's.
-pub(crate) fn language(headers: &HeaderMap, asked: Option<&str>) -> Language {
-    Language::of(asked.or_else(|| headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()).unwrap_or_default())
+pub(crate) fn language(headers: &HeaderMap, requested: Option<&str>) -> Language {
+    Language::of(requested.or_else(|| headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()).unwrap_or_default())
 }
 
 /// The node's public origin.

@@ -77,7 +77,7 @@ fn is_json(request: &Request) -> bool {
 ///
 /// # Errors
 /// `too_large`, `bad_request`.
-pub async fn read_within(body: Body, bytes_max: usize) -> Result<Bytes, ApiError> {
+pub async fn read_limited(body: Body, bytes_max: usize) -> Result<Bytes, ApiError> {
     let mut request = Request::new(body);
     DefaultBodyLimit::max(bytes_max).apply(&mut request);
     read(request, &(), bytes_max).await

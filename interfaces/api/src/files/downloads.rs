@@ -194,14 +194,14 @@ async fn content(
     rendition: Rendition,
     request: &Parts,
 ) -> ApiResult<Response> {
-    let asked = |name| request.headers.get(name).and_then(|value| value.to_str().ok());
+    let header_value = |name| request.headers.get(name).and_then(|value| value.to_str().ok());
     let (tag, size) = (format!("\"{}-{}\"", file.id(), rendition.as_str()), file.attachment.size);
-    if asked(header::IF_NONE_MATCH).is_some_and(|tags| tags.contains(&tag)) {
+    if header_value(header::IF_NONE_MATCH).is_some_and(|tags| tags.contains(&tag)) {
         return Ok((StatusCode::NOT_MODIFIED, [(header::ETAG, tag)]).into_response());
     }
     let has_ranges = matches!(rendition, Rendition::Original | Rendition::Download);
-    let range =
-        asked(header::RANGE).filter(|_| has_ranges && asked(header::IF_RANGE).is_none_or(|known| known == tag));
+    let range = header_value(header::RANGE)
+        .filter(|_| has_ranges && header_value(header::IF_RANGE).is_none_or(|known| known == tag));
     let range = range.and_then(|range| byte_range(range, size));
     if range.as_ref().is_some_and(Range::is_empty) {
         let refusal = Refusal::field("Range", format!("the file has only {size} bytes"));

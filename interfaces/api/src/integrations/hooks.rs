@@ -20,7 +20,7 @@ use uuid::Uuid;
 use crate::{
     error::ApiResult,
     extract::{
-        body::{BODY_BYTES_MAX, RawBody, read_within},
+        body::{BODY_BYTES_MAX, RawBody, read_limited},
         path::ApiPath,
         query::ApiQuery,
     },
@@ -63,10 +63,10 @@ async fn receive(
     let is_form =
         parts.headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"multipart/"));
     let mut body =
-        read_within(body, if is_form || github_event.is_some() { LARGE_BODY_BYTES_MAX } else { BODY_BYTES_MAX })
+        read_limited(body, if is_form || github_event.is_some() { LARGE_BODY_BYTES_MAX } else { BODY_BYTES_MAX })
             .await?;
     if is_form && !body.trim_ascii_start().starts_with(b"--") {
-        body = read_within(body.into(), BODY_BYTES_MAX).await?;
+        body = read_limited(body.into(), BODY_BYTES_MAX).await?;
     }
     let mut posted = Posted::read(&body)?;
     if let Some(event) = github_event {
@@ -166,8 +166,8 @@ async fn answer_command(
     parts: Parts,
     RawBody(body): RawBody,
 ) -> ApiResult<StatusCode> {
-    let asked = app.webhooks.asked(&token).await?;
-    record_limit(&parts, app.limits.user(asked.bot, app.now()))?;
-    app.webhooks.answer(asked, &Posted::read(&body)?).await?;
+    let invocation = app.webhooks.asked(&token).await?;
+    record_limit(&parts, app.limits.user(invocation.bot, app.now()))?;
+    app.webhooks.answer(invocation, &Posted::read(&body)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -10,7 +10,8 @@ use crate::accounts::well_known::DESCRIPTION;
 static API: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(DESCRIPTION).expect("plain data"));
 
 fn matches(template: &str, path: &str) -> bool {
-    let fits = |(wanted, given): (&str, &str)| wanted == given || wanted.starts_with('{') && !given.is_empty();
+    let fits =
+        |(expected, given): (&str, &str)| expected == given || expected.starts_with('{') && !given.is_empty();
     template.split('/').count() == path.split('/').count() && template.split('/').zip(path.split('/')).all(fits)
 }
 

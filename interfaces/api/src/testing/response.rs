@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// A fully read response.
 #[derive(Debug)]
-pub struct Answer {
+pub struct TestResponse {
     pub status: StatusCode,
     pub headers: HeaderMap,
     /// Null for the content of a file.
@@ -13,7 +13,7 @@ pub struct Answer {
     pub bytes: Vec<u8>,
 }
 
-impl Answer {
+impl TestResponse {
     /// The error code, or an empty string.
     pub fn code(&self) -> &str {
         self.body["error"]["code"].as_str().unwrap_or_default()

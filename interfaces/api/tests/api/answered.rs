@@ -1,11 +1,11 @@
 //! A committed write is acknowledged even if later reads fail. Otherwise the client would retry and duplicate it.
 
 use axum::http::StatusCode;
-use hubbub_api::testing::{Answer, World};
+use hubbub_api::testing::{TestResponse, World};
 use serde_json::{Value, json};
 
 /// Runs a request, failing all store reads from just before its write.
-async fn unread(world: &World, asked: impl Future<Output = Answer>) -> Answer {
+async fn unread(world: &World, request: impl Future<Output = TestResponse>) -> TestResponse {
     let faults = world.store.faults();
     faults.hold_appends();
     let then = async {
@@ -13,7 +13,7 @@ async fn unread(world: &World, asked: impl Future<Output = Answer>) -> Answer {
         faults.fail_reads(true);
         faults.release_appends();
     };
-    let (answer, ()) = tokio::join!(asked, then);
+    let (answer, ()) = tokio::join!(request, then);
     faults.fail_reads(false);
     answer
 }
@@ -59,10 +59,10 @@ async fn committed_writes_are_acknowledged_while_reads_fail() {
         assert_eq!(world.request("GET", path).by(&ada).send().await.body, changed.body);
     }
     let messages = format!("/v1/rooms/{}/messages", open["items"][0]["id"].as_str().expect("a room"));
-    let said = unread(&world, post(&messages, json!({"text": "hi @everyone"}))).await;
-    assert_eq!(said.status, StatusCode::CREATED, "{:?}", said.body);
+    let posted = unread(&world, post(&messages, json!({"text": "hi @everyone"}))).await;
+    assert_eq!(posted.status, StatusCode::CREATED, "{:?}", posted.body);
     let history = world.request("GET", &messages).by(&ada).send().await.body;
-    assert_eq!(history["messages"], json!([said.body]), "stored once, matching the response");
+    assert_eq!(history["messages"], json!([posted.body]), "stored once, matching the response");
     let edited = world.request("PATCH", &format!("{messages}/1")).by(&ada);
     let edited = unread(&world, async { edited.json(&json!({"text": "hello"})).await }).await;
     assert_eq!((edited.status, edited.text("text")), (StatusCode::OK, "hello"), "{:?}", edited.body);

@@ -49,7 +49,7 @@ async fn s6_requests_racing_account_disable_keep_no_access() {
     let lab = Lab::new().await;
     let operator = lab.world.owner("root").await;
     let disable = format!("POST /v1/admin/users/{}/disable", id_of(&lab.bob));
-    let read = || lab.ask(&lab.bob, "GET /v1/users/@me", Null);
+    let read = || lab.send_request(&lab.bob, "GET /v1/users/@me", Null);
     let racing = || join_all((0..500).map(|_| read()));
     tokio::join!(racing(), lab.done(&operator, &disable, Null), racing());
     assert_eq!(read().await.status, StatusCode::UNAUTHORIZED);
@@ -65,7 +65,7 @@ async fn s9_only_operators_export_other_users_data() {
         assert_eq!(lab.code(&lab.ada, &format!("GET /v1/admin/{path}"), Null).await, "forbidden");
     }
     let (mut zip, folder) = (tempfile::tempfile().expect("a file"), tempfile::tempdir().expect("a folder"));
-    std::io::Write::write_all(&mut zip, &lab.ask(&lab.ada, "GET /v1/users/@me/export", Null).await.bytes)
+    std::io::Write::write_all(&mut zip, &lab.send_request(&lab.ada, "GET /v1/users/@me/export", Null).await.bytes)
         .expect("a file");
     hubbub_archive::bundle::unpack(zip, folder.path()).expect("a zip file");
     let activity = std::fs::read_to_string(folder.path().join("activity.jsonl")).expect("a file");
@@ -98,7 +98,7 @@ async fn s18_routes_reject_objects_in_string_fields() {
         for (field, _) in fields.filter(|(_, of)| of["type"] == "string" || of["type"][0] == "string") {
             let by = if path.starts_with("/v1/admin") { &operator } else { &lab.ada };
             let request = format!("{method} {}", in_lab(&lab, &path, "1"));
-            let answer = lab.ask(by, &request, json!({field: {"$ne": null}})).await;
+            let answer = lab.send_request(by, &request, json!({field: {"$ne": null}})).await;
             assert!(answer.status.is_client_error(), "{request}, {field}: {:?}", answer.body);
             tried += usize::from(answer.field() == field);
         }
@@ -112,11 +112,12 @@ async fn s21_extreme_numbers_and_sizes_are_refused_or_find_nothing() {
     lab.say_in(&lab.ada, &lab.general, "hi").await;
     for number in [i128::from(i64::MIN), -1, i64::MAX.into(), u64::MAX.into(), i128::MAX].map(|n| n.to_string()) {
         for (method, path) in described().into_iter().filter(|(_, path)| path.contains("{seq}")) {
-            let answer = lab.ask(&lab.ada, &format!("{method} {}", in_lab(&lab, &path, &number)), json!({})).await;
+            let answer =
+                lab.send_request(&lab.ada, &format!("{method} {}", in_lab(&lab, &path, &number)), json!({})).await;
             assert!(!answer.status.is_server_error(), "{method} {path}, {number}: {:?}", answer.body);
         }
         for query in ["messages?before", "messages?after", "messages?around", "messages?limit", "events?after"] {
-            let answer = lab.ask(&lab.ada, &format!("GET {}/{query}={number}", lab.room("")), Null).await;
+            let answer = lab.send_request(&lab.ada, &format!("GET {}/{query}={number}", lab.room("")), Null).await;
             assert!(!answer.status.is_server_error(), "{query}={number}: {:?}", answer.body);
         }
     }

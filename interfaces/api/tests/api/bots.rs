@@ -25,8 +25,8 @@ async fn s17_bot_permissions_are_capped_and_new_token_revokes_old() {
         lab.done(&lab.ada, "POST ~/bots", body(P::BAN)).await,
     );
     assert_eq!((&own["user"]["bot"], lab.one_by_one(&lab.bob, "~/bots").await.len()), (&json!(true), 2));
-    let said = lab.say_in(&own, &lab.general, "Reporting").await.body;
-    lab.done(&own, &format!("PUT {}/{}", lab.room("/pins"), said["seq"]), Null).await;
+    let posted = lab.say_in(&own, &lab.general, "Reporting").await.body;
+    lab.done(&own, &format!("PUT {}/{}", lab.room("/pins"), posted["seq"]), Null).await;
     assert_eq!(lab.code(&own, "GET ~/bans", Null).await, "forbidden");
 
     let reset = |bot: &Value| format!("POST ~/bots/{}/token", id_of(bot));
@@ -60,10 +60,10 @@ async fn command_reaches_bot_and_only_public_response_is_stored() {
     receiver.planned.lock().extend([(500, String::new()), (200, "At noon".to_owned())]);
     assert_eq!(lab.code(&lab.bob, &run, command.clone()).await, "conflict");
     lab.done(&lab.bob, &run, command.clone()).await;
-    let (_, asked) = receiver.take(&bot["secret"]).pop().expect("a request");
-    assert_eq!((&asked["data"]["text"], &asked["data"]["user"]), (&json!("Dover"), &lab.bob["user"]["id"]));
+    let (_, request) = receiver.take(&bot["secret"]).pop().expect("a request");
+    assert_eq!((&request["data"]["text"], &request["data"]["user"]), (&json!("Dover"), &lab.bob["user"]["id"]));
     let (path, answer) = (
-        asked["data"]["response_path"].as_str().expect("a path"),
+        request["data"]["response_path"].as_str().expect("a path"),
         json!({"text": "*Noon*", "response_type": "in_channel"}),
     );
     lab.world.request("POST", path).json(&answer).await;

@@ -233,7 +233,7 @@ async fn export_and_erasure_include_claimed_person() {
     lab.say_in(&ana, &lab.general, "Back again").await;
 
     let (mut zip, folder) = (tempfile::tempfile().expect("a file"), tempfile::tempdir().expect("a folder"));
-    std::io::Write::write_all(&mut zip, &lab.ask(&ana, "GET /v1/users/@me/export", Null).await.bytes)
+    std::io::Write::write_all(&mut zip, &lab.send_request(&ana, "GET /v1/users/@me/export", Null).await.bytes)
         .expect("a file");
     hubbub_archive::bundle::unpack(zip, folder.path()).expect("a zip file");
     let activity = std::fs::read_to_string(folder.path().join("activity.jsonl")).expect("a file");
@@ -247,7 +247,7 @@ async fn export_and_erasure_include_claimed_person() {
     assert_eq!(lab.code(&ana, "POST /v1/users/@me/erase", erase("not the password")).await, "forbidden");
     assert_eq!(lab.code(&moved.operator, "POST /v1/admin/users/ada/erase", json!({})).await, "conflict");
     assert_eq!(lab.done(&ana, "POST /v1/users/@me/erase", erase(PASSWORD)).await["messages"], 3);
-    assert_eq!(lab.ask(&ana, "GET /v1/users/@me", Null).await.status, StatusCode::UNAUTHORIZED);
+    assert_eq!(lab.send_request(&ana, "GET /v1/users/@me", Null).await.status, StatusCode::UNAUTHORIZED);
     assert_eq!(lab.column(&lab.ada, &lab.room("/messages"), "/deleted").await, json!([true, false, true]));
     let accounts = format!("{:?}", lab.world.store.list_users(None, 99).await.expect("a read"));
     assert!(

@@ -121,8 +121,9 @@ async fn members_join_leave_and_are_kicked() {
     assert_eq!(kick(&lab.ada, "@me").send().await.code(), "forbidden");
     let log = lab.world.request("GET", &lab.path("/events")).by(&lab.ada).send().await;
     let kinds: Vec<_> = log.body["items"].as_array().expect("events").iter().map(|event| &event["type"]).collect();
-    let told = ["member.joined", "room.created", "member.joined", "member.joined", "member.removed", "member.left"];
-    assert_eq!(kinds, told);
+    let expected =
+        ["member.joined", "room.created", "member.joined", "member.joined", "member.removed", "member.left"];
+    assert_eq!(kinds, expected);
     assert_eq!(log.body["items"][4]["data"], json!({"user": id_of(&eve), "reason": "spam", "by": id_of(&lab.ada)}));
 }
 

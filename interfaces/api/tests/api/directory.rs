@@ -94,8 +94,8 @@ async fn link_preview_shows_only_public_community_data() {
     let mut threads = Vec::new();
     for room in [&lab.general, &private] {
         let messages = format!("/v1/rooms/{room}/messages");
-        let said = world.request("POST", &messages).by(&lab.ada).json(&json!({"text": "hello"})).await;
-        let path = format!("{messages}/{}/thread", said.body["seq"]);
+        let posted = world.request("POST", &messages).by(&lab.ada).json(&json!({"text": "hello"})).await;
+        let path = format!("{messages}/{}/thread", posted.body["seq"]);
         let thread = world.request("POST", &path).by(&lab.ada).json(&json!({"title": "Hello"})).await;
         threads.push(thread.text("room").to_owned());
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use data_encoding::BASE32_NOPAD;
-use hubbub_api::testing::{Answer, PASSWORD, World};
+use hubbub_api::testing::{PASSWORD, TestResponse, World};
 use hubbub_base::config::values::Registration;
 use hubbub_identity::auth::webauthn;
 use hubbub_protocol::permissions::Permissions;
@@ -45,7 +45,7 @@ pub(super) async fn enroll(world: &World, who: &Value) -> (Value, Value) {
     (secret, confirmed.body["recovery_codes"].clone())
 }
 
-async fn login(world: &World, totp: impl Into<Value>) -> Answer {
+async fn login(world: &World, totp: impl Into<Value>) -> TestResponse {
     world
         .request("POST", "/v1/auth/login")
         .json(&json!({"name": "ada", "password": PASSWORD, "totp": totp.into()}))
@@ -145,7 +145,7 @@ async fn common_password_is_refused_everywhere() {
             "new_password",
         ),
     ] {
-        assert_eq!(lab.ask(&lab.ada, request, body).await.field(), field, "{request}");
+        assert_eq!(lab.send_request(&lab.ada, request, body).await.field(), field, "{request}");
     }
 }
 
@@ -157,7 +157,7 @@ impl Authenticator {
         [&Sha256::digest(HOST)[..], &[flags], &count.to_be_bytes()].concat()
     }
 
-    fn client_data(kind: &str, challenge: &Answer, host: &str) -> String {
+    fn client_data(kind: &str, challenge: &TestResponse, host: &str) -> String {
         json!({"type": kind, "challenge": challenge.body["challenge"], "origin": format!("http://{host}")})
             .to_string()
     }

@@ -4,7 +4,7 @@ mod reading;
 mod uploading;
 mod using;
 
-use hubbub_api::testing::Answer;
+use hubbub_api::testing::TestResponse;
 use hubbub_tests::file_servers::until_files_below;
 use serde_json::{Value, Value::Null, json};
 
@@ -19,13 +19,13 @@ impl Lab {
     }
 
     /// Sends the signed request of a slot or a part.
-    async fn put(&self, signed: &Value, bytes: &[u8]) -> Answer {
+    async fn put(&self, signed: &Value, bytes: &[u8]) -> TestResponse {
         let url = signed["upload"]["url"].as_str().expect("an address");
         self.world.request("PUT", url).header("content-type", "image/png").bytes(bytes).await
     }
 
-    async fn complete(&self, by: &Value, slot: &Value) -> Answer {
-        self.ask(by, &format!("POST /v1/files/{}/complete", id(slot)), Null).await
+    async fn complete(&self, by: &Value, slot: &Value) -> TestResponse {
+        self.send_request(by, &format!("POST /v1/files/{}/complete", id(slot)), Null).await
     }
 
     /// Uploads a file that becomes ready, and returns its id.
@@ -37,13 +37,14 @@ impl Lab {
         id(&slot)
     }
 
-    async fn send_file(&self, by: &Value, file: &str) -> Answer {
-        self.ask(by, &format!("POST {}", self.room("/messages")), json!({"text": "", "files": [file]})).await
+    async fn send_file(&self, by: &Value, file: &str) -> TestResponse {
+        self.send_request(by, &format!("POST {}", self.room("/messages")), json!({"text": "", "files": [file]}))
+            .await
     }
 
     /// Fetches an address below `/v1/files/`.
-    async fn fetch(&self, by: &Value, rest: &str) -> Answer {
-        self.ask(by, &format!("GET /v1/files/{rest}"), Null).await
+    async fn fetch(&self, by: &Value, rest: &str) -> TestResponse {
+        self.send_request(by, &format!("GET /v1/files/{rest}"), Null).await
     }
 
     async fn has_objects(&self, count: usize) {

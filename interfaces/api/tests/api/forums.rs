@@ -16,9 +16,10 @@ async fn forum(lab: &Lab) -> String {
 }
 
 /// Starts a post as bob, and returns its path.
-async fn ask(lab: &Lab, forum: &str, title: &str) -> String {
-    let post =
-        lab.ask(&lab.bob, &format!("POST {forum}/posts"), json!({"title": title, "text": "Any idea?"})).await;
+async fn post_question(lab: &Lab, forum: &str, title: &str) -> String {
+    let post = lab
+        .send_request(&lab.bob, &format!("POST {forum}/posts"), json!({"title": title, "text": "Any idea?"}))
+        .await;
     format!("/v1/rooms/{}", post.text("room"))
 }
 
@@ -35,7 +36,7 @@ async fn answer_and_solved(lab: &Lab, post: &str) -> Value {
 async fn author_or_moderator_accepts_and_withdraws_answer() {
     let lab = Lab::new().await;
     let (eve, forum) = (lab.member("eve").await, forum(&lab).await);
-    let post = ask(&lab, &forum, "Crash").await;
+    let post = post_question(&lab, &forum, "Crash").await;
     let (first, second) = (reply(&lab, &eve, &post, "Restart").await, reply(&lab, &eve, &post, "Upgrade").await);
     let patch = format!("PATCH {post}");
     assert_eq!(lab.code(&eve, &patch, json!({"answer": first})).await, "forbidden");
@@ -52,10 +53,13 @@ async fn author_or_moderator_accepts_and_withdraws_answer() {
     }
     lab.done(&eve, &format!("DELETE {post}/messages/{first}"), Null).await;
     for seq in [0, first, second + 1, 999] {
-        assert_eq!(lab.ask(&lab.bob, &patch, json!({"answer": seq})).await.field(), "answer", "{seq}");
+        assert_eq!(lab.send_request(&lab.bob, &patch, json!({"answer": seq})).await.field(), "answer", "{seq}");
     }
-    assert_eq!(lab.ask(&lab.bob, &patch, json!({"answer": second, "solved": false})).await.field(), "solved");
-    assert_eq!(lab.ask(&lab.ada, &format!("PATCH {forum}"), json!({"answer": 1})).await.field(), "answer");
+    assert_eq!(
+        lab.send_request(&lab.bob, &patch, json!({"answer": second, "solved": false})).await.field(),
+        "solved"
+    );
+    assert_eq!(lab.send_request(&lab.ada, &format!("PATCH {forum}"), json!({"answer": 1})).await.field(), "answer");
 }
 
 #[tokio::test]
@@ -63,7 +67,7 @@ async fn removing_message_withdraws_accepted_answer() {
     let mut lab = Lab::new().await;
     let forum = forum(&lab).await;
     for way in ["deleted", "selected", "purged", "moved", "erased", "cut", "restarted"] {
-        let (author, post) = (lab.member(way).await, ask(&lab, &forum, way).await);
+        let (author, post) = (lab.member(way).await, post_question(&lab, &forum, way).await);
         reply(&lab, &lab.bob, &post, "Anyone?").await;
         let seq = reply(&lab, &author, &post, "Upgrade").await;
         lab.done(&lab.bob, &format!("PATCH {post}"), json!({"answer": seq})).await;
@@ -96,7 +100,7 @@ async fn removing_message_withdraws_accepted_answer() {
 #[tokio::test]
 async fn accepted_answer_survives_purge_of_other_messages() {
     let lab = Lab::new().await;
-    let (eve, post) = (lab.member("eve").await, ask(&lab, &forum(&lab).await, "Crash").await);
+    let (eve, post) = (lab.member("eve").await, post_question(&lab, &forum(&lab).await, "Crash").await);
     reply(&lab, &eve, &post, "Spam").await;
     let seq = reply(&lab, &lab.ada, &post, "Upgrade").await;
     reply(&lab, &eve, &post, "More spam").await;
@@ -108,7 +112,7 @@ async fn accepted_answer_survives_purge_of_other_messages() {
 #[tokio::test]
 async fn reply_with_pending_deletion_cannot_be_accepted() {
     let lab = Lab::new().await;
-    let post = ask(&lab, &forum(&lab).await, "Crash").await;
+    let post = post_question(&lab, &forum(&lab).await, "Crash").await;
     let (seq, faults) = (reply(&lab, &lab.ada, &post, "Upgrade").await, lab.world.store.faults());
     // The first change of settings after a room is loaded waits for all events, so it could not overtake one.
     lab.done(&lab.ada, &format!("PATCH {post}"), json!({"name": "Crash at start"})).await;
@@ -128,7 +132,7 @@ async fn reply_with_pending_deletion_cannot_be_accepted() {
 async fn listed_post_has_newest_reply_and_unread_count() {
     let lab = Lab::new().await;
     let forum = forum(&lab).await;
-    let post = ask(&lab, &forum, "Crash").await;
+    let post = post_question(&lab, &forum, "Crash").await;
     let card = async |by| {
         let listed = lab.list(by, &format!("{forum}/threads")).await.remove(0);
         json!([listed["last_reply"]["text"], listed["new_replies"]])
@@ -158,9 +162,9 @@ async fn similar_posts_match_title_words_except_removed_ones() {
         lab.column(&lab.ada, &format!("{forum}/similar-posts?title={title}"), "/room/name").await
     };
     lab.thread(&lab.ada, "Server crash in another room").await;
-    let slow = ask(&lab, &forum, "Slow server").await;
+    let slow = post_question(&lab, &forum, "Slow server").await;
     assert_eq!(similar("why+is+my+server+crashing").await, json!(["Slow server"]));
-    let crash = ask(&lab, &forum, "The server crashes at start").await;
+    let crash = post_question(&lab, &forum, "The server crashes at start").await;
     assert_eq!(similar("why+is+my+server+crashing").await, json!(["The server crashes at start", "Slow server"]));
     for title in ["", "the", "idea", "%22%00"] {
         assert_eq!(similar(title).await, json!([]), "{title}");
@@ -169,7 +173,7 @@ async fn similar_posts_match_title_words_except_removed_ones() {
     // With so many posts, the titles are cached.
     for number in 0..200 {
         lab.world.clock.advance(Duration::from_millis(1));
-        ask(&lab, &forum, &format!("Build {number}")).await;
+        post_question(&lab, &forum, &format!("Build {number}")).await;
     }
     assert_eq!(similar("build+17").await, json!(["Build 17", "Build 199", "Build 198", "Build 197", "Build 196"]));
     lab.done(&lab.ada, &format!("PATCH {slow}"), json!({"name": "Renamed"})).await;

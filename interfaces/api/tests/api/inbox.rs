@@ -146,12 +146,16 @@ async fn invalid_settings_error_names_field() {
         (hours("25:00", "UTC"), "quiet_hours.from"),
         (hours("22:00", "Atlantis"), "quiet_hours.zone"),
     ] {
-        assert_eq!(lab.ask(&lab.bob, SETTINGS, body).await.field(), field);
+        assert_eq!(lab.send_request(&lab.bob, SETTINGS, body).await.field(), field);
     }
     assert_eq!(
-        lab.ask(&lab.bob, "PUT ~/notification-level", json!({"level": "none", "until": lab.in_seconds(0)}))
-            .await
-            .field(),
+        lab.send_request(
+            &lab.bob,
+            "PUT ~/notification-level",
+            json!({"level": "none", "until": lab.in_seconds(0)})
+        )
+        .await
+        .field(),
         "until"
     );
 }

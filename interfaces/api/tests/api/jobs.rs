@@ -14,7 +14,7 @@ impl Lab {
         // With the clock paused, the timeout fires only once every task is blocked.
         tokio::time::pause();
         self.world.store.faults().hold_messages(true);
-        let hanging = tokio::time::timeout(Duration::from_secs(1), self.ask(by, request, body)).await;
+        let hanging = tokio::time::timeout(Duration::from_secs(1), self.send_request(by, request, body)).await;
         assert!(hanging.is_err(), "{hanging:?}");
         // Take the lease away. The hung attempt is dropped when its renewal fails.
         let jobs = self.world.app.store().jobs(None, None, 9).await.expect("a read");

@@ -28,11 +28,11 @@ use super::rooms::{Lab, id_of};
 
 /// A room with previews, a site, and the site's request counter. `/away` redirects to `away`.
 pub(super) async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
-    let (listener, asked) = (
+    let (listener, requests) = (
         tokio::net::TcpListener::bind(("127.0.0.1", free_port())).await.expect("a port"),
         Arc::<AtomicUsize>::default(),
     );
-    let (site, count) = (format!("http://{}", listener.local_addr().expect("an address")), asked.clone());
+    let (site, count) = (format!("http://{}", listener.local_addr().expect("an address")), requests.clone());
     let answer = move |uri: Uri| async move {
         count.fetch_add(1, Ordering::Relaxed);
         let endless =
@@ -49,7 +49,7 @@ pub(super) async fn setting(away: String) -> (Lab, String, Arc<AtomicUsize>) {
     config.outgoing.allowed_networks = Networks::read(&"127.0.0.1".into()).expect("an address");
     let lab = Lab::in_world(World::configured(config).await).await;
     lab.done(&lab.ada, &format!("PATCH {}", lab.room("")), json!({"link_previews": true})).await;
-    (lab, site, asked)
+    (lab, site, requests)
 }
 
 pub(super) async fn titles(lab: &Lab, text: String) -> Value {
@@ -59,7 +59,7 @@ pub(super) async fn titles(lab: &Lab, text: String) -> Value {
 
 #[tokio::test]
 async fn preview_is_fetched_once_and_only_where_permitted() {
-    let (lab, site, asked) = setting(String::new()).await;
+    let (lab, site, requests) = setting(String::new()).await;
     for _ in 0..2 {
         assert_eq!(
             titles(&lab, format!("{site}/moved and `{site}/code`, ||{site}/spoiler||")).await,
@@ -72,7 +72,7 @@ async fn preview_is_fetched_once_and_only_where_permitted() {
     lab.done(&lab.ada, &format!("DELETE {overwrite}"), Null).await;
     lab.done(&lab.ada, &format!("PATCH {}", lab.room("")), json!({"link_previews": false})).await;
     assert_eq!(titles(&lab, format!("{site}/off")).await, json!([]));
-    assert_eq!(asked.load(Ordering::Relaxed), 2, "one redirect and one page");
+    assert_eq!(requests.load(Ordering::Relaxed), 2, "one redirect and one page");
 }
 
 #[tokio::test]

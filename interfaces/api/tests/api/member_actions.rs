@@ -40,7 +40,7 @@ async fn members_are_sorted_and_filtered() {
         assert_eq!(found.join(" "), names, "{query}");
     }
     for field in ["sort", "role", "joined_after", "ids", "cursor"] {
-        assert_eq!(lab.ask(&eve, &format!("GET ~/members?{field}=x"), Null).await.field(), field);
+        assert_eq!(lab.send_request(&eve, &format!("GET ~/members?{field}=x"), Null).await.field(), field);
     }
 }
 
@@ -160,7 +160,7 @@ async fn bulk_action_continues_after_refusal() {
         [("ban", 0, "users"), ("ban", 101, "users"), ("timeout", 1, "for_s"), ("add_role", 1, "role")]
     {
         let body = json!({"action": action, "users": vec![bob; count]});
-        assert_eq!(lab.ask(&eve, "POST ~/member-actions", body).await.field(), field);
+        assert_eq!(lab.send_request(&eve, "POST ~/member-actions", body).await.field(), field);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Messages over REST: sending once, windows, changes, reactions, pins, threads, the log.
 
 use axum::http::StatusCode;
-use hubbub_api::testing::Answer;
+use hubbub_api::testing::TestResponse;
 use serde_json::{Value, json};
 
 use super::rooms::Lab;
@@ -9,16 +9,16 @@ use super::rooms::Lab;
 const KEY: &str = "01935e2a-7b1c-7def-8123-456789abcdef";
 
 impl Lab {
-    async fn say(&self, by: &Value, text: &str) -> Answer {
+    async fn say(&self, by: &Value, text: &str) -> TestResponse {
         self.world.request("POST", &self.room("/messages")).by(by).json(&json!({"text": text})).await
     }
 
-    async fn of(&self, by: &Value, method: &str, rest: &str) -> Answer {
+    async fn of(&self, by: &Value, method: &str, rest: &str) -> TestResponse {
         self.world.request(method, &self.room(rest)).by(by).send().await
     }
 }
 
-fn texts(page: &Answer) -> Vec<&str> {
+fn texts(page: &TestResponse) -> Vec<&str> {
     let messages = page.body["messages"].as_array().expect("messages");
     messages.iter().map(|message| message["text"].as_str().expect("a text")).collect()
 }

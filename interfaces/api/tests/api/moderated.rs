@@ -1,6 +1,6 @@
 //! Shorthands for the tests of roles and moderation. In a path, `~` stands for the community.
 
-use hubbub_api::testing::Answer;
+use hubbub_api::testing::TestResponse;
 use hubbub_protocol::permissions::Permissions;
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ use super::rooms::{Lab, id_of};
 
 impl Lab {
     /// Sends a request such as `PUT ~/bans/ID`; a null body is left out.
-    pub(super) async fn ask(&self, by: &Value, request: &str, body: Value) -> Answer {
+    pub(super) async fn send_request(&self, by: &Value, request: &str, body: Value) -> TestResponse {
         let (method, path) = request.split_once(' ').expect("a method and a path");
         let request = self.world.request(method, &path.replace('~', &self.path(""))).by(by);
         if body.is_null() { request.send().await } else { request.json(&body).await }
@@ -16,14 +16,14 @@ impl Lab {
 
     /// The same for a request that must succeed.
     pub(super) async fn done(&self, by: &Value, request: &str, body: Value) -> Value {
-        let answer = self.ask(by, request, body).await;
+        let answer = self.send_request(by, request, body).await;
         assert!(answer.status.is_success(), "{request}: {:?}", answer.body);
         answer.body
     }
 
     /// The error code of a request; empty if it succeeds.
     pub(super) async fn code(&self, by: &Value, request: &str, body: Value) -> String {
-        self.ask(by, request, body).await.code().to_owned()
+        self.send_request(by, request, body).await.code().to_owned()
     }
 
     /// The items of a list, as the owner sees it.
@@ -53,8 +53,8 @@ impl Lab {
         role
     }
 
-    pub(super) async fn say_in(&self, by: &Value, room: &str, text: &str) -> Answer {
-        self.ask(by, &format!("POST /v1/rooms/{room}/messages"), json!({"text": text})).await
+    pub(super) async fn say_in(&self, by: &Value, room: &str, text: &str) -> TestResponse {
+        self.send_request(by, &format!("POST /v1/rooms/{room}/messages"), json!({"text": text})).await
     }
 
     pub(super) async fn room_names(&self, by: &Value) -> Vec<String> {

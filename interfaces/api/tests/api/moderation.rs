@@ -29,7 +29,7 @@ async fn ban_blocks_joins_and_invites_until_expiry() {
     .await;
     assert_eq!(lab.say_in(eve, &lab.general, "hi").await.code(), "not_member");
     for request in ["PUT ~/members/@me", &other] {
-        let refusal = lab.ask(eve, request, Null).await;
+        let refusal = lab.send_request(eve, request, Null).await;
         assert!(refusal.code() == "forbidden" && refusal.body.to_string().contains("spam"), "{:?}", refusal.body);
     }
     for revoked in [&used, &own] {
@@ -104,7 +104,10 @@ async fn timeout_allows_reading_survives_rejoin_and_expires() {
     lab.done(ada, &format!("DELETE {timeout}"), Null).await;
     assert_eq!(lab.say_in(bob, general, "hi").await.code(), "");
     for for_s in [0, 28 * 86_400 + 1, u64::MAX] {
-        assert_eq!(lab.ask(ada, &format!("PUT {timeout}"), json!({"for_s": for_s})).await.field(), "for_s");
+        assert_eq!(
+            lab.send_request(ada, &format!("PUT {timeout}"), json!({"for_s": for_s})).await.field(),
+            "for_s"
+        );
     }
 }
 
@@ -116,7 +119,7 @@ async fn kick_is_enforced_after_moderator_disconnects() {
     assert_eq!(lab.say_in(&lab.bob, &lab.general, "hi").await.code(), "");
     faults.hold_appends();
     tokio::select! {
-        _ = lab.ask(&lab.ada, &kick, Null) => panic!("answered before the commit"),
+        _ = lab.send_request(&lab.ada, &kick, Null) => panic!("answered before the commit"),
         () = faults.until_held(1) => faults.release_appends(),
     }
     let refused = async {

@@ -4,7 +4,7 @@ mod threads;
 
 use std::time::Duration;
 
-use hubbub_api::testing::Answer;
+use hubbub_api::testing::TestResponse;
 use hubbub_protocol::permissions::Permissions as P;
 use serde_json::{Value, Value::Null, json};
 
@@ -14,8 +14,8 @@ async fn room(lab: &Lab, settings: Value) -> String {
     lab.make_room(settings).await.text("id").to_owned()
 }
 
-async fn move_to(lab: &Lab, by: &Value, from: &str, seqs: &[u64], to: &str) -> Answer {
-    lab.ask(by, &format!("POST /v1/rooms/{from}/moves"), json!({"seqs": seqs, "to": to})).await
+async fn move_to(lab: &Lab, by: &Value, from: &str, seqs: &[u64], to: &str) -> TestResponse {
+    lab.send_request(by, &format!("POST /v1/rooms/{from}/moves"), json!({"seqs": seqs, "to": to})).await
 }
 
 async fn messages(lab: &Lab, room: &str) -> Vec<Value> {
@@ -114,7 +114,7 @@ async fn refused_move_moves_nothing() {
         .await;
     let (help, old) = (room(&lab, json!({"name": "help"})).await, room(&lab, json!({"name": "old"})).await);
     lab.done(ada, &format!("PATCH /v1/rooms/{old}"), json!({"archived": true})).await;
-    let direct = lab.ask(ada, "POST /v1/dms", json!({"users": [id_of(bob)]})).await.text("id").to_owned();
+    let direct = lab.send_request(ada, "POST /v1/dms", json!({"users": [id_of(bob)]})).await.text("id").to_owned();
     assert_eq!(move_to(&lab, bob, general, &[1], &help).await.code(), "forbidden");
     lab.role("mover", P::MOVE_MESSAGES, 1, &[bob]).await;
     for (to, code) in [

@@ -295,16 +295,16 @@ async fn hot_rooms_are_ranked_by_requested_measure() {
         assert_eq!(sent.status, StatusCode::CREATED, "{:?}", sent.body);
     }
     let hot = |query: &str| lab.world.request("GET", &format!("/v1/admin/rooms/hot{query}")).by(&root).send();
-    let told = hot("").await;
-    assert_eq!((told.status, told.text("by")), (StatusCode::OK, "cpu"), "{:?}", told.body);
-    let rooms = told.body["rooms"].as_array().expect("a list");
+    let reports = hot("").await;
+    assert_eq!((reports.status, reports.text("by")), (StatusCode::OK, "cpu"), "{:?}", reports.body);
+    let rooms = reports.body["rooms"].as_array().expect("a list");
     let general = rooms.iter().find(|room| room["room"] == lab.general.as_str()).expect("a room with messages");
     assert_eq!(
         (&general["name"], &general["owner"], &general["nodes"]),
         (&json!("general"), &json!(1), &json!([1]))
     );
     assert!(general["cpu_ms_per_s"].as_f64().is_some_and(|ms| ms > 0.0), "{general}");
-    assert_eq!(told.body["silent"], json!([]));
+    assert_eq!(reports.body["silent"], json!([]));
     assert_eq!(hot("?by=deliveries").await.body["rooms"], json!([]), "nobody follows a room");
     assert_eq!(hot("?by=bytes&limit=1").await.text("by"), "bytes");
     assert_eq!(hot("?limit=1").await.body["rooms"].as_array().map(Vec::len), Some(1));
@@ -321,7 +321,7 @@ async fn log_level_needs_operator_and_valid_filter() {
     assert_eq!(put(&ada, json!({"filter": "debug"})).await.code(), "forbidden");
     let slip = put(&root, json!({"filter": "debgu"})).await;
     assert_eq!((slip.code(), slip.field()), ("bad_request", "filter"));
-    assert!(slip.body["error"]["message"].as_str().is_some_and(|told| told.contains("hubbub_actors=debug")));
+    assert!(slip.body["error"]["message"].as_str().is_some_and(|reports| reports.contains("hubbub_actors=debug")));
     let elsewhere = put(&root, json!({"filter": "debug"})).await;
     assert_eq!(
         (elsewhere.status, elsewhere.code()),

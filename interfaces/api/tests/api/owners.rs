@@ -6,7 +6,7 @@ use axum::{
 };
 use hubbub_api::{
     over_socket,
-    testing::{Answer, PASSWORD, World},
+    testing::{PASSWORD, TestResponse, World},
 };
 use hubbub_archive::import::{community, importer::Importer};
 use hubbub_identity::auth::accounts::NewAccount;
@@ -16,11 +16,11 @@ use tower::ServiceExt as _;
 
 use super::rooms::{Lab, id_of};
 
-async fn act(world: &World, by: &Value, user: &str, what: &str, body: Value) -> Answer {
+async fn act(world: &World, by: &Value, user: &str, what: &str, body: Value) -> TestResponse {
     world.request("POST", &format!("/v1/admin/users/{user}/{what}")).by(by).json(&body).await
 }
 
-fn message(answer: &Answer) -> &str {
+fn message(answer: &TestResponse) -> &str {
     answer.body["error"]["message"].as_str().unwrap_or_default()
 }
 
@@ -131,8 +131,8 @@ async fn handover_transfers_owner_only_visibility() {
     assert_eq!(rename(ada).json(&json!({"name": "Mine"})).await.code(), "forbidden");
     assert_eq!(rename(bob).json(&json!({"name": "Ours"})).await.text("owner"), id_of(bob), "a change keeps it");
     let log = world.request("GET", &format!("{path}/events")).by(bob).send().await.body;
-    let told = log["items"].as_array().expect("a list").iter().any(|event| event["data"]["owner"] == id_of(bob));
-    assert!(told, "{log}");
+    let entries = log["items"].as_array().expect("a list").iter().any(|event| event["data"]["owner"] == id_of(bob));
+    assert!(entries, "{log}");
 
     let back = format!("{path}/members/@me?successor={}", id_of(ada));
     assert_eq!(world.request("DELETE", &back).by(bob).send().await.status, StatusCode::NO_CONTENT);

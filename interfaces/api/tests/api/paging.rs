@@ -160,24 +160,26 @@ impl<'a> ListUnderTest<'a> {
             messages: Vec::new(),
             removals: Default::default(),
         };
-        let made =
-            stage.ask("POST", "/v1/communities", &cast.ada, Some(json!({"name": "Lab", "public": true}))).await;
+        let made = stage
+            .send_request("POST", "/v1/communities", &cast.ada, Some(json!({"name": "Lab", "public": true})))
+            .await;
         stage.community = format!("/v1/communities/{}", made["id"].as_str().expect("an id"));
         let rooms = format!("{}/rooms", stage.community);
-        let mut room = stage.ask("GET", &rooms, &cast.ada, None).await["items"][0]["id"].clone();
+        let mut room = stage.send_request("GET", &rooms, &cast.ada, None).await["items"][0]["id"].clone();
         if listed != PagedList::Members {
             for person in &cast.people {
-                stage.ask("PUT", &format!("{}/members/@me", stage.community), person, None).await;
+                stage.send_request("PUT", &format!("{}/members/@me", stage.community), person, None).await;
             }
         }
         if listed == PagedList::RoomMembers {
             let cellar = json!({"name": "cellar", "private": true});
-            room = stage.ask("POST", &rooms, &cast.ada, Some(cellar)).await["id"].clone();
+            room = stage.send_request("POST", &rooms, &cast.ada, Some(cellar)).await["id"].clone();
         }
         let room = room.as_str().expect("an id").to_owned();
         for at in 0..ENTRIES {
             let text = json!({"text": at.to_string()});
-            let message = stage.ask("POST", &format!("/v1/rooms/{room}/messages"), &cast.ada, Some(text)).await;
+            let message =
+                stage.send_request("POST", &format!("/v1/rooms/{room}/messages"), &cast.ada, Some(text)).await;
             stage.messages.push(message["seq"].clone());
         }
         let seq = stage.messages[0].to_string();
@@ -186,7 +188,7 @@ impl<'a> ListUnderTest<'a> {
         stage
     }
 
-    async fn ask(&self, method: &str, path: &str, by: &Value, body: Option<Value>) -> Value {
+    async fn send_request(&self, method: &str, path: &str, by: &Value, body: Option<Value>) -> Value {
         let request = self.cast.world.request(method, path).by(by);
         let answer = match body {
             Some(body) => request.json(&body).await,
@@ -202,23 +204,24 @@ impl<'a> ListUnderTest<'a> {
         let id = json!(id_of(person));
         match self.listed {
             PagedList::Communities => {
-                self.ask("POST", &self.path, ada, Some(json!({"name": "club"}))).await["id"].clone()
+                self.send_request("POST", &self.path, ada, Some(json!({"name": "club"}))).await["id"].clone()
             }
             PagedList::Rooms => {
-                self.ask("POST", &self.path, ada, Some(json!({"name": format!("room {at}")}))).await["id"].clone()
+                self.send_request("POST", &self.path, ada, Some(json!({"name": format!("room {at}")}))).await["id"]
+                    .clone()
             }
             PagedList::Members => {
-                self.ask("PUT", &format!("{}/@me", self.path), person, None).await;
+                self.send_request("PUT", &format!("{}/@me", self.path), person, None).await;
                 id
             }
             PagedList::RoomMembers => {
-                self.ask("PUT", &format!("{}/{}", self.path, id_of(person)), ada, None).await;
+                self.send_request("PUT", &format!("{}/{}", self.path, id_of(person)), ada, None).await;
                 id
             }
-            PagedList::Invites => self.ask("POST", &self.path, ada, None).await["code"].clone(),
+            PagedList::Invites => self.send_request("POST", &self.path, ada, None).await["code"].clone(),
             PagedList::Conversations => {
                 let users = json!({"users": [id, id_of(&self.cast.people[(at + 1) % ENTRIES])]});
-                self.ask("POST", &self.path, ada, Some(users)).await["id"].clone()
+                self.send_request("POST", &self.path, ada, Some(users)).await["id"].clone()
             }
             PagedList::Accounts => {
                 let name = format!("new{}", self.cast.world.app.hub.next_id() % 1_000_000_000_000);
@@ -226,31 +229,33 @@ impl<'a> ListUnderTest<'a> {
             }
             PagedList::Edits => {
                 let message = self.path.trim_end_matches("/edits");
-                self.ask("PATCH", message, ada, Some(json!({"text": format!("edit {at}")}))).await;
-                let edits = self.ask("GET", &format!("{}?limit=100", self.path), ada, None).await;
+                self.send_request("PATCH", message, ada, Some(json!({"text": format!("edit {at}")}))).await;
+                let edits = self.send_request("GET", &format!("{}?limit=100", self.path), ada, None).await;
                 edits["items"].as_array().and_then(|edits| edits.last()).expect("an edit")["seq"].clone()
             }
             PagedList::Pins => {
-                self.ask("PUT", &format!("{}/{}", self.path, self.messages[at]), ada, None).await;
+                self.send_request("PUT", &format!("{}/{}", self.path, self.messages[at]), ada, None).await;
                 self.messages[at].clone()
             }
             PagedList::Reactions => {
-                self.ask("PUT", &self.path, person, None).await;
+                self.send_request("PUT", &self.path, person, None).await;
                 id
             }
             PagedList::Tokens | PagedList::AllTokens => {
                 let by = if self.listed == PagedList::Tokens { ada } else { &self.cast.owner };
-                self.ask("POST", "/v1/auth/tokens", by, Some(json!({"name": "backup"}))).await["id"].clone()
+                self.send_request("POST", "/v1/auth/tokens", by, Some(json!({"name": "backup"}))).await["id"]
+                    .clone()
             }
             PagedList::AllCommunities | PagedList::Directory => {
                 let club = json!({"name": "club", "public": self.listed == PagedList::Directory});
-                self.ask("POST", "/v1/communities", ada, Some(club)).await["id"].clone()
+                self.send_request("POST", "/v1/communities", ada, Some(club)).await["id"].clone()
             }
             PagedList::NotificationLevels => {
                 let rooms = format!("{}/rooms", self.community);
-                let room = self.ask("POST", &rooms, ada, Some(json!({"name": format!("room {at}")}))).await;
+                let room =
+                    self.send_request("POST", &rooms, ada, Some(json!({"name": format!("room {at}")}))).await;
                 let level = format!("/v1/rooms/{}/notification-level", room["id"].as_str().expect("an id"));
-                self.ask("PUT", &level, ada, Some(json!({"level": "all"}))).await;
+                self.send_request("PUT", &level, ada, Some(json!({"level": "all"}))).await;
                 room["id"].clone()
             }
             PagedList::Posted(_) | PagedList::Users | PagedList::Reports | PagedList::AuditLog => {
@@ -273,8 +278,13 @@ impl<'a> ListUnderTest<'a> {
         let (path, by) = match self.listed {
             PagedList::Accounts | PagedList::Edits | PagedList::AuditLog => return false,
             PagedList::Reports => {
-                self.ask("POST", &format!("{}/{key}/resolve", self.path), ada, Some(json!({"outcome": "upheld"})))
-                    .await;
+                self.send_request(
+                    "POST",
+                    &format!("{}/{key}/resolve", self.path),
+                    ada,
+                    Some(json!({"outcome": "upheld"})),
+                )
+                .await;
                 return true;
             }
             PagedList::Communities
@@ -294,7 +304,7 @@ impl<'a> ListUnderTest<'a> {
             PagedList::AllTokens => (format!("/v1/auth/tokens/{key}"), &self.cast.owner),
             PagedList::AllCommunities | PagedList::Directory => (format!("/v1/communities/{key}"), ada),
         };
-        self.ask("DELETE", &path, by, None).await;
+        self.send_request("DELETE", &path, by, None).await;
         true
     }
 
@@ -321,7 +331,8 @@ async fn read_while_it_changes(stage: &ListUnderTest<'_>, field: &str, dice: &mu
     let mut stayed: BTreeSet<String> = there.iter().flatten().map(Value::to_string).collect();
     let (limit, mut seen, mut cursor) = (dice.random_range(1..4), Vec::new(), String::new());
     loop {
-        let page = stage.ask("GET", &format!("{}?limit={limit}{cursor}", stage.path), stage.reader(), None).await;
+        let page =
+            stage.send_request("GET", &format!("{}?limit={limit}{cursor}", stage.path), stage.reader(), None).await;
         let items = page["items"].as_array().expect("a page").clone();
         assert!(items.len() <= limit, "{page}");
         let key = |item: &Value| field.split('.').fold(item, |item, part| &item[part]).to_string();

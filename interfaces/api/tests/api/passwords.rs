@@ -3,16 +3,16 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use hubbub_api::testing::{Answer, PASSWORD, World, logged};
+use hubbub_api::testing::{PASSWORD, TestResponse, World, logged};
 use serde_json::{Value, json};
 
 const NEXT: &str = "another long one";
 
-async fn login(world: &World, password: &str) -> Answer {
+async fn login(world: &World, password: &str) -> TestResponse {
     world.request("POST", "/v1/auth/login").json(&json!({"name": "ada", "password": password})).await
 }
 
-async fn reset(world: &World, root: &Value, body: Value) -> Answer {
+async fn reset(world: &World, root: &Value, body: Value) -> TestResponse {
     let answer = world.request("POST", "/v1/admin/users/ada/reset-password").by(root).json(&body).await;
     if let Some(once) = answer.body["one_time_password"].as_str() {
         logged::plant("password", once);

@@ -123,15 +123,15 @@ async fn per_user_rate_limit_sets_headers() {
     let world = World::new().await;
     let ada = world.register("ada").await;
     let bob = world.register("bob").await;
-    let ask = |who| world.request("GET", "/v1/users/@me").by(who).send();
-    let first = ask(&ada).await;
+    let request = |who| world.request("GET", "/v1/users/@me").by(who).send();
+    let first = request(&ada).await;
     assert_eq!(first.header("ratelimit-limit"), "600");
     assert_eq!(first.header("ratelimit-remaining"), "599");
     for _ in 0..599 {
-        assert_eq!(ask(&ada).await.status, StatusCode::OK);
+        assert_eq!(request(&ada).await.status, StatusCode::OK);
     }
-    let over = ask(&ada).await;
+    let over = request(&ada).await;
     assert_eq!((over.status, over.code()), (StatusCode::TOO_MANY_REQUESTS, "rate_limited"));
     assert_eq!(over.header("retry-after"), "1");
-    assert_eq!(ask(&bob).await.status, StatusCode::OK);
+    assert_eq!(request(&bob).await.status, StatusCode::OK);
 }

@@ -37,7 +37,7 @@ impl Trial {
             _ => "forbidden",
         };
         let (request, body) = Box::pin(self.request(permission)).await;
-        let answer = lab.ask(&lab.bob, &request, body).await;
+        let answer = lab.send_request(&lab.bob, &request, body).await;
         assert!(answer.status.is_success() || answer.code() == refusal, "{permission}: {}", answer.body);
         answer.status.is_success()
     }
@@ -49,7 +49,7 @@ impl Trial {
         let message = format!("{room}/messages/{seq}");
         let send_in = |room: &str| (format!("POST /v1/rooms/{room}/messages"), json!({"text": "hi"}));
         if matches!(permission, "kick" | "ban" | "timeout" | "manage_names") {
-            lab.ask(&lab.ada, &format!("DELETE ~/bans/{eve}"), Null).await;
+            lab.send_request(&lab.ada, &format!("DELETE ~/bans/{eve}"), Null).await;
             lab.done(&self.eve, "PUT ~/members/@me", Null).await;
         }
         match permission {
@@ -80,7 +80,7 @@ impl Trial {
             "timeout" => (format!("PUT ~/timeouts/{eve}"), json!({"for_s": 5})),
             "invite" => ("POST ~/invites".into(), json!({})),
             "manage_invites" => {
-                let invite = lab.ask(&lab.ada, "POST ~/invites", json!({})).await;
+                let invite = lab.send_request(&lab.ada, "POST ~/invites", json!({})).await;
                 (format!("DELETE ~/invites/{}", invite.text("code")), Null)
             }
             "view_audit" => ("GET ~/audit-log".into(), Null),

@@ -21,13 +21,13 @@ async fn nickname_is_visible_only_within_community() {
     let elsewhere = id(&lab.done(&lab.bob, "POST /v1/communities", json!({"name": "Elsewhere"})).await);
     lab.done(&lab.bob, &format!("PATCH /v1/communities/{elsewhere}/members/@me"), json!({"nickname": "Hidden"}))
         .await;
-    let said = lab.message(&lab.bob, &lab.general, json!("hi")).await;
-    lab.done(&lab.bob, &format!("PUT {said}/reactions/%F0%9F%91%8D"), Null).await;
+    let posted = lab.message(&lab.bob, &lab.general, json!("hi")).await;
+    lab.done(&lab.bob, &format!("PUT {posted}/reactions/%F0%9F%91%8D"), Null).await;
     assert_eq!(rename(&lab, &lab.bob, "@me", " Skipper ").await, "");
     for (path, user) in [
         (format!("/v1/users/{bob}"), ""),
         (format!("/v1/users?ids={bob}"), "/items/0"),
-        (format!("{said}/reactions/%F0%9F%91%8D"), "/items/0"),
+        (format!("{posted}/reactions/%F0%9F%91%8D"), "/items/0"),
         (lab.path("/members?q=sk"), "/items/0/user"),
         (lab.room("/members?q=sk"), "/items/0/user"),
         (lab.room("/member-list"), "/members/1/user"),
@@ -82,7 +82,8 @@ async fn profile_is_hidden_from_strangers() {
     let long = "x".repeat(301);
     for (field, wrong) in [("bio", &*long), ("pronouns", &long[..41]), ("pronouns", "a\nb"), ("time_zone", "Mars")]
     {
-        let refused = lab.ask(&lab.bob, "PATCH /v1/users/@me", json!({field: wrong, "display": "Other"})).await;
+        let refused =
+            lab.send_request(&lab.bob, "PATCH /v1/users/@me", json!({field: wrong, "display": "Other"})).await;
         assert_eq!((refused.code(), refused.field()), ("bad_request", field));
     }
     let me = lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"bio": "", "time_zone": ""})).await;
@@ -99,7 +100,7 @@ async fn automod_screens_nicknames_and_profiles() {
         lab.done(&lab.ada, "POST ~/automod", rule).await;
     }
     for field in ["bio", "pronouns"] {
-        let refused = lab.ask(&lab.bob, "PATCH /v1/users/@me", json!({field: "crypto"})).await;
+        let refused = lab.send_request(&lab.bob, "PATCH /v1/users/@me", json!({field: "crypto"})).await;
         assert_eq!((refused.code(), refused.field()), ("blocked_by_automod", field));
     }
     lab.done(&lab.bob, "PATCH /v1/users/@me", json!({"bio": "Good deals"})).await;
@@ -165,7 +166,7 @@ async fn profile_and_warnings_are_exported_and_erased() {
     let words_in = |text: &str| ["Sails", "Skipper", "Calm down", "Watch him"].map(|word| text.contains(word));
 
     let (mut zip, folder) = (tempfile::tempfile().expect("a file"), tempfile::tempdir().expect("a folder"));
-    let export = lab.ask(&lab.bob, "GET /v1/users/@me/export", Null).await;
+    let export = lab.send_request(&lab.bob, "GET /v1/users/@me/export", Null).await;
     std::io::Write::write_all(&mut zip, &export.bytes).expect("a file");
     hubbub_archive::bundle::unpack(zip, folder.path()).expect("a zip file");
     let account = std::fs::read_to_string(folder.path().join("account.json")).expect("a file");

@@ -54,9 +54,9 @@ async fn role_is_kept_while_groups_are_unknown() {
     assert!(has_role(&mock, json!({"groups": ["crew"]})).await);
     assert!(has_role(&mock, json!({"_claim_names": {"groups": "src1"}})).await, "too many for Entra's token");
     assert!(has_role(&mock, json!({"hasgroups": true})).await);
-    mock.said.lock().userinfo = None;
+    mock.state.lock().userinfo = None;
     assert!(has_role(&mock, json!({})).await, "userinfo fails");
-    mock.said.lock().userinfo = Some(json!({"sub": "ada"}));
+    mock.state.lock().userinfo = Some(json!({"sub": "ada"}));
     assert!(!has_role(&mock, json!({})).await, "many providers leave an empty list out");
 }
 
@@ -79,9 +79,9 @@ async fn groups_are_requested_and_may_be_object_keys() {
 #[tokio::test]
 async fn userinfo_failure_creates_no_nameless_account() {
     let mock = Mock::start(|_| {}).await;
-    mock.said.lock().userinfo = None;
+    mock.state.lock().userinfo = None;
     assert_eq!(mock.come_back(&mock.begin("").await, json!({})).await.code(), "unavailable");
-    mock.said.lock().userinfo = Some(json!({"sub": "ada", "preferred_username": "ada"}));
+    mock.state.lock().userinfo = Some(json!({"sub": "ada", "preferred_username": "ada"}));
     assert_eq!(mock.me(&mock.sign_in(json!({})).await).await.text("name"), "ada");
 }
 
@@ -104,7 +104,7 @@ async fn token_without_claims_gets_defaults_and_name_later() {
 async fn refusal_includes_provider_reason() {
     let mock = Mock::start(|_| {}).await;
     let sent_back = mock.call_back(&mock.begin("").await, "error=invalid_scope&error_description=No").send().await;
-    mock.said.lock().tokens = json!({"error": "invalid_client", "error_description": "The secret has expired"});
+    mock.state.lock().tokens = json!({"error": "invalid_client", "error_description": "The secret has expired"});
     let exchanged = mock.call_back(&mock.begin("").await, "code=c").send().await;
     for (answer, reason) in [(sent_back, "(invalid_scope)"), (exchanged, "(invalid_client)")] {
         assert!(answer.status == 401 && answer.body.to_string().contains(reason), "{:?}", answer.body);

@@ -77,19 +77,19 @@ async fn corrupt_token_is_never_valid() {
 #[tokio::test]
 async fn provider_keys_are_refetched_throttled_and_kept_during_outage() {
     let mock = Mock::start(|_| {}).await;
-    mock.said.lock().is_unavailable = true;
+    mock.state.lock().is_unavailable = true;
     assert_eq!([mock.me(&mock.token(json!({}))).await.code(), mock.begin("").await.code()], ["unavailable"; 2]);
     mock.world.clock.advance(Duration::from_secs(30));
-    mock.said.lock().is_unavailable = false;
+    mock.state.lock().is_unavailable = false;
     for key in [1, 2] {
-        mock.said.lock().key = key;
+        mock.state.lock().key = key;
         assert_eq!(mock.me(&mock.token(json!({}))).await.status, 200);
     }
     for kid in 10..40 {
         assert_eq!(mock.me(&mock.token_with(Null, json!({"kid": kid.to_string()}))).await.status, 401);
     }
-    assert_eq!(mock.said.lock().key_fetches, 3);
-    mock.said.lock().is_unavailable = true;
+    assert_eq!(mock.state.lock().key_fetches, 3);
+    mock.state.lock().is_unavailable = true;
     mock.world.clock.advance(Duration::from_secs(3_600));
     assert_eq!(mock.me(&mock.token(json!({}))).await.status, 200);
 }
@@ -98,7 +98,7 @@ async fn provider_keys_are_refetched_throttled_and_kept_during_outage() {
 async fn five_minute_clock_skew_is_tolerated() {
     for ahead_s in [-300, 300] {
         let mock = Mock::start(|_| {}).await;
-        mock.said.lock().ahead_s = ahead_s;
+        mock.state.lock().ahead_s = ahead_s;
         let token = mock.token(json!({}));
         assert_eq!([mock.me(&token).await.status, mock.me(&mock.sign_in(json!({})).await).await.status], [200; 2]);
         mock.world.clock.advance(Duration::from_secs(91));

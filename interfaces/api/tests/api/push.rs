@@ -197,10 +197,14 @@ async fn subscription_needs_valid_keys_and_allowed_endpoint() {
     let other = TcpListener::bind("127.0.0.2:0").await.expect("a free port");
     let local = format!("https://{}/", other.local_addr().expect("an address"));
     for endpoint in [&local, "file:///push", "", &origin.replace("//", "//user:secret@")] {
-        assert_eq!(lab.ask(&lab.ada, SUBSCRIBE, subscription(endpoint)).await.field(), "endpoint", "{endpoint}");
+        assert_eq!(
+            lab.send_request(&lab.ada, SUBSCRIBE, subscription(endpoint)).await.field(),
+            "endpoint",
+            "{endpoint}"
+        );
     }
     let body = json!({"endpoint": origin, "keys": {"p256dh": SECRET, "auth": SECRET}});
-    assert_eq!(lab.ask(&lab.ada, SUBSCRIBE, body).await.field(), "keys");
+    assert_eq!(lab.send_request(&lab.ada, SUBSCRIBE, body).await.field(), "keys");
     assert_eq!(lab.done(&lab.ada, "GET /v1/push", Null).await["subscribed"], false);
 }
 

@@ -19,9 +19,9 @@ async fn erase(lab: &Lab, who: &Value, messages: bool) -> Value {
 async fn purge_removes_reactions_and_posts_but_keeps_other_replies() {
     let lab = Lab::new().await;
     let forum = format!("/v1/rooms/{}", lab.make_room(json!({"name": "help", "kind": "forum"})).await.text("id"));
-    let said = lab.message(&lab.ada, &lab.general, json!("hello")).await;
-    lab.done(&lab.bob, &format!("PUT {said}/reactions/%F0%9F%92%A9"), Null).await;
-    lab.done(&lab.ada, &format!("PUT {said}/reactions/%F0%9F%91%8D"), Null).await;
+    let posted = lab.message(&lab.ada, &lab.general, json!("hello")).await;
+    lab.done(&lab.bob, &format!("PUT {posted}/reactions/%F0%9F%92%A9"), Null).await;
+    lab.done(&lab.ada, &format!("PUT {posted}/reactions/%F0%9F%91%8D"), Null).await;
     let post = async |title: &str| {
         let made = lab.done(&lab.bob, &format!("POST {forum}/posts"), json!({"title": title, "text": "buy"})).await;
         made["room"].as_str().expect("a room").to_owned()
@@ -33,7 +33,7 @@ async fn purge_removes_reactions_and_posts_but_keeps_other_replies() {
         lab.column(&lab.ada, &format!("{forum}/threads"), "/room/name").await,
         json!([hubbub_protocol::room::THREAD_NAME])
     );
-    let reactions = lab.done(&lab.ada, &format!("GET {said}"), Null).await["reactions"].clone();
+    let reactions = lab.done(&lab.ada, &format!("GET {posted}"), Null).await["reactions"].clone();
     assert_eq!(reactions, json!([{"emoji": "👍", "count": 1, "me": true}]));
     assert!(!lab.done(&lab.ada, "GET ~/audit-log", Null).await.to_string().contains("Cheap"));
 }
@@ -41,19 +41,19 @@ async fn purge_removes_reactions_and_posts_but_keeps_other_replies() {
 #[tokio::test]
 async fn deleted_thread_keeps_message_and_can_be_recreated() {
     let lab = Lab::new().await;
-    let said = lab.message(&lab.bob, &lab.general, json!("hello")).await;
+    let posted = lab.message(&lab.bob, &lab.general, json!("hello")).await;
     let start =
-        async |title: &str| lab.done(&lab.bob, &format!("POST {said}/thread"), json!({"title": title})).await;
+        async |title: &str| lab.done(&lab.bob, &format!("POST {posted}/thread"), json!({"title": title})).await;
     let first = start("Insult").await["room"].as_str().expect("a room").to_owned();
     lab.done(&lab.ada, &format!("DELETE /v1/rooms/{first}"), Null).await;
-    assert_eq!(lab.done(&lab.bob, &format!("GET {said}"), Null).await["thread"], Null);
+    assert_eq!(lab.done(&lab.bob, &format!("GET {posted}"), Null).await["thread"], Null);
     assert!(
         !lab.done(&lab.bob, &format!("GET {}", lab.room("/events")), Null).await.to_string().contains("Insult")
     );
     let second = start("Kind").await["room"].as_str().expect("a room").to_owned();
     assert_ne!(first, second);
     lab.message(&lab.bob, &second, json!("welcome")).await;
-    assert_eq!(lab.done(&lab.bob, &format!("GET {said}"), Null).await["thread"]["title"], "Kind");
+    assert_eq!(lab.done(&lab.bob, &format!("GET {posted}"), Null).await["thread"]["title"], "Kind");
     assert_eq!(start("Third").await["room"], second);
 }
 

@@ -114,7 +114,7 @@ async fn bad_roles_and_overwrites_are_refused() {
         (&overwrite, json!({"allow": P::ADMINISTRATOR}), "bad_request", "allow"),
         (&format!("PUT {}/{}", lab.room("/overwrites"), lab.general), json!({"deny": P::SEND}), "not_found", ""),
     ] {
-        let answer = lab.ask(&lab.ada, request, body.clone()).await;
+        let answer = lab.send_request(&lab.ada, request, body.clone()).await;
         assert_eq!((answer.code(), answer.field()), (code, field), "{request} {body}");
     }
     for number in 2..=250 {

@@ -1,7 +1,7 @@
 //! Rooms, per-room membership, and conversations.
 
 use axum::http::StatusCode;
-use hubbub_api::testing::{Answer, World};
+use hubbub_api::testing::{TestResponse, World};
 use hubbub_base::config::values::Registration;
 use hubbub_protocol::permissions::Permissions;
 use serde_json::{Value, json};
@@ -47,7 +47,7 @@ impl Lab {
         format!("/v1/rooms/{}{rest}", self.general)
     }
 
-    pub(super) async fn make_room(&self, body: Value) -> Answer {
+    pub(super) async fn make_room(&self, body: Value) -> TestResponse {
         self.world.request("POST", &self.path("/rooms")).by(&self.ada).json(&body).await
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hubbub_api::testing::{Answer, World};
+use hubbub_api::testing::{TestResponse, World};
 use hubbub_identity::auth::token;
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ async fn status(world: &World, who: &Value) -> u16 {
     world.request("GET", "/v1/users/@me").by(who).send().await.status.as_u16()
 }
 
-async fn renew(world: &World, who: &Value, key: &str) -> Answer {
+async fn renew(world: &World, who: &Value, key: &str) -> TestResponse {
     world
         .request("POST", "/v1/auth/refresh")
         .header("idempotency-key", key)

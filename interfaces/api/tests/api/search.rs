@@ -12,7 +12,7 @@ use std::{
 
 use axum::http::StatusCode;
 use hubbub_actors::Caller;
-use hubbub_api::testing::{Answer, World};
+use hubbub_api::testing::{TestResponse, World};
 use hubbub_base::config::{SearchSettings, values::Registration};
 use hubbub_jobs::Runner;
 use hubbub_protocol::{
@@ -38,7 +38,7 @@ fn typed(q: &str) -> SearchQuestion {
     SearchQuestion { q: Some(q.to_owned()), ..SearchQuestion::default() }
 }
 
-fn texts(answer: &Answer) -> Vec<&str> {
+fn texts(answer: &TestResponse) -> Vec<&str> {
     let items = answer.body["items"].as_array().unwrap_or_else(|| panic!("{:?}", answer.body));
     items.iter().map(|hit| hit["text"].as_str().expect("a text")).collect()
 }
@@ -54,17 +54,17 @@ impl Scene {
         Self { world, _stopping: stopping.drop_guard(), _folder: folder }
     }
 
-    async fn ask(&self, by: &Value, method: &str, path: &str, body: Value) -> Answer {
+    async fn send_request(&self, by: &Value, method: &str, path: &str, body: Value) -> TestResponse {
         self.world.request(method, path).by(by).json(&body).await
     }
 
-    async fn get(&self, by: &Value, path: &str) -> Answer {
+    async fn get(&self, by: &Value, path: &str) -> TestResponse {
         self.world.request("GET", path).by(by).send().await
     }
 
     /// A public community of `owner`, and its first room.
     async fn community(&self, owner: &Value, name: &str) -> (String, String) {
-        let made = self.ask(owner, "POST", "/v1/communities", json!({"name": name, "public": true})).await;
+        let made = self.send_request(owner, "POST", "/v1/communities", json!({"name": name, "public": true})).await;
         let id = made.text("id").to_owned();
         let rooms = self.get(owner, &format!("/v1/communities/{id}/rooms")).await.body;
         (id, rooms["items"][0]["id"].as_str().expect("a room").to_owned())
@@ -72,15 +72,16 @@ impl Scene {
 
     async fn join(&self, by: &Value, community: &str) {
         let path = format!("/v1/communities/{community}/members/@me");
-        assert_eq!(self.ask(by, "PUT", &path, json!({})).await.status, StatusCode::OK);
+        assert_eq!(self.send_request(by, "PUT", &path, json!({})).await.status, StatusCode::OK);
     }
 
     async fn say(&self, by: &Value, room: &str, text: &str) -> u64 {
-        let said = self.ask(by, "POST", &format!("/v1/rooms/{room}/messages"), json!({"text": text})).await;
-        said.body["seq"].as_u64().unwrap_or_else(|| panic!("{:?}", said.body))
+        let posted =
+            self.send_request(by, "POST", &format!("/v1/rooms/{room}/messages"), json!({"text": text})).await;
+        posted.body["seq"].as_u64().unwrap_or_else(|| panic!("{:?}", posted.body))
     }
 
-    async fn search(&self, by: &Value, question: &SearchQuestion) -> Answer {
+    async fn search(&self, by: &Value, question: &SearchQuestion) -> TestResponse {
         let query = serde_urlencoded::to_string(question).expect("plain fields");
         self.get(by, &format!("/v1/search?{query}")).await
     }
@@ -108,10 +109,11 @@ async fn search_finds_poll_answers_and_ignores_accents_and_apostrophes() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, _) = scene.community(&ada, "Lab").await;
-    scene.ask(&ada, "PATCH", "/v1/users/@me", json!({"display": "Zoé O'Neil"})).await;
-    let cafe = scene.ask(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "café"})).await;
+    scene.send_request(&ada, "PATCH", "/v1/users/@me", json!({"display": "Zoé O'Neil"})).await;
+    let cafe =
+        scene.send_request(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "café"})).await;
     let poll = json!({"text": "Where?", "poll": {"answers": ["Lighthouse", "Pier"]}});
-    scene.ask(&ada, "POST", &format!("/v1/rooms/{}/messages", cafe.text("id")), poll).await;
+    scene.send_request(&ada, "POST", &format!("/v1/rooms/{}/messages", cafe.text("id")), poll).await;
     for q in ["lighthouse", "in:cafe", "from:zoe", "from:\"Zoé O’Neil\""] {
         assert_eq!(texts(&scene.search(&ada, &typed(q)).await), ["Where?"], "{q}");
     }
@@ -124,14 +126,14 @@ async fn results_reflect_edits_and_deletions() {
     let (_, general) = scene.community(&ada, "Lab").await;
     let seq = scene.say(&ada, &general, "the old harbour").await;
     let path = format!("/v1/rooms/{general}/messages/{seq}");
-    scene.ask(&ada, "PATCH", &path, json!({"text": "the new lighthouse"})).await;
+    scene.send_request(&ada, "PATCH", &path, json!({"text": "the new lighthouse"})).await;
     assert_eq!(texts(&scene.search(&ada, &typed("harbour")).await), Vec::<&str>::new());
     assert_eq!(texts(&scene.search(&ada, &typed("lighthouse")).await), ["the new lighthouse"]);
     let suggested = async || scene.get(&ada, "/v1/search/suggest?q=lighth").await.body["items"].clone();
     while suggested().await == json!([]) {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    scene.ask(&ada, "DELETE", &path, json!({})).await;
+    scene.send_request(&ada, "DELETE", &path, json!({})).await;
     assert_eq!(suggested().await, json!([]), "its words are not suggested");
     assert_eq!(texts(&scene.search(&ada, &typed("lighthouse")).await), Vec::<&str>::new());
 }
@@ -175,7 +177,7 @@ async fn name_filters_resolve_only_visible_people_and_rooms() {
     scene.world.register("eve").await;
     let (community, general) = scene.community(&ada, "Lab").await;
     scene.join(&bob, &community).await;
-    scene.ask(&ada, "PATCH", "/v1/users/@me", json!({"display": "Grace Hopper"})).await;
+    scene.send_request(&ada, "PATCH", "/v1/users/@me", json!({"display": "Grace Hopper"})).await;
     scene.say(&ada, &general, "tides by ada").await;
     scene.say(&bob, &general, "tides by bob").await;
     for (text, found) in [
@@ -188,7 +190,7 @@ async fn name_filters_resolve_only_visible_people_and_rooms() {
     ] {
         assert_eq!(texts(&scene.search(&ada, &typed(text)).await), [found], "{text}");
     }
-    scene.ask(&bob, "PATCH", "/v1/users/@me", json!({"display": "grace hopper"})).await;
+    scene.send_request(&bob, "PATCH", "/v1/users/@me", json!({"display": "grace hopper"})).await;
     let of = async |name: &str| texts(&scene.search(&ada, &typed(&format!("from:\"{name}\""))).await).len();
     assert_eq!((of("Grace Hopper").await, of("GRACE HOPPER").await), (1, 2));
     let refused = |name: &str| {
@@ -206,7 +208,7 @@ async fn name_filters_resolve_only_visible_people_and_rooms() {
     };
     assert_eq!(refused("eve").await, refused("zed").await, "a stranger looks like a nonexistent user");
     // A user who has left is still known through their messages.
-    scene.ask(&bob, "DELETE", &format!("/v1/communities/{community}/members/@me"), json!({})).await;
+    scene.send_request(&bob, "DELETE", &format!("/v1/communities/{community}/members/@me"), json!({})).await;
     assert_eq!(texts(&scene.search(&ada, &typed("from:bob")).await), ["tides by bob"]);
 }
 

@@ -3,16 +3,16 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use hubbub_api::testing::{Answer, PASSWORD, World};
+use hubbub_api::testing::{PASSWORD, TestResponse, World};
 use hubbub_identity::oidc::tokens::{Token, is_signed_by_one_of, keys_in};
 use serde_json::{Value, json};
 
-async fn refresh(world: &World, token: &Value) -> Answer {
+async fn refresh(world: &World, token: &Value) -> TestResponse {
     let body = json!({"refresh_token": token});
     world.request("POST", "/v1/auth/refresh").json(&body).await
 }
 
-async fn me(world: &World, signed_in: &Value) -> Answer {
+async fn me(world: &World, signed_in: &Value) -> TestResponse {
     world.request("GET", "/v1/users/@me").by(signed_in).send().await
 }
 
@@ -216,17 +216,17 @@ async fn cookie_sign_in_is_csrf_protected() {
     let access = login.cookie("hubbub_access").expect("a cookie");
     let refresh = login.cookie("hubbub_refresh").expect("a cookie");
     let cookies = format!("hubbub_access={access}; hubbub_refresh={refresh}");
-    let ask = |method: &str, path: &str| world.request(method, path).header("cookie", &cookies);
-    let read = ask("GET", "/v1/users/@me").send().await;
+    let request = |method: &str, path: &str| world.request(method, path).header("cookie", &cookies);
+    let read = request("GET", "/v1/users/@me").send().await;
     assert_eq!(read.status, StatusCode::OK);
     for path in ["/v1/auth/logout", "/v1/auth/refresh"] {
-        let forged = ask("POST", path).send().await;
+        let forged = request("POST", path).send().await;
         assert_eq!((forged.status, forged.code()), (StatusCode::FORBIDDEN, "forbidden"), "{path}");
     }
-    let fresh = ask("POST", "/v1/auth/refresh").header("x-csrf", "1").send().await;
+    let fresh = request("POST", "/v1/auth/refresh").header("x-csrf", "1").send().await;
     assert_eq!(fresh.status, StatusCode::OK);
     assert_ne!(fresh.cookie("hubbub_refresh"), Some(refresh));
-    let out = ask("POST", "/v1/auth/logout").header("x-csrf", "1").send().await;
+    let out = request("POST", "/v1/auth/logout").header("x-csrf", "1").send().await;
     assert_eq!(out.status, StatusCode::NO_CONTENT);
     assert_eq!(out.cookie("hubbub_access").as_deref(), Some(""));
 }

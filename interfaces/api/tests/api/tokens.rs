@@ -11,7 +11,7 @@ use super::rooms::id_of;
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 
-fn message(answer: &hubbub_api::testing::Answer) -> &str {
+fn message(answer: &hubbub_api::testing::TestResponse) -> &str {
     answer.body["error"]["message"].as_str().unwrap_or_default()
 }
 

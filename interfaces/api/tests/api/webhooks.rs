@@ -120,7 +120,7 @@ async fn webhook_writes_only_where_creator_may() {
     lab.role("hooks", Permissions::MANAGE_WEBHOOKS, 1, &[&lab.bob]).await;
     for room in [&staff, &news, &lab.general] {
         let body = json!({"name": "CI", "room": room});
-        assert!(lab.ask(&lab.bob, "POST ~/webhooks", body.clone()).await.status.is_client_error());
+        assert!(lab.send_request(&lab.bob, "POST ~/webhooks", body.clone()).await.status.is_client_error());
         let made = lab.done(&lab.ada, "POST ~/webhooks", body).await;
         let answer =
             lab.world.request("POST", made["path"].as_str().expect("a path")).json(&json!({"text": "hi"})).await;
@@ -197,7 +197,10 @@ async fn disallowed_address_is_refused_even_after_redirect() {
     // Only 127.0.0.1 is allowed, and this test listens on the other address as well.
     let other = std::net::TcpListener::bind("127.0.0.2:0").expect("a port");
     let barred = format!("http://{}/", other.local_addr().expect("an address"));
-    assert_eq!(lab.ask(&lab.ada, "POST ~/webhooks", json!({"name": "a", "url": barred})).await.field(), "url");
+    assert_eq!(
+        lab.send_request(&lab.ada, "POST ~/webhooks", json!({"name": "a", "url": barred})).await.field(),
+        "url"
+    );
     let made = lab
         .done(&lab.ada, "POST ~/webhooks", json!({"name": "a", "url": url, "filter": {"rooms": [lab.general]}}))
         .await;

@@ -33,9 +33,9 @@ async fn automod_matches_reactions_whole_words_and_patterns() {
     for text in ["SİK", "ILIK", "कम है", "Scheiße", "1\n2\n3\n4\n5\n6\n7"] {
         assert_eq!(lab.say_in(&lab.bob, &lab.general, text).await.code(), "blocked_by_automod", "{text}");
     }
-    let said = lab.message(&lab.ada, &lab.general, json!("hello")).await;
-    assert_eq!(lab.code(&lab.bob, &format!("PUT {said}/reactions/:idiot:"), Null).await, "blocked_by_automod");
-    lab.done(&lab.bob, &format!("PUT {said}/reactions/:ferris:"), Null).await;
+    let posted = lab.message(&lab.ada, &lab.general, json!("hello")).await;
+    assert_eq!(lab.code(&lab.bob, &format!("PUT {posted}/reactions/:idiot:"), Null).await, "blocked_by_automod");
+    lab.done(&lab.bob, &format!("PUT {posted}/reactions/:ferris:"), Null).await;
 }
 
 #[tokio::test]

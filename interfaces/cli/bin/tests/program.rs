@@ -5,6 +5,6 @@ use std::process::Command;
 
 #[test]
 fn binary_prints_version() {
-    let said = Command::new(env!("CARGO_BIN_EXE_hubbub")).arg("--version").output().expect("it was built");
-    assert_eq!(String::from_utf8_lossy(&said.stdout).trim(), concat!("hubbub ", env!("CARGO_PKG_VERSION")));
+    let output = Command::new(env!("CARGO_BIN_EXE_hubbub")).arg("--version").output().expect("it was built");
+    assert_eq!(String::from_utf8_lossy(&output.stdout).trim(), concat!("hubbub ", env!("CARGO_PKG_VERSION")));
 }

@@ -87,10 +87,10 @@ async fn check(loaded: &PartialConfig, options: &Check) -> Result<(), Failure> {
         }
     }
     if form.json {
-        let told = problems.iter().map(
+        let entries = problems.iter().map(
             |problem| json!({"key": problem.key, "from": problem.origin.to_string(), "message": problem.message}),
         );
-        output::json(&json!({"good": problems.is_empty(), "problems": told.collect::<Vec<_>>()}))?;
+        output::json(&json!({"good": problems.is_empty(), "problems": entries.collect::<Vec<_>>()}))?;
     } else if problems.is_empty() {
         output::line("the configuration is valid");
     }

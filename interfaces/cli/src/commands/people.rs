@@ -166,15 +166,15 @@ impl People {
         person: Option<&str>,
         address: &str,
     ) -> Result<(), Failure> {
-        let (mut wanted, mut links) = (NewClaimLinks::default(), Vec::new());
+        let (mut request, mut links) = (NewClaimLinks::default(), Vec::new());
         if let Some(name) = person {
-            wanted.person = Some(find_person(link, base, name).await?);
+            request.person = Some(find_person(link, base, name).await?);
         }
         loop {
-            let page: Page<ClaimLink> = link.post(&format!("{base}/claim-links"), &wanted).await?;
+            let page: Page<ClaimLink> = link.post(&format!("{base}/claim-links"), &request).await?;
             links.extend(page.items);
-            wanted.cursor = page.next;
-            if wanted.cursor.is_none() {
+            request.cursor = page.next;
+            if request.cursor.is_none() {
                 break;
             }
         }

@@ -48,7 +48,7 @@ fn is_for_data_dir(command: &Command) -> bool {
 }
 
 /// Prints a note when `cli` targets a different node from the one its configuration describes.
-pub(super) async fn tell(cli: &Cli) {
+pub(super) async fn print_note(cli: &Cli) {
     let Some(file) = cli.config.as_deref().filter(|_| cli.data_dir == Path::new(DATA_DIR)) else { return };
     if !is_for_data_dir(&cli.command) {
         return;

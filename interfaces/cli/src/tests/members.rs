@@ -209,10 +209,10 @@ async fn member_without_database_url_refuses_stale_backup() {
     std::fs::write(node.file(), "").expect("written");
     let (exit, refused) = node.refused(&["backup", "create"]).await;
     assert_eq!(exit, 4, "{refused}");
-    for said in [Some(refused), stopped(&node.data(), &node.config()).await.data_fault] {
-        let said = said.expect("a fault");
-        assert!(said.contains("set `store.url` to that of the other members"), "{said}");
-        assert!(!said.contains("migrate"), "{said}");
+    for output in [Some(refused), stopped(&node.data(), &node.config()).await.data_fault] {
+        let output = output.expect("a fault");
+        assert!(output.contains("set `store.url` to that of the other members"), "{output}");
+        assert!(!output.contains("migrate"), "{output}");
     }
 }
 

@@ -95,7 +95,7 @@ mod tests {
         let make = async |path: &str, body| world.request("POST", path).by(&ada).json(&body).await;
         let sea = make("/v1/communities", json!({"name": "Sea & <Sky>", "public": true})).await;
         let cove = make("/v1/communities", json!({"name": "Cove", "description": "Ours alone"})).await;
-        let id = |answer: &hubbub_api::testing::Answer| answer.text("id").to_owned();
+        let id = |answer: &hubbub_api::testing::TestResponse| answer.text("id").to_owned();
         let room = async |community, name, private| {
             let rooms = format!("/v1/communities/{community}/rooms");
             format!("/rooms/{}", id(&make(&rooms, json!({"name": name, "private": private})).await))
@@ -115,8 +115,8 @@ mod tests {
             "/rooms/nonsense".to_owned(),
             "/".to_owned(),
         ] {
-            let told = shown(&world, &hidden).await;
-            assert!(told.contains(r#"og:title" content="Hubbub""#), "{hidden}: {told}");
+            let output = shown(&world, &hidden).await;
+            assert!(output.contains(r#"og:title" content="Hubbub""#), "{hidden}: {output}");
         }
     }
 }

@@ -27,7 +27,12 @@ async fn routes(client: Client) -> Router {
 }
 
 /// The status, the header `wanted` and the body of a response.
-async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], expected: &str) -> (u16, String, String) {
+async fn check_response(
+    routes: &Router,
+    line: &str,
+    headers: &[(&str, &str)],
+    expected: &str,
+) -> (u16, String, String) {
     let (method, path) = line.split_once(' ').expect("a method and a path");
     let mut request = Request::builder().method(method).uri(path).extension(OverHttps(true));
     for (name, value) in headers {
@@ -50,15 +55,15 @@ async fn ask(routes: &Router, line: &str, headers: &[(&str, &str)], expected: &s
 async fn client_routes_serve_page_and_missing_files_404() {
     let routes = routes(Client::embedded(CLIENT)).await;
     for path in ["/", "/setup", "/reset", "/rooms/01k/17", "/invite/x7k2", "/a/view/of/later"] {
-        let (status, cache, body) = ask(&routes, &format!("GET {path}"), &[], "cache-control").await;
+        let (status, cache, body) = check_response(&routes, &format!("GET {path}"), &[], "cache-control").await;
         assert_eq!((status, &*cache, &*body), (200, "no-cache", "<!doctype html>the client"), "{path}");
     }
-    let (_, cache, body) = ask(&routes, "GET /assets/index-C9M.js", &[], "cache-control").await;
+    let (_, cache, body) = check_response(&routes, "GET /assets/index-C9M.js", &[], "cache-control").await;
     assert_eq!((&*cache, &*body), ("public, max-age=31536000, immutable", "script"));
     for line in ["GET /assets/old.js", "GET /logo.png", "GET /v1/nothing", "GET /metrics", "POST /rooms/01k"] {
-        assert_eq!(ask(&routes, line, &[], "").await.0, 404, "{line}");
+        assert_eq!(check_response(&routes, line, &[], "").await.0, 404, "{line}");
     }
-    assert_eq!(ask(&routes, "GET /v1/me", &[], "").await.2, "ada");
+    assert_eq!(check_response(&routes, "GET /v1/me", &[], "").await.2, "ada");
 }
 
 #[tokio::test]
@@ -67,17 +72,17 @@ async fn plain_page_is_fallback_and_always_available() {
     let with = routes(Client::embedded(CLIENT)).await;
     let without = routes(Client::embedded(&[])).await;
     for (routes, path) in [(&without, "/"), (&without, "/first/"), (&with, "/first/"), (&with, "/first")] {
-        assert!(is_plain(&ask(routes, &format!("GET {path}"), &[], "").await.2), "{path}");
+        assert!(is_plain(&check_response(routes, &format!("GET {path}"), &[], "").await.2), "{path}");
     }
     for path in ["/js/forms.js", "/style.css", "/first/setup", "/first/reset"] {
-        assert_eq!(ask(&with, &format!("GET {path}"), &[], "").await.0, 200, "{path}");
+        assert_eq!(check_response(&with, &format!("GET {path}"), &[], "").await.0, 200, "{path}");
     }
     for (path, to) in [("/rooms/01k/17", "/#01k"), ("/invite/x7k2", "/?invite=x7k2"), ("/communities/01j", "/")] {
-        let (status, location, _) = ask(&without, &format!("GET {path}"), &[], "location").await;
+        let (status, location, _) = check_response(&without, &format!("GET {path}"), &[], "location").await;
         assert_eq!((status, &*location), (307, to));
     }
     for line in ["GET /rooms/a%0Ab", "GET /invite/", "GET /settings/profile", "POST /rooms/01k"] {
-        assert_eq!(ask(&without, line, &[], "").await.0, 404, "{line}");
+        assert_eq!(check_response(&without, line, &[], "").await.0, 404, "{line}");
     }
 }
 
@@ -91,13 +96,16 @@ async fn smallest_accepted_encoding_is_sent_and_cached() {
         ("identity", "", "<!doctype html>the client"),
     ] {
         let accepted = [("accept-encoding", accepted)];
-        assert_eq!(ask(&routes, "GET /", &accepted, "content-encoding").await, (200, coding.into(), body.into()));
-        let (_, tag, _) = ask(&routes, "HEAD /", &accepted, "etag").await;
+        assert_eq!(
+            check_response(&routes, "GET /", &accepted, "content-encoding").await,
+            (200, coding.into(), body.into())
+        );
+        let (_, tag, _) = check_response(&routes, "HEAD /", &accepted, "etag").await;
         let known = format!("\"other\", W/{tag}");
         let again = [accepted[0], ("if-none-match", known.as_str())];
-        assert_eq!(ask(&routes, "GET /rooms/01k", &again, "etag").await, (304, tag, String::new()));
+        assert_eq!(check_response(&routes, "GET /rooms/01k", &again, "etag").await, (304, tag, String::new()));
     }
-    let (_, length, body) = ask(&routes, "HEAD /", &[], "content-length").await;
+    let (_, length, body) = check_response(&routes, "HEAD /", &[], "content-length").await;
     assert_eq!((&*length, &*body), ("25", ""));
 }
 
@@ -106,12 +114,12 @@ async fn file_embedded_only_as_gzip_is_inflated_on_request() {
     let [_, gzipped] = super::Asset::packed("script");
     let routes = routes(Client::embedded(&[("assets/a.js.gz", gzipped.expect("gzip").to_vec().leak())])).await;
     assert_eq!(
-        ask(&routes, "GET /assets/a.js", &[], "content-encoding").await,
+        check_response(&routes, "GET /assets/a.js", &[], "content-encoding").await,
         (200, String::new(), "script".into())
     );
     assert_eq!(
-        ask(&routes, "GET /assets/a.js", &[("accept-encoding", "gzip")], "content-encoding").await.1,
+        check_response(&routes, "GET /assets/a.js", &[("accept-encoding", "gzip")], "content-encoding").await.1,
         "gzip"
     );
-    assert_eq!(ask(&routes, "GET /assets/a.js.gz", &[], "").await.0, 404);
+    assert_eq!(check_response(&routes, "GET /assets/a.js.gz", &[], "").await.0, 404);
 }

@@ -126,7 +126,7 @@ mod tests {
         let (toml, json) = (toml(), json());
         for key in KEYS {
             assert!(toml.contains(&key.variable()), "{}", key.name);
-            assert!(json["keys"].as_array().expect("a list").iter().any(|told| told["key"] == key.name));
+            assert!(json["keys"].as_array().expect("a list").iter().any(|entry| entry["key"] == key.name));
         }
     }
 

@@ -90,7 +90,7 @@ mod tests {
     #[test]
     fn common_duration_and_size_forms_are_parsed() {
         let ms = |text| time(text).map(|time| time.as_millis());
-        for (text, wanted) in [
+        for (text, expected) in [
             ("5s", 5_000),
             ("250ms", 250),
             ("30 days", 30 * 86_400_000),
@@ -100,7 +100,7 @@ mod tests {
             (" 7 Seconds ", 7_000),
             ("0", 0),
         ] {
-            assert_eq!(ms(text), Some(wanted), "{text}");
+            assert_eq!(ms(text), Some(expected), "{text}");
         }
         assert_eq!(size("4 MiB"), Some(4 << 20));
         assert_eq!(size("64kib"), Some(64 << 10));

@@ -150,7 +150,7 @@ mod tests {
     #[test]
     fn key_set_by_two_variables_is_reported() {
         let loaded = load(&[("HUBBUB__EDGE__HEARTBEAT", "5s"), ("HUBBUB_EDGE_HEARTBEAT", "6s")]);
-        let told = loaded.finish().expect_err("the key is set twice").to_string();
-        assert!(told.contains("HUBBUB__EDGE__HEARTBEAT") && told.contains("HUBBUB_EDGE_HEARTBEAT"), "{told}");
+        let error = loaded.finish().expect_err("the key is set twice").to_string();
+        assert!(error.contains("HUBBUB__EDGE__HEARTBEAT") && error.contains("HUBBUB_EDGE_HEARTBEAT"), "{error}");
     }
 }

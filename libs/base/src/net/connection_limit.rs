@@ -79,13 +79,14 @@ impl ConnectionLimit {
 
     /// The configured limit, capped by the open-file limit.
     #[must_use]
-    pub fn configured(wanted: Connections, files: Option<u64>, rate_limits: bool) -> Arc<Self> {
-        let connections = wanted.of(files);
-        if let Connections::AtMost(wanted) = wanted
-            && connections < wanted
+    pub fn configured(configured: Connections, files: Option<u64>, rate_limits: bool) -> Arc<Self> {
+        let connections = configured.of(files);
+        if let Connections::AtMost(configured) = configured
+            && connections < configured
         {
             tracing::warn!(
-                "`limits.connections` is {wanted}, but the open files are enough for {connections}: raise `ulimit -n`"
+                "`limits.connections` is {configured}, but the open files are enough for {connections}: \
+                 raise `ulimit -n`"
             );
         }
         tracing::info!("clients may hold {connections} connections");

@@ -100,7 +100,9 @@ impl Proxies {
             return None;
         }
         match proxy_protocol::read(stream).await {
-            Ok(told) => Some(Remote { address: told.client.unwrap_or(peer), encrypted: told.encrypted }),
+            Ok(declared) => {
+                Some(Remote { address: declared.client.unwrap_or(peer), encrypted: declared.encrypted })
+            }
             Err(why) => {
                 tracing::warn!("the proxy {from} began a connection with a PROXY header that {why}: it is ended");
                 None
@@ -113,21 +115,21 @@ impl Proxies {
     #[must_use]
     pub fn sender(&self, remote: Remote, headers: &HeaderMap, path: &str) -> Remote {
         let from = remote.address.ip().to_canonical();
-        let (said, sender) = if self.trusted.contains(from) {
+        let (source, sender) = if self.trusted.contains(from) {
             self.forwarded_by(from, remote, headers)
         } else {
             (if forwarded::is_forwarded(headers) { ClientSource::Untrusted } else { ClientSource::Direct }, remote)
         };
         if !matches!(path, "/healthz" | "/readyz") {
-            self.recent.lock().record(from, said);
+            self.recent.lock().record(from, source);
         }
         sender
     }
 
     fn forwarded_by(&self, proxy: IpAddr, remote: Remote, headers: &HeaderMap) -> (ClientSource, Remote) {
-        let (told, encrypted) = forwarded::client(headers, &self.trusted);
+        let (declared, encrypted) = forwarded::client(headers, &self.trusted);
         let remote = Remote { encrypted: remote.encrypted || encrypted, ..remote };
-        match told {
+        match declared {
             Forwarded::Client(Some(client)) => {
                 (ClientSource::Client, Remote { address: (client, 0).into(), ..remote })
             }
@@ -163,7 +165,7 @@ impl OverHttps {
     /// Reads the flag from a request.
     #[must_use]
     pub fn of(parts: &Parts) -> bool {
-        parts.extensions.get::<Self>().is_some_and(|told| told.0)
+        parts.extensions.get::<Self>().is_some_and(|declared| declared.0)
     }
 }
 

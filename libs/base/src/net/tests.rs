@@ -5,7 +5,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
 use super::*;
 use crate::config::NodeConfig;
 
-async fn ask(stream: &mut DuplexStream) -> usize {
+async fn round_trip(stream: &mut DuplexStream) -> usize {
     // The write may fail if the connection is closed.
     let _ = stream.write_all(b"GET /nowhere HTTP/1.1\r\nHost: here\r\n\r\n").await;
     stream.read(&mut [0; 1_024]).await.unwrap_or(0)
@@ -36,13 +36,13 @@ async fn pass(seconds: u64) {
 async fn idle_timeout_exceeds_that_of_common_proxies() {
     let limit = ConnectionLimit::new(10);
     let mut client = served(&limit);
-    assert!(ask(&mut client).await > 0);
+    assert!(round_trip(&mut client).await > 0);
     for _ in 0..3 {
         pass(601).await;
-        assert!(ask(&mut client).await > 0, "it was ended");
+        assert!(round_trip(&mut client).await > 0, "it was ended");
     }
     pass(621).await;
-    assert_eq!((ask(&mut client).await, limit.in_use()), (0, 0), "it is kept for ever");
+    assert_eq!((round_trip(&mut client).await, limit.in_use()), (0, 0), "it is kept for ever");
 }
 
 #[tokio::test(start_paused = true)]
@@ -60,12 +60,14 @@ async fn incomplete_first_request_times_out_sooner() {
 async fn idle_connections_close_when_listener_is_nearly_full() {
     let limit = ConnectionLimit::new(20);
     let (mut idle, mut stalled, mut busy) = (served(&limit), served(&limit), served(&limit));
-    assert!(ask(&mut idle).await > 0 && ask(&mut stalled).await > 0 && ask(&mut busy).await > 0);
+    assert!(
+        round_trip(&mut idle).await > 0 && round_trip(&mut stalled).await > 0 && round_trip(&mut busy).await > 0
+    );
     stalled.write_all(b"GET / HTTP/1.1\r\nHo").await.expect("the socket is listening");
     pass(200).await;
-    assert!(ask(&mut busy).await > 0);
+    assert!(round_trip(&mut busy).await > 0);
     let _others: Vec<_> = std::iter::from_fn(|| limit.take()).collect();
     pass(6).await;
     assert_eq!(limit.in_use(), 18, "two places are free again");
-    assert!(ask(&mut busy).await > 0);
+    assert!(round_trip(&mut busy).await > 0);
 }

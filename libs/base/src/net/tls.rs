@@ -300,12 +300,12 @@ mod tests {
     #[test]
     fn expiring_certificate_is_used_with_warning() {
         let folder = TempDir::new().expect("a folder");
-        for (days, wanted) in [(-1, Some("has ended")), (3, Some("renew it")), (30, None)] {
+        for (days, expected) in [(-1, Some("has ended")), (3, Some("renew it")), (30, None)] {
             let (listen, pem) = write(&folder, days);
             let certificate = CertificateDer::from_pem_slice(pem.as_bytes()).expect("PEM");
-            let told = age(&certificate, now());
-            assert_eq!(told.is_some(), wanted.is_some(), "{told:?}");
-            assert!(told.unwrap_or_default().contains(wanted.unwrap_or_default()));
+            let warning = age(&certificate, now());
+            assert_eq!(warning.is_some(), expected.is_some(), "{warning:?}");
+            assert!(warning.unwrap_or_default().contains(expected.unwrap_or_default()));
             assert!(Tls::open(&listen, now()).is_ok());
         }
     }

@@ -52,7 +52,7 @@ const RENAMED_MAX: usize = 10_000;
 pub(crate) struct Follower {
     pub(super) store: Arc<dyn MessageSource>,
     pub(super) bits: ShardBits,
-    pub(super) commit_every: Duration,
+    pub(super) commit_interval: Duration,
     pub(super) committer: Arc<Committer>,
     /// Decodes events and analyses texts.
     pub(super) analysing: Background,
@@ -87,14 +87,14 @@ impl Follower {
     /// Opens the index in `folder`.
     pub(crate) async fn open(
         folder: PathBuf,
-        commit_every: Duration,
+        commit_interval: Duration,
         store: Arc<dyn MessageSource>,
         bits: ShardBits,
     ) -> Arc<Self> {
         let follower = Arc::new(Self {
             store,
             bits,
-            commit_every,
+            commit_interval,
             committer: Arc::new(Committer::new(folder, bits)),
             analysing: Background::start("search-analyse"),
             writing: Background::start("search-write"),
@@ -135,12 +135,12 @@ impl Follower {
     }
 
     /// Follows these shards and no others.
-    pub(crate) fn follow(&self, wanted: &BTreeSet<ShardId>) {
+    pub(crate) fn follow(&self, assigned: &BTreeSet<ShardId>) {
         let mut shards = self.shards.lock();
-        if shards.are(wanted) {
+        if shards.are(assigned) {
             return;
         }
-        for left in shards.follow(wanted) {
+        for left in shards.follow(assigned) {
             Arc::make_mut(&mut self.view.lock().tail).forget(left, self.bits);
         }
         self.rounds.wake();

@@ -26,7 +26,7 @@ pub(crate) struct People {
     names: HashMap<UserId, [String; 2]>,
     by_word: BTreeSet<(Box<str>, UserId)>,
     /// People whose names the next round reads.
-    pub(super) wanted: BTreeSet<UserId>,
+    pub(super) pending: BTreeSet<UserId>,
 }
 
 fn words_of(names: &[String; 2]) -> impl Iterator<Item = Box<str>> {
@@ -37,13 +37,13 @@ impl People {
     /// Records that these people are mentioned.
     pub(super) fn mentioned(&mut self, people: impl IntoIterator<Item = UserId>) {
         let new = people.into_iter().filter(|user| !self.names.contains_key(user));
-        self.wanted.extend(new.take(PEOPLE_MAX.saturating_sub(self.names.len() + self.wanted.len())));
+        self.pending.extend(new.take(PEOPLE_MAX.saturating_sub(self.names.len() + self.pending.len())));
     }
 
     /// Notes that an account has changed.
     pub(crate) fn changed(&mut self, user: UserId) {
         if self.names.contains_key(&user) {
-            self.wanted.insert(user);
+            self.pending.insert(user);
         }
     }
 

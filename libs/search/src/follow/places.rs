@@ -58,9 +58,9 @@ impl Places {
             if open.is_empty() {
                 break;
             }
-            let asked: BTreeSet<RoomId> = open.iter().map(|(_, at)| *at).collect();
+            let requested: BTreeSet<RoomId> = open.iter().map(|(_, at)| *at).collect();
             let metadata: HashMap<RoomId, Room> =
-                store.rooms(&Vec::from_iter(asked)).await?.into_iter().map(|room| (room.id, room)).collect();
+                store.rooms(&Vec::from_iter(requested)).await?.into_iter().map(|room| (room.id, room)).collect();
             let mut further = Vec::new();
             for (room, at) in open {
                 match metadata.get(&at).map(|metadata| metadata.parent) {

@@ -198,9 +198,9 @@ impl Follower {
 impl Follower {
     /// Reads the names queued for lookup.
     pub(super) async fn read_queued_names(&self) -> Result<(), StoreError> {
-        let wanted = Vec::from_iter(std::mem::take(&mut self.people.lock().wanted));
-        for people in wanted.chunks(NAMES_BATCH) {
-            self.read_names(people).await.inspect_err(|_| self.people.lock().wanted.extend(&wanted))?;
+        let pending = Vec::from_iter(std::mem::take(&mut self.people.lock().pending));
+        for people in pending.chunks(NAMES_BATCH) {
+            self.read_names(people).await.inspect_err(|_| self.people.lock().pending.extend(&pending))?;
         }
         Ok(())
     }

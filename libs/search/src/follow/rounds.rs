@@ -87,12 +87,12 @@ impl Rounds {
 
     /// Waits for a round that begins after this call; returns whether it was over in time.
     pub(crate) async fn next(&self, at_most: Duration) -> bool {
-        let wanted = self.begun.load(Ordering::SeqCst) + 1;
+        let target = self.begun.load(Ordering::SeqCst) + 1;
         let mut done = self.done.subscribe();
         *self.requested_at.lock() = Some(Instant::now());
         let _urgency = self.urge();
         self.wake();
-        let wait = done.wait_for(|done| *done >= wanted);
+        let wait = done.wait_for(|done| *done >= target);
         tokio::time::timeout(at_most, wait).await.is_ok_and(|done| done.is_ok())
     }
 }

@@ -67,16 +67,16 @@ impl Shards {
     }
 
     /// Whether exactly these shards are followed, and no others are in the index.
-    pub(crate) fn are(&self, wanted: &BTreeSet<ShardId>) -> bool {
-        self.found.is_empty() && self.followed.keys().eq(wanted)
+    pub(crate) fn are(&self, assigned: &BTreeSet<ShardId>) -> bool {
+        self.found.is_empty() && self.followed.keys().eq(assigned)
     }
 
     /// Follows exactly these shards; returns those that are no longer followed.
-    pub(crate) fn follow(&mut self, wanted: &BTreeSet<ShardId>) -> Vec<ShardId> {
-        for id in wanted {
+    pub(crate) fn follow(&mut self, assigned: &BTreeSet<ShardId>) -> Vec<ShardId> {
+        for id in assigned {
             self.followed.entry(*id).or_insert_with(|| Shard::indexed(self.found.remove(id)));
         }
-        let mut left: Vec<ShardId> = self.followed.keys().filter(|id| !wanted.contains(id)).copied().collect();
+        let mut left: Vec<ShardId> = self.followed.keys().filter(|id| !assigned.contains(id)).copied().collect();
         left.extend(std::mem::take(&mut self.found).into_keys());
         for id in &left {
             self.forget(*id);

@@ -83,7 +83,7 @@ impl Upkeep {
         }
         let commits = follower.is_commit_due(self.committed_at.elapsed());
         let sweeps = self.swept_at.elapsed() >= follower.sweep_interval();
-        let purges = self.purged_at.elapsed() >= follower.commit_every * PURGES;
+        let purges = self.purged_at.elapsed() >= follower.commit_interval * PURGES;
         let jobs = [(commits, &mut self.committed_at), (sweeps, &mut self.swept_at), (purges, &mut self.purged_at)];
         jobs.into_iter().filter(|(is_due, _)| *is_due).for_each(|(_, done_at)| *done_at = now);
         self.job = (commits || sweeps || purges).then(|| {
@@ -138,13 +138,13 @@ impl Follower {
         tail.len() >= enough
             || !self.deleted_rooms.lock().is_empty()
             || !self.cuts.lock().is_empty()
-            || has_changed && since >= self.commit_every * self.unless_searched(at_rest)
+            || has_changed && since >= self.commit_interval * self.unless_searched(at_rest)
             || shards.have_changed() && since >= WATERMARK_INTERVAL
     }
 
     fn sweep_interval(&self) -> Duration {
         let by_size = SWEEP_PER_ROOM * self.rooms_swept.load(Ordering::Relaxed);
-        by_size.min(SWEEP_INTERVAL_MAX).max(self.commit_every * SWEEPS)
+        by_size.min(SWEEP_INTERVAL_MAX).max(self.commit_interval * SWEEPS)
     }
 
     async fn check(self: Arc<Self>) {

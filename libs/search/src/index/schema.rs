@@ -212,8 +212,9 @@ mod tests {
         let (words, stems) = prepared(&tokens);
         let mut read = Vec::new();
         Prepared.token_stream(&words).process(&mut |token| read.push((token.text.clone(), token.position)));
-        let wanted: Vec<_> = tokens.iter().map(|token| (token.word.to_string(), token.position as usize)).collect();
-        assert_eq!(read, wanted);
+        let expected: Vec<_> =
+            tokens.iter().map(|token| (token.word.to_string(), token.position as usize)).collect();
+        assert_eq!(read, expected);
         let mut count = 0;
         Prepared.token_stream(&stems).process(&mut |_| count += 1);
         assert_eq!(count, tokens.iter().filter(|token| !token.stem.is_empty()).count());

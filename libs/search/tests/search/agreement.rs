@@ -23,7 +23,7 @@ use proptest::{
 };
 use tempfile::TempDir;
 
-use crate::talk::{Talk, find, said};
+use crate::talk::{Talk, find, message_body};
 
 const WORDS: [&str; 14] = [
     "tide",
@@ -138,7 +138,7 @@ impl World {
         match step {
             Step::Say(room, by, words) => {
                 let (room, _) = self.rooms[usize::try_from(room).expect("small") % self.rooms.len()];
-                let seq = self.talk.happen(room, UserId::from_raw(by), said(&text(&words), None)).await;
+                let seq = self.talk.happen(room, UserId::from_raw(by), message_body(&text(&words), None)).await;
                 self.messages.push((room, seq));
             }
             Step::Edit(which, words) => {

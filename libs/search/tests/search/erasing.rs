@@ -17,7 +17,7 @@ use hubbub_search::{Request, Searcher, remove_index};
 use hubbub_storage::{Effect, EffectStore as _};
 use tempfile::TempDir;
 
-use crate::talk::{INDEX, NEVER, SOON, Talk, find, query, said};
+use crate::talk::{INDEX, NEVER, SOON, Talk, find, message_body, query};
 
 const ANA: UserId = UserId::from_raw(1);
 const SECRETS: [&str; 4] = ["deletedword", "editedword", "roomword", "titleword"];
@@ -56,12 +56,12 @@ async fn index_with_secrets(folder: &Path, others: usize) -> (Talk, RoomId) {
     let mut talk = Talk::new().await;
     let (room, other) = (talk.room(1, "sea", None).await, talk.room(2, "doomed", None).await);
     for text in ["my password is deletedword", "or else editedword", "how high?"] {
-        talk.happen(room, ANA, said(text, None)).await;
+        talk.happen(room, ANA, message_body(text, None)).await;
     }
     let thread = talk.room(3, "titleword", Some(Parent { room, seq: Seq(3) })).await;
     talk.happen(room, ANA, EventBody::ThreadCreated { target: Seq(3), room: thread, title: String::new() }).await;
-    talk.happen(other, ANA, said("roomword", None)).await;
-    talk.happen_all((0..others).map(|_| (room, ANA, None, said("wave", None))).collect()).await;
+    talk.happen(other, ANA, message_body("roomword", None)).await;
+    talk.happen_all((0..others).map(|_| (room, ANA, None, message_body("wave", None))).collect()).await;
     let searcher = talk.searcher(folder, NEVER).await;
     assert_eq!(total(&searcher, "wave", room).await, others as u64);
     searcher.close().await;
@@ -128,7 +128,7 @@ async fn failed_reload_after_commit_causes_no_duplicates() {
     // Loading segments takes this lock; a commit succeeds without it.
     let lock = folder.path().join(INDEX).join(".tantivy-meta.lock");
     fs::remove_file(&lock).and_then(|()| fs::create_dir(&lock)).expect("a folder in place of the lock");
-    talk.happen(room, ANA, said("once", None)).await;
+    talk.happen(room, ANA, message_body("once", None)).await;
     until("committed", async || !term_files(folder.path()).is_empty() && searcher.status().failure.is_some()).await;
     fs::remove_dir(&lock).expect("the folder");
     searcher.close().await;

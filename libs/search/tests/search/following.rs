@@ -17,7 +17,7 @@ use hubbub_search::{
 };
 use tempfile::TempDir;
 
-use crate::talk::{BITS, INDEX, NEVER, SOON, Talk, find, indexed, query, said};
+use crate::talk::{BITS, INDEX, NEVER, SOON, Talk, find, indexed, message_body, query};
 
 const ANA: UserId = UserId::from_raw(1);
 const BOB: UserId = UserId::from_raw(2);
@@ -31,11 +31,11 @@ async fn seqs(searcher: &Searcher, text: &str, room: RoomId) -> Vec<u64> {
 
 #[tokio::test]
 async fn message_changes_are_searchable_immediately() {
-    for commit_every in [NEVER, SOON] {
+    for commit_interval in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let room = talk.room(1, "sea", None).await;
-        let searcher = talk.searcher(folder.path(), commit_every).await;
-        let first = talk.happen(room, ANA, said("The tides are high", None)).await;
+        let searcher = talk.searcher(folder.path(), commit_interval).await;
+        let first = talk.happen(room, ANA, message_body("The tides are high", None)).await;
         assert_eq!(seqs(&searcher, "tide", room).await, [1]);
         let edited = EventBody::MessageEdited {
             target: first,
@@ -50,7 +50,7 @@ async fn message_changes_are_searchable_immediately() {
         for text in ["moon has:reaction", "is:pinned", "from:me", "moon -from:bob"] {
             assert_eq!(seqs(&searcher, text, room).await, [1], "{text}");
         }
-        talk.happen(room, BOB, said("Which moon?", Some(first))).await;
+        talk.happen(room, BOB, message_body("Which moon?", Some(first))).await;
         assert_eq!(seqs(&searcher, "is:reply from:bob", room).await, [5]);
         tokio::time::sleep(4 * SOON).await;
         talk.happen(room, ANA, EventBody::MessageDeleted { target: first, reason: None, moved_to: None }).await;
@@ -66,10 +66,10 @@ async fn message_changes_are_searchable_immediately() {
 async fn thread_inherits_room_access_and_matches_by_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
-    let first = talk.happen(room, ANA, said("How high?", None)).await;
+    let first = talk.happen(room, ANA, message_body("How high?", None)).await;
     let thread = talk.room(2, "Tides of today", Some(Parent { room, seq: first })).await;
     talk.happen(room, ANA, EventBody::ThreadCreated { target: first, room: thread, title: "old".into() }).await;
-    talk.happen(thread, BOB, said("Two metres", None)).await;
+    talk.happen(thread, BOB, message_body("Two metres", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "metres in:0000000000001", room).await, [1]);
     assert_eq!(seqs(&searcher, "metres", thread).await, Vec::<u64>::new(), "a thread is no room of its own");
@@ -85,7 +85,7 @@ async fn thread_inherits_room_access_and_matches_by_title() {
 async fn renamed_thread_on_another_node_matches_new_title() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
-    let first = talk.happen(room, ANA, said("How high?", None)).await;
+    let first = talk.happen(room, ANA, message_body("How high?", None)).await;
     let elsewhere = |id: &u64| BITS.shard_of(RoomId::from_raw(*id)) != BITS.shard_of(room);
     let id = (2..).find(elsewhere).expect("there are several shards");
     let thread = talk.room(id, "Tides of today", Some(Parent { room, seq: first })).await;
@@ -103,13 +103,13 @@ async fn renamed_thread_on_another_node_matches_new_title() {
 async fn index_deleted_while_open_is_rebuilt() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
-    talk.happen(room, ANA, said("first wave", None)).await;
+    talk.happen(room, ANA, message_body("first wave", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 1);
     // Let the startup check for damage finish.
     tokio::time::sleep(20 * SOON).await;
     fs::rename(folder.path().join(INDEX), folder.path().join("gone")).expect("there is an index");
-    talk.happen(room, ANA, said("second wave", None)).await;
+    talk.happen(room, ANA, message_body("second wave", None)).await;
     let rebuilt = async {
         let request = Request::new(query("wave"), [room].into_iter().collect(), 100);
         while !searcher.search(request.clone()).await.is_ok_and(|found| found.complete && found.total == 2)
@@ -127,7 +127,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..50 {
-        talk.happen(room, ANA, said(&format!("wave {number}"), None)).await;
+        talk.happen(room, ANA, message_body(&format!("wave {number}"), None)).await;
     }
     // Simulate a dedicated disk that also holds an earlier release's index.
     let [foreign, older] = ["lost+found", "2"].map(|name| folder.path().join(name));
@@ -136,7 +136,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
     assert_eq!(seqs(&searcher, "wave", room).await.len(), 50);
     assert!(!older.exists(), "an index in an older format is removed");
     searcher.close().await;
-    talk.happen(room, ANA, said("wave goodbye", None)).await;
+    talk.happen(room, ANA, message_body("wave goodbye", None)).await;
     let damages: [fn(&std::path::Path); 4] = [
         |_| {},
         |folder| fs::remove_dir_all(folder.join(INDEX)).expect("there was an index"),
@@ -175,7 +175,7 @@ async fn index_resumes_or_is_rebuilt_if_lost_or_damaged() {
 async fn mention_matches_name_changed_during_downtime() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
-    talk.happen(room, ANA, said(&format!("ask <@{BOB}> now"), None)).await;
+    talk.happen(room, ANA, message_body(&format!("ask <@{BOB}> now"), None)).await;
     for (display, other) in [("Robert", "captain"), ("Captain", "robert")] {
         talk.person(BOB, "bob", display).await;
         let searcher = talk.searcher(folder.path(), NEVER).await;
@@ -195,7 +195,7 @@ async fn replaced_log_of_equal_length_is_reindexed() {
     for (word, other, ts) in [("tide", "moon", 1_000), ("moon", "tide", 2_000)] {
         let mut talk = Talk::new().await;
         let room = talk.room(1, "sea", None).await;
-        talk.happen_all(vec![(room, ANA, Some(Timestamp(ts)), said(word, None))]).await;
+        talk.happen_all(vec![(room, ANA, Some(Timestamp(ts)), message_body(word, None))]).await;
         let searcher = talk.searcher(folder.path(), SOON).await;
         assert_eq!((seqs(&searcher, word, room).await, seqs(&searcher, other, room).await), (vec![1], vec![]));
         searcher.close().await;
@@ -207,7 +207,7 @@ async fn unfollowed_shard_is_removed_from_index() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let rooms = [talk.room(1, "a", None).await, talk.room(2, "b", None).await, talk.room(3, "c", None).await];
     for room in rooms {
-        talk.happen(room, ANA, said("ahoy", None)).await;
+        talk.happen(room, ANA, message_body("ahoy", None)).await;
     }
     let searcher = talk.searcher(folder.path(), SOON).await;
     let request = Request::new(query("ahoy"), rooms.into_iter().collect(), 10);
@@ -234,7 +234,7 @@ async fn paging_is_stable_while_messages_arrive() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
     for number in 0..90 {
-        talk.happen(room, ANA, said(&"tide and wave ".repeat(number % 7 + 1), None)).await;
+        talk.happen(room, ANA, message_body(&"tide and wave ".repeat(number % 7 + 1), None)).await;
     }
     let searcher = talk.searcher(folder.path(), SOON).await;
     for sort in [Sort::Relevance, Sort::Newest] {
@@ -249,7 +249,7 @@ async fn paging_is_stable_while_messages_arrive() {
                 break;
             }
             if seen.len() < 80 {
-                talk.happen(room, BOB, said("another tide", None)).await;
+                talk.happen(room, BOB, message_body("another tide", None)).await;
             }
         }
         seen.sort_unstable();
@@ -260,16 +260,16 @@ async fn paging_is_stable_while_messages_arrive() {
 
 #[tokio::test]
 async fn completions_and_corrections_use_only_readable_messages() {
-    for commit_every in [NEVER, SOON] {
+    for commit_interval in [NEVER, SOON] {
         let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
         let (room, secret) = (talk.room(1, "open", None).await, talk.room(2, "secret", None).await);
-        talk.happen(room, ANA, said("We refactored the harbour", None)).await;
-        talk.happen(secret, BOB, said("The harpoon is refactor-proof. Harbinger!", None)).await;
-        let searcher = talk.searcher(folder.path(), commit_every).await;
+        talk.happen(room, ANA, message_body("We refactored the harbour", None)).await;
+        talk.happen(secret, BOB, message_body("The harpoon is refactor-proof. Harbinger!", None)).await;
+        let searcher = talk.searcher(folder.path(), commit_interval).await;
         indexed(&searcher).await;
         let scope = [room].into_iter().collect();
         assert_eq!(searcher.completions("Har", scope, 9).await.expect("an answer"), ["harbour"]);
-        if commit_every == SOON {
+        if commit_interval == SOON {
             let request = Request::new(query("harbuor"), [room].into_iter().collect(), 10);
             let mut found = find(&searcher, &request).await;
             for _ in 0..12_000 {
@@ -294,7 +294,7 @@ async fn completions_and_corrections_use_only_readable_messages() {
 async fn degenerate_queries_return_no_hits() {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
     let room = talk.room(1, "sea", None).await;
-    talk.happen(room, ANA, said("the tide", None)).await;
+    talk.happen(room, ANA, message_body("the tide", None)).await;
     let searcher = talk.searcher(folder.path(), SOON).await;
     assert_eq!(seqs(&searcher, "the", room).await, [1], "only a stop word");
     let long = "潮".repeat(1_000);

@@ -62,17 +62,17 @@ impl Question {
 /// Measures the answers to `questions` about one archive.
 async fn measure(archive: &Archive, questions: &[Question], report: &mut Report) {
     let (folder, mut talk) = (TempDir::new().expect("a folder"), Talk::new().await);
-    let told = archive.tell(&mut talk).await;
+    let local_ids = archive.post_to(&mut talk).await;
     let searcher = talk.searcher(folder.path(), Duration::from_secs(2)).await;
     indexed(&searcher).await;
     for question in questions {
-        let mut found = ask(&searcher, &told, question).await;
+        let mut found = ask(&searcher, &local_ids, question).await;
         if !found.complete {
             // Handle a timeout as a client would: this measures ranking, not speed.
             report.cut_off += 1;
-            found = ask(&searcher, &told, question).await;
+            found = ask(&searcher, &local_ids, question).await;
         }
-        let hits = found.hits.iter().filter_map(|hit| told.ids.get(&(hit.room, hit.seq)).cloned());
+        let hits = found.hits.iter().filter_map(|hit| local_ids.ids.get(&(hit.room, hit.seq)).cloned());
         report.add(Engine::Hubbub, question, &hits.collect::<Vec<_>>());
     }
     searcher.close().await;
@@ -80,25 +80,25 @@ async fn measure(archive: &Archive, questions: &[Question], report: &mut Report)
     let ranked = || questions.iter().filter(|question| !is_filtered(&question.set));
     let plain = Baseline::of(archive);
     for question in ranked() {
-        report.add(Engine::Plain, question, &plain.ask(question));
+        report.add(Engine::Plain, question, &plain.search(question));
     }
     if env::var_os(POSTGRES).is_some() {
         let mut postgres = Postgres::of(archive, questions).await;
         for question in ranked() {
-            report.add(Engine::Postgres, question, &postgres.ask(question).await);
+            report.add(Engine::Postgres, question, &postgres.search(question).await);
         }
         postgres.close().await;
     }
 }
 
 /// The results for a user who may read all rooms.
-async fn ask(searcher: &Searcher, told: &archive::LocalIds, question: &Question) -> Found {
+async fn ask(searcher: &Searcher, local_ids: &archive::LocalIds, question: &Question) -> Found {
     // These judgements are for the exact word, so quote it.
     let text = if is_filtered(&question.set) { format!("\"{}\"", question.text) } else { question.text.clone() };
     let parsed = parse(&text, &Zone::utc(Timestamp(0))).expect("a search");
     let mut query = parsed.resolve(&Names::default()).expect("no names");
-    query.filters.extend(told.filters(&question.filters));
-    let scope = told.rooms.values().copied().collect::<Vec<RoomId>>().into_iter().collect();
+    query.filters.extend(local_ids.filters(&question.filters));
+    let scope = local_ids.rooms.values().copied().collect::<Vec<RoomId>>().into_iter().collect();
     searcher.search(Request::new(query, scope, 1_000)).await.expect("an answer")
 }
 

@@ -46,7 +46,7 @@ pub(crate) struct Talk {
 pub(crate) type Happening = (RoomId, UserId, Option<Timestamp>, EventBody);
 
 /// The body of a new message.
-pub(crate) fn said(text: &str, reply_to: Option<Seq>) -> EventBody {
+pub(crate) fn message_body(text: &str, reply_to: Option<Seq>) -> EventBody {
     let (text, mentions) = (text.to_owned(), Mentions::of(text));
     EventBody::MessageCreated(Box::new(MessageContent { text, mentions, reply_to, ..MessageContent::default() }))
 }
@@ -122,8 +122,8 @@ impl Talk {
     }
 
     /// A searcher over all shards.
-    pub(crate) async fn searcher(&self, folder: &Path, commit_every: Duration) -> Searcher {
-        let settings = Settings { commit_every, ..Settings::in_folder(folder.to_owned()) };
+    pub(crate) async fn searcher(&self, folder: &Path, commit_interval: Duration) -> Searcher {
+        let settings = Settings { commit_interval, ..Settings::in_folder(folder.to_owned()) };
         let searcher = Searcher::open(settings, Arc::new(StoreSource(self.store.clone())), BITS).await;
         searcher.follow((0..BITS.count()).map(ShardId));
         searcher

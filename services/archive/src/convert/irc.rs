@@ -18,7 +18,7 @@ use hubbub_markup::{text::literal, times::time_of};
 use time::{Date, Duration, PrimitiveDateTime, Time};
 
 use self::{
-    line::{LogLine, Said},
+    line::{LineContent, LogLine},
     name::{Owner, date_in, owner_of},
 };
 use super::{
@@ -53,7 +53,7 @@ pub(super) fn is_log(beginning: &[u8]) -> bool {
         is_page |= text.contains("class=\"irclog\"");
         lines += usize::from(line.is_some() || !is_markup(&text));
         known += usize::from(line.is_some());
-        has_chat |= line.is_some_and(|line| matches!(line.said, Said::By(..) | Said::Colon(..)));
+        has_chat |= line.is_some_and(|line| matches!(line.content, LineContent::By(..) | LineContent::Colon(..)));
     }
     has_chat && (is_page || known * 2 >= lines)
 }
@@ -89,8 +89,8 @@ impl Speakers {
     fn of(files: &dyn ExportFiles, name: &str) -> Result<Self, ConvertError> {
         let mut all = Self::default();
         each_line(files, name, &mut |_, text| {
-            if let Some(Said::By(nick, kind @ (None | Some("join" | "system")), _)) =
-                line::parse(text).map(|line| line.said)
+            if let Some(LineContent::By(nick, kind @ (None | Some("join" | "system")), _)) =
+                line::parse(text).map(|line| line.content)
             {
                 all.has_brackets |= kind.is_none();
                 all.nicks.insert(nick);
@@ -117,7 +117,8 @@ impl Clock {
         });
         let dated =
             line.day.zip(year).and_then(|((month, day), year)| Date::from_calendar_date(year, month, day).ok());
-        if let Some(date) = line.date.or(dated).or(if let Said::Day(date) = line.said { Some(date) } else { None })
+        if let Some(date) =
+            line.date.or(dated).or(if let LineContent::Day(date) = line.content { Some(date) } else { None })
         {
             *self = Self { date: Some(date), ..Self::default() };
         }
@@ -157,22 +158,24 @@ fn convert_log(
             return Ok(());
         };
         let time = clock.read(&line);
-        let said = match line.said {
-            Said::By(nick, Some("action"), text)
+        let content = match line.content {
+            LineContent::By(nick, Some("action"), text)
                 if has_sentences && is_capitalised(&nick) && !raw.starts_with("\u{3}06") =>
             {
-                Said::Doubtful(nick, text)
+                LineContent::Doubtful(nick, text)
             }
-            said => said,
+            content => content,
         };
-        if speakers.is_none() && matches!(said, Said::Colon(..) | Said::Doubtful(..)) {
+        if speakers.is_none() && matches!(content, LineContent::Colon(..) | LineContent::Doubtful(..)) {
             speakers = Some(Speakers::of(files, name)?);
         }
-        let (nick, kind, text) = match (said, &speakers, &mut last) {
-            (Said::By(nick, kind, text), ..) => (nick, kind, text),
-            (Said::Colon(nick, text), Some(all), _) if !all.has_brackets => (nick, None, text),
-            (Said::Doubtful(nick, text), Some(all), _) if all.nicks.contains(&nick) => (nick, Some("action"), text),
-            (Said::More(text), _, Some(last)) if last.text.len() < LINE_BYTES_MAX => {
+        let (nick, kind, text) = match (content, &speakers, &mut last) {
+            (LineContent::By(nick, kind, text), ..) => (nick, kind, text),
+            (LineContent::Colon(nick, text), Some(all), _) if !all.has_brackets => (nick, None, text),
+            (LineContent::Doubtful(nick, text), Some(all), _) if all.nicks.contains(&nick) => {
+                (nick, Some("action"), text)
+            }
+            (LineContent::More(text), _, Some(last)) if last.text.len() < LINE_BYTES_MAX => {
                 last.text.extend(["\n", text.as_str()]);
                 return Ok(());
             }

@@ -184,15 +184,15 @@ impl JsonReader {
         Ok(())
     }
 
-    /// Reads an object's fields other than `list`. Stops at `list` if the field `wanted` has been read.
-    pub(super) fn head(mut self, list: &str, wanted: &str) -> Result<Value, ConvertError> {
+    /// Reads an object's fields other than `list`. Stops at `list` if the field `target` has been read.
+    pub(super) fn head(mut self, list: &str, target: &str) -> Result<Value, ConvertError> {
         let mut head = serde_json::Map::new();
         self.take(b'{')?;
         while !self.take(b'}')? {
             let name = self.value()?.as_str().unwrap_or_default().to_owned();
             if name != list {
                 head.insert(name, self.value()?);
-            } else if head.contains_key(wanted) {
+            } else if head.contains_key(target) {
                 break;
             } else {
                 self.skip()?;

@@ -121,10 +121,10 @@ impl<'a> Output<'a> {
     /// Whether the operator wants the room or category of this name private.
     pub(super) fn is_named_private(&mut self, name: &str) -> bool {
         let (name, options) = (folded(name), self.options);
-        let names_it = |wanted: &&String| {
-            *wanted == "*"
-                || folded(wanted) == name
-                || wanted.strip_prefix('#').is_some_and(|bare| folded(bare) == name)
+        let names_it = |pattern: &&String| {
+            *pattern == "*"
+                || folded(pattern) == name
+                || pattern.strip_prefix('#').is_some_and(|bare| folded(bare) == name)
         };
         let matching: Vec<&String> = options.private.iter().filter(names_it).collect();
         self.matched.extend(matching.iter().copied());
@@ -263,7 +263,8 @@ impl<'a> Output<'a> {
         for (file, (sha256, place)) in self.hashes.into_iter().filter(|(_, (_, place))| place != b"9") {
             self.spool.content(place, &sha256, &file).map_err(|error| ConvertError::disk(&error))?;
         }
-        let unknown = self.options.private.iter().find(|wanted| *wanted != "*" && !self.matched.contains(wanted));
+        let unknown =
+            self.options.private.iter().find(|pattern| *pattern != "*" && !self.matched.contains(pattern));
         let unknown = unknown.map(|unknown| {
             ConvertError(format!(
                 "the export has no room or category `{unknown}` to make private: the preview lists its rooms"

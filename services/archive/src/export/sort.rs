@@ -111,8 +111,8 @@ struct Run {
 impl Read for Run {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let left = usize::try_from(self.end - self.at).unwrap_or(usize::MAX);
-        let wanted = left.min(out.len());
-        let read = self.file.read_at(&mut out[..wanted], self.at)?;
+        let count = left.min(out.len());
+        let read = self.file.read_at(&mut out[..count], self.at)?;
         self.at += read as u64;
         Ok(read)
     }
@@ -174,9 +174,9 @@ mod tests {
 
     #[test]
     fn lines_are_sorted_in_memory_and_on_disk() {
-        let wanted: Vec<_> = (0..1_000).map(|number| format!("{number:05}").into_bytes()).collect();
-        assert_eq!(sorted(usize::MAX), wanted);
-        assert_eq!(sorted(5_000), wanted);
-        assert_eq!(sorted(1), wanted);
+        let expected: Vec<_> = (0..1_000).map(|number| format!("{number:05}").into_bytes()).collect();
+        assert_eq!(sorted(usize::MAX), expected);
+        assert_eq!(sorted(5_000), expected);
+        assert_eq!(sorted(1), expected);
     }
 }

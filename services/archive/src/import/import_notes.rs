@@ -34,10 +34,10 @@ fn message_record(community: CommunityId, ext: String, room: RoomId, seq: Seq) -
     Effect::PutImported { community, kind: ImportKind::Message, ext: format!("\n{ext}"), id: room.raw(), seq }
 }
 
-/// A hash that identifies `said`.
+/// A hash that identifies `text`.
 #[must_use]
-pub fn content_hash(said: &str) -> String {
-    hex(&Sha256::digest(said)[..16])
+pub fn content_hash(text: &str) -> String {
+    hex(&Sha256::digest(text)[..16])
 }
 
 /// The subset of `names` that is recorded as applied.

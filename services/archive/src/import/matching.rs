@@ -203,7 +203,7 @@ mod tests {
     use super::*;
     use crate::seen_ids::SeenIds;
 
-    fn lines(said: &[[&str; 5]]) -> Vec<Incoming> {
+    fn lines(messages: &[[&str; 5]]) -> Vec<Incoming> {
         let mut ids = SeenIds::default();
         let mut incoming = |(number, [id, room, user, minute, text]): (u64, &[&str; 5])| {
             let line = Line {
@@ -217,7 +217,7 @@ mod tests {
             };
             Incoming { number, id_seen: ids.insert(&line), line }
         };
-        (1..).zip(said).map(&mut incoming).collect()
+        (1..).zip(messages).map(&mut incoming).collect()
     }
 
     fn parent_room(room: &str) -> Option<RoomId> {
@@ -252,8 +252,8 @@ mod tests {
     }
 
     /// The verdicts of a first import, and of a second one of the same lines.
-    fn verdicts(said: &[[&str; 5]]) -> (Vec<Verdict>, Vec<Verdict>) {
-        let lines = lines(said);
+    fn verdicts(messages: &[[&str; 5]]) -> (Vec<Verdict>, Vec<Verdict>) {
+        let lines = lines(messages);
         let first = match_lines(&lines, &KnownMessages::default(), parent_room);
         let again = match_lines(&lines, &stored(&lines, &first), parent_room);
         (first, again)
@@ -261,14 +261,14 @@ mod tests {
 
     #[test]
     fn messages_sharing_id_are_kept_and_matched_on_reimport() {
-        let said = [
+        let messages = [
             ["1", "a", "ada", "0", "hi"],
             ["1", "b", "ada", "0", "hi"],
             ["1", "b", "bob", "1", "yo"],
             ["1", "a", "ada", "0", "another in the same minute"],
             ["2", "a", "ada", "2", "hi"],
         ];
-        let (first, again) = verdicts(&said);
+        let (first, again) = verdicts(&messages);
         assert_eq!(
             first,
             [Verdict::New, Verdict::NewUnderUsedId, Verdict::NewUnderUsedId, Verdict::NewUnderUsedId, Verdict::New]
@@ -278,8 +278,9 @@ mod tests {
 
     #[test]
     fn repeated_line_is_duplicate_and_edited_line_is_update() {
-        let said = [["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hello*"]];
-        let (first, again) = verdicts(&said);
+        let messages =
+            [["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hi"], ["1", "a", "ada", "0", "hello*"]];
+        let (first, again) = verdicts(&messages);
         assert_eq!(first, [Verdict::New, Verdict::Repeated, Verdict::LaterState]);
         assert_eq!(again, [Verdict::Existing(0); 3]);
     }

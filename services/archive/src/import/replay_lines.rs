@@ -209,8 +209,8 @@ impl Importer {
                 effects.push(Effect::PutImported { community: community.id, kind, ext, id: room.raw(), seq });
             }
             // Record this state, so that importing the archive again does not apply what a client could not send.
-            let said = ArchivedState::from_line(&sent.line).record_name(room, seq);
-            effects.push(import_notes::state(community.id, said, room));
+            let archived = ArchivedState::from_line(&sent.line).record_name(room, seq);
+            effects.push(import_notes::state(community.id, archived, room));
             if let (Some(name), Some(thread)) = (&sent.line.thread, sent.thread) {
                 effects.push(import_record(
                     community,

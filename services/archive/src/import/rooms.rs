@@ -182,12 +182,12 @@ impl Importer {
         records.push(import_record(&self.community, ImportKind::Thread, room_name(&line.room), room.id.raw()));
         self.make_rooms(Vec::new(), users).await?;
         // An archive from before a room became private must not expose its messages to everyone.
-        let wanted = RoomLine { private: line.private || room.private, ..line.clone() };
-        if wanted.private != line.private {
+        let requested = RoomLine { private: line.private || room.private, ..line.clone() };
+        if requested.private != line.private {
             self.left_out.add(SkipReason::RoomPrivate, number);
         }
-        let change = Change { room: room.id, change: difference(&wanted, &room), line: number, records };
-        if room.private == wanted.private {
+        let change = Change { room: room.id, change: difference(&requested, &room), line: number, records };
+        if room.private == requested.private {
             self.set_members(room.id, &line).await?;
             self.deferred_changes.push(change);
             return Ok(());
@@ -241,9 +241,9 @@ impl Importer {
         if !line.private {
             return Ok(());
         }
-        let mut wanted: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
-        self.communities.imported_people().move_claimants(room, &wanted, &mut self.claims).await?;
-        self.claims.iter().for_each(|claim| _ = wanted.remove(&claim.person.user));
+        let mut requested: HashSet<UserId> = line.members.iter().filter_map(|name| self.known.user(name)).collect();
+        self.communities.imported_people().move_claimants(room, &requested, &mut self.claims).await?;
+        self.claims.iter().for_each(|claim| _ = requested.remove(&claim.person.user));
         let store = self.hub.store();
         let (mut members, mut after) = (Vec::new(), None);
         loop {
@@ -256,16 +256,16 @@ impl Importer {
             }
         }
         let current: HashSet<UserId> = members.iter().map(|user| user.id).collect();
-        let removed = members.iter().filter(|user| user.imported && !wanted.contains(&user.id));
+        let removed = members.iter().filter(|user| user.imported && !requested.contains(&user.id));
         let removed = removed.map(|user| Effect::RemoveRoomMember { room, user: user.id });
-        let new = wanted.difference(&current).map(|user| Effect::PutRoomMember { room, user: *user });
+        let new = requested.difference(&current).map(|user| Effect::PutRoomMember { room, user: *user });
         let effects: Vec<Effect> = removed.chain(new).collect();
         if effects.is_empty() {
             return Ok(());
         }
         or_unavailable(store.apply(&effects).await)?;
         let changed =
-            wanted.symmetric_difference(&current).map(|user| MetadataChange::RoomMember { room, user: *user });
+            requested.symmetric_difference(&current).map(|user| MetadataChange::RoomMember { room, user: *user });
         self.communities.changed(changed.collect()).await;
         Ok(())
     }

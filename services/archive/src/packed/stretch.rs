@@ -42,12 +42,12 @@ impl Stretch {
 
 impl Read for Stretch {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        let wanted =
+        let needed =
             usize::try_from(self.length.saturating_sub(self.position)).unwrap_or(usize::MAX).min(out.len());
-        if wanted == 0 {
+        if needed == 0 {
             return Ok(0);
         }
-        let read = self.file.read_at(&mut out[..wanted], self.start + self.position)?;
+        let read = self.file.read_at(&mut out[..needed], self.start + self.position)?;
         self.position += read as u64;
         if read == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(read) }
     }

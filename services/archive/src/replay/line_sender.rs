@@ -273,13 +273,13 @@ fn insert<T>(map: &mut HashMap<String, T>, name: String, value: T) -> Result<(),
 }
 
 /// Retries an idempotent request until it gets a final response.
-async fn retry_until_final<T, F>(ask: impl Fn() -> F) -> Result<T, RequestError>
+async fn retry_until_final<T, F>(attempt: impl Fn() -> F) -> Result<T, RequestError>
 where
     F: Future<Output = Result<T, RequestError>>,
 {
     let until = Instant::now() + RETRY_TIMEOUT;
     loop {
-        let error = match ask().await {
+        let error = match attempt().await {
             Ok(answer) => return Ok(answer),
             Err(error) => error,
         };

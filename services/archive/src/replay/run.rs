@@ -165,7 +165,7 @@ impl Replay {
     /// Distributes a batch; returns whether the workers still run.
     async fn distribute(&mut self, batch: Batch, mut show: impl FnMut(&Tally)) -> Result<bool, ReplayError> {
         self.sender.tally.lock().lines += batch.entries.len() as u64;
-        let (mut asked, mut lines) = (Vec::new(), Vec::new());
+        let (mut requests, mut lines) = (Vec::new(), Vec::new());
         // The node must know where a line went before it can compare a second line with the same id, and must know
         // a thread before it can set its title.
         let mut waits = false;
@@ -176,19 +176,19 @@ impl Replay {
                         line.text = line.text.replace(&format!("<{entry}>"), &entry);
                     }
                     waits |= id_seen != SeenBefore::Not;
-                    asked.push(ReplayLine::Message { number, id_seen, line: line.clone() });
+                    requests.push(ReplayLine::Message { number, id_seen, line: line.clone() });
                     lines.push((number, id_seen, line));
                 }
                 Entry::Title(title) => {
                     waits |= self.sender.store_title(&title)?;
-                    asked.push(ReplayLine::Title(title));
+                    requests.push(ReplayLine::Title(title));
                 }
                 // No client can set these for others.
                 Entry::Person(_) | Entry::Emoji(_) | Entry::Community(_) | Entry::Policy(_) => {}
                 Entry::Content(piece) => self.sender.files.add_content(&piece).await?,
                 Entry::Room(room) => {
                     self.rooms.push((number, room.clone()));
-                    asked.push(ReplayLine::Room(number, room));
+                    requests.push(ReplayLine::Room(number, room));
                 }
             }
         }
@@ -197,7 +197,7 @@ impl Replay {
                 return Ok(false);
             }
             self.node.report_sent(&self.sender.take_sent()).await?;
-            let answer = self.node.look_up(&asked).await?;
+            let answer = self.node.look_up(&requests).await?;
             self.sender.tally.lock().add_lookup(&answer);
             let ReplayAnswer { new, later, .. } = answer;
             for new in new {
@@ -215,7 +215,7 @@ impl Replay {
                 id_seen: *id_seen,
                 line: line.clone(),
             };
-            asked = lines.iter().map(again).collect();
+            requests = lines.iter().map(again).collect();
             waits = true;
         }
     }

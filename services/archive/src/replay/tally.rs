@@ -69,9 +69,9 @@ impl Tally {
             (self.reactions_left_out, "reactions left out"),
             (self.answers_left_out, "messages sent without what they answer"),
         ];
-        let told = counts.into_iter().filter(|(count, _)| *count > 0);
-        let told = told.map(|(count, what)| format!("{count} {what}"));
-        told.chain(self.left_out.iter().map(ToString::to_string)).collect()
+        let lines = counts.into_iter().filter(|(count, _)| *count > 0);
+        let lines = lines.map(|(count, what)| format!("{count} {what}"));
+        lines.chain(self.left_out.iter().map(ToString::to_string)).collect()
     }
 }
 

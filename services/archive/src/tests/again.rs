@@ -202,10 +202,10 @@ async fn skipped_changes_are_reported_with_line_and_reason() {
     let progress = import_lines(&world, &later).await;
     assert_eq!((progress.messages, progress.changed, progress.skipped), (0, 0, 5));
     let reasons = reasons(&progress.left_out);
-    let wanted = [(1, "deleted here"), (2, "another author"), (3, "another room"), (4, "`bot`")];
-    assert_eq!(reasons.len(), wanted.len(), "{reasons:?}");
-    for ((lines, why), (line, wanted)) in reasons.iter().zip(wanted) {
-        assert!(*lines == [line] && why.contains(wanted), "{reasons:?}");
+    let expected = [(1, "deleted here"), (2, "another author"), (3, "another room"), (4, "`bot`")];
+    assert_eq!(reasons.len(), expected.len(), "{reasons:?}");
+    for ((lines, why), (line, expected)) in reasons.iter().zip(expected) {
+        assert!(*lines == [line] && why.contains(expected), "{reasons:?}");
     }
     world.communities.room_manager().delete_room(caller, room).await.expect("the owner may");
     let gone = import_lines(&world, &before).await;

@@ -100,7 +100,7 @@ async fn imported_counts_match_exports() {
         let messages = ["/message_objects", "/messages", "/objects/post", "/replies_inside_posts"].map(count);
         assert_eq!([preview.messages, progress.messages], [messages.iter().flatten().sum::<u64>(); 2], "{name}");
         let lines = async |field: &str| columns(&world, &[field]).await.as_array().expect("lines").len() as u64;
-        for (wanted, found) in [
+        for (expected, found) in [
             (count("/channels").or(count("/objects/channel")), preview.rooms.len() as u64),
             (count("/reaction_entries").or(count("/reactions")), preview.reactions),
             (count("/threads"), progress.threads),
@@ -108,7 +108,7 @@ async fn imported_counts_match_exports() {
             (count("/with_reactions"), lines("reactions").await),
             (count("/edited"), lines("edited").await),
         ] {
-            assert_eq!(wanted.unwrap_or(found), found, "{name}");
+            assert_eq!(expected.unwrap_or(found), found, "{name}");
         }
     }
 }

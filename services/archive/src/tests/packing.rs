@@ -113,7 +113,7 @@ fn gzipped(bytes: &[u8]) -> Vec<u8> {
 
 #[test]
 fn every_file_is_read_or_listed_and_no_attachment_becomes_a_room() {
-    let said = |text: &str| format!("[2024-03-30 10:00] <ana> {text}\n").into_bytes();
+    let line = |text: &str| format!("[2024-03-30 10:00] <ana> {text}\n").into_bytes();
     let channel = |name: &str, files: &[&str]| {
         let files: Vec<_> = files.iter().map(|url| json!({"url": url, "fileName": "a"})).collect();
         let message =
@@ -122,13 +122,13 @@ fn every_file_is_read_or_listed_and_no_attachment_becomes_a_room() {
     };
     let folder = unpacked(&vec![
         ("a.json", channel("lobby", &["own/#attached.log", "own/a.zip"])),
-        ("own/#attached.log", said("attached")),
+        ("own/#attached.log", line("attached")),
         ("own/a.zip", zipped(&samples::gitter(), "")),
         ("media/media.json", channel("media", &[])),
-        ("media/#upload.log", said("uploaded")),
-        ("#tea.log", said("one")),
-        ("#tea.log.gz", gzipped(&said("two"))),
-        ("#tea.log.2.gz", gzipped(&said("three"))),
+        ("media/#upload.log", line("uploaded")),
+        ("#tea.log", line("one")),
+        ("#tea.log.gz", gzipped(&line("two"))),
+        ("#tea.log.2.gz", gzipped(&line("three"))),
         ("room.zip", zipped(&samples::matrix(), "")),
         ("cut.zip", b"PK\x03\x04".to_vec()),
         ("notes.txt", b"notes".to_vec()),

@@ -175,11 +175,11 @@ async fn replay_keeps_existing_room_members() {
     let line = r#"{"room":"staff","archived":true,"private":true,"members":["ada"]}"#;
     let Ok(Entry::Room(room)) = Entry::read(line.as_bytes()) else { panic!("a room: {line}") };
     for _ in 0..2 {
-        for asked in [ReplayLine::Room(1, room.clone()), ReplayLine::RoomAtTheEnd(1, room.clone())] {
+        for request in [ReplayLine::Room(1, room.clone()), ReplayLine::RoomAtTheEnd(1, room.clone())] {
             let importer = Importer::begin(world.hub.clone(), world.communities.clone(), COMMUNITY)
                 .await
                 .expect("a community");
-            importer.check_lines(vec![asked]).await.expect("an answer");
+            importer.check_lines(vec![request]).await.expect("an answer");
         }
         assert_same(&exported(&world, COMMUNITY, true).await, format!("{line}\n").as_bytes(), "the room");
     }
@@ -214,16 +214,16 @@ async fn duplicate_and_multiline_room_names_are_normalised() {
         world.hub.rooms().post(caller, room, post).await.expect("sent");
     }
     let archive = exported(&world, "Old", false).await;
-    let mut said: Vec<(String, String)> = Vec::new();
+    let mut messages: Vec<(String, String)> = Vec::new();
     for line in archive.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
         let line: Value = serde_json::from_slice(line).expect("JSON");
-        said.push((
+        messages.push((
             line["room"].as_str().expect("a room").to_owned(),
             line["text"].as_str().expect("a text").to_owned(),
         ));
     }
-    said.sort_by(|one, other| one.1.cmp(&other.1));
-    let names: Vec<&str> = said.iter().map(|(room, _)| room.as_str()).collect();
+    messages.sort_by(|one, other| one.1.cmp(&other.1));
+    let names: Vec<&str> = messages.iter().map(|(room, _)| room.as_str()).collect();
     // The oldest by id keeps its name.
     assert_eq!(names, ["general (2)", "general", "two lines", RoomId::from_raw(79).to_string().as_str()]);
     let elsewhere = World::new().await;

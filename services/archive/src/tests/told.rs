@@ -108,8 +108,8 @@ async fn imported_deleted_message_has_no_text_or_reply_count() {
     let rooms = world.store.rooms_of(community, true).await.expect("a store");
     for room in &rooms {
         let events = world.store.events(room.id, Seq(0), 100).await.expect("a store");
-        let told = events.iter().map(|event| String::from_utf8_lossy(&event.push).into_owned());
-        assert!(!told.chain([room.name.clone()]).any(|told| told.contains("SWORDFISH")), "{events:#?}");
+        let received = events.iter().map(|event| String::from_utf8_lossy(&event.push).into_owned());
+        assert!(!received.chain([room.name.clone()]).any(|received| received.contains("SWORDFISH")), "{events:#?}");
     }
     let thread = rooms.iter().find(|room| room.parent.is_some()).expect("a thread").id;
     assert_eq!(world.store.counts(&[thread]).await.expect("a store")[0].0, 1);

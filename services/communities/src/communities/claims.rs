@@ -187,7 +187,7 @@ impl ImportedPeople {
         }
     }
 
-    /// Applies a room's member list from a later archive to claimed people. `wanted` are the imported people on that
+    /// Applies a room's member list from a later archive to claimed people. `requested` are the imported people on that
     /// list, and `claims` are all claims in the community.
     ///
     /// # Errors
@@ -195,11 +195,11 @@ impl ImportedPeople {
     pub async fn move_claimants(
         &self,
         room: RoomId,
-        wanted: &HashSet<UserId>,
+        requested: &HashSet<UserId>,
         claims: &mut [Claim],
     ) -> Result<(), Refusal> {
         let store = &self.shared.env.store;
-        let is_wanted = |claim: &Claim| wanted.contains(&claim.person.user);
+        let is_wanted = |claim: &Claim| requested.contains(&claim.person.user);
         let staying: HashSet<UserId> =
             claims.iter().filter(|claim| is_wanted(claim)).map(|claim| claim.user).collect();
         for known in claims.iter_mut().filter(|claim| is_wanted(claim) != claim.rooms.contains(&room)) {

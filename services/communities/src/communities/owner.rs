@@ -102,8 +102,8 @@ impl Communities {
                     return Err(not_the_owner());
                 }
                 let changed = Map::from_iter([("owner".to_owned(), to.to_string().into())]);
-                let told = (community.owner != to).then_some(EventBody::CommunityUpdated { changed });
-                Ok((told, metadata::Community { owner: to, ..community.clone() }, community.owner))
+                let event = (community.owner != to).then_some(EventBody::CommunityUpdated { changed });
+                Ok((event, metadata::Community { owner: to, ..community.clone() }, community.owner))
             })
             .await?;
         if former != to {

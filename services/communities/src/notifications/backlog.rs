@@ -59,10 +59,10 @@ impl Backlog {
         is_blocked(&self.events.lock(), event)
     }
 
-    /// The first event that is `wanted` and waits for no other.
-    pub(super) fn next(&self, wanted: impl Fn(&Deferred) -> bool) -> Option<Deferred> {
+    /// The first event that is `predicate` and waits for no other.
+    pub(super) fn next(&self, predicate: impl Fn(&Deferred) -> bool) -> Option<Deferred> {
         let events = self.events.lock();
-        events.iter().find(|event| wanted(event) && !is_blocked(&events, event)).copied()
+        events.iter().find(|event| predicate(event) && !is_blocked(&events, event)).copied()
     }
 
     /// Waits until events may have been added.

@@ -231,10 +231,10 @@ impl<'a> Batch<'a> {
                 self.decisions.added.push(Notification { push_at, ..about.notification(user, cause) });
             }
         }
-        let shown = |wanted: fn(Cause) -> bool| -> Vec<UserId> {
+        let shown = |is_match: fn(Cause) -> bool| -> Vec<UserId> {
             verdicts
                 .iter()
-                .filter(|(_, cause, verdict)| wanted(*cause) && *verdict != Verdict::Ignore)
+                .filter(|(_, cause, verdict)| is_match(*cause) && *verdict != Verdict::Ignore)
                 .map(|(user, ..)| *user)
                 .collect()
         };

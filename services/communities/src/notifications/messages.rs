@@ -357,8 +357,8 @@ impl Batch<'_> {
             }
             found.retain(|user, _| !notified.contains(user));
             let shown = self.notify(&about, found.into_iter().collect()).await?.into_iter().map(|(user, _)| user);
-            let told = shown.chain(notified).filter(|user| following.contains(user)).collect();
-            self.push_later(told, Push::Thread { room, seq: about.seq });
+            let recipients = shown.chain(notified).filter(|user| following.contains(user)).collect();
+            self.push_later(recipients, Push::Thread { room, seq: about.seq });
         }
         Ok(())
     }

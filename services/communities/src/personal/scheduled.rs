@@ -18,7 +18,7 @@ use super::{LEASE_MS, Personal};
 /// The pause before a message whose room did not answer is tried again.
 const RETRY_MS: u64 = 5_000;
 /// How far back the log is searched for a message that went out while its author was editing it.
-const EDITED_WITHIN_MS: i64 = 3_600_000;
+const EDIT_WINDOW_MS: i64 = 3_600_000;
 /// How much earlier than its time another node may have dated a message.
 const CLOCK_SKEW_MS: i64 = 120_000;
 
@@ -73,7 +73,7 @@ impl Personal {
         }
         let text = Text::parse(text)?.into_string();
         self.check_is_ahead("send_at", send_at)?;
-        let since = self.env.now().plus_ms(-EDITED_WITHIN_MS);
+        let since = self.env.now().plus_ms(-EDIT_WINDOW_MS);
         if self.env.store.find_key(room, user, key, since).await.or_unavailable()?.is_some() {
             return Err(already_sent());
         }

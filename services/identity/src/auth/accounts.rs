@@ -67,13 +67,13 @@ fn name_taken() -> Refusal {
 
 /// Calls the store and retries while it does not respond, so that a few seconds of database load do not cost users
 /// the form they filled in. An unreachable database is reported immediately. Only for idempotent operations.
-async fn with_store_retries<T, F>(ask: impl Fn() -> F) -> Result<T, StoreError>
+async fn with_store_retries<T, F>(attempt: impl Fn() -> F) -> Result<T, StoreError>
 where
     F: Future<Output = Result<T, StoreError>>,
 {
     let begun = Instant::now();
     for _ in 1..STORE_TRIES_MAX {
-        match ask().await {
+        match attempt().await {
             Err(error @ (StoreError::Read { .. } | StoreError::Write { .. }))
                 if !error.is_unavailable() && begun.elapsed() < STORE_RETRY_PERIOD =>
             {
@@ -82,7 +82,7 @@ where
             answer => return answer,
         }
     }
-    ask().await
+    attempt().await
 }
 
 /// Runs the checks on a new account that do not need the store.
@@ -382,13 +382,13 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn hanging_store_is_tried_twice() {
-        let (begun, asked) = (Instant::now(), std::cell::Cell::new(0));
+        let (begun, started) = (Instant::now(), std::cell::Cell::new(0));
         let hangs = || async {
-            asked.set(asked.get() + 1);
+            started.set(started.get() + 1);
             tokio::time::sleep(Duration::from_secs(4)).await;
             Err::<(), _>(StoreError::Read { what: "accounts", source: "no answer".into() })
         };
         assert!(with_store_retries(hangs).await.is_err());
-        assert_eq!((asked.get(), begun.elapsed().as_secs()), (2, 8));
+        assert_eq!((started.get(), begun.elapsed().as_secs()), (2, 8));
     }
 }

@@ -162,16 +162,16 @@ impl Auth {
         credentials.change(&[factor, CredentialChange::Put(first)]).await.map(|()| codes)
     }
 
-    /// Removes the app if `totp`, and the passkeys with a `wanted` id. The recovery codes go with the last factor.
+    /// Removes the app if `totp`, and the passkeys with a `predicate` id. The recovery codes go with the last factor.
     pub(super) async fn remove_factors(
         &self,
         user: UserId,
         totp: bool,
-        wanted: impl Fn(&str) -> bool,
+        predicate: impl Fn(&str) -> bool,
     ) -> Result<(), Refusal> {
         let remove = async {
             let ids = self.credentials().of::<Passkey>(user).await?.into_iter().map(|passkey| passkey.row.name);
-            let (removed, kept): (Vec<String>, Vec<String>) = ids.partition(|id| wanted(id));
+            let (removed, kept): (Vec<String>, Vec<String>) = ids.partition(|id| predicate(id));
             let mut changes: Vec<_> =
                 removed.into_iter().map(|id| CredentialChange::Delete(Passkey::KIND, id)).collect();
             changes.extend(totp.then(|| CredentialChange::Delete(Totp::KIND, user.to_string())));

@@ -230,9 +230,9 @@ impl KeyRing {
     /// # Errors
     /// As [`KeyRing::open`].
     pub async fn newest(&self, now: Timestamp) -> Result<Arc<Keys>, StoreError> {
-        let asked = Instant::now();
+        let started = Instant::now();
         let mut reloaded = self.reloaded.lock().await;
-        if *reloaded > asked {
+        if *reloaded > started {
             return self.at(now).await;
         }
         tokio::time::sleep_until(*reloaded + RELOAD_INTERVAL).await;

@@ -79,11 +79,11 @@ impl NotSent {
 
 impl From<Error> for NotSent {
     fn from(error: Error) -> Self {
-        let said = std::error::Error::source(&error).map(ToString::to_string).unwrap_or_default();
+        let cause = std::error::Error::source(&error).map(ToString::to_string).unwrap_or_default();
         match error.status() {
-            Some(code) => Self::of_reply(code.into(), &said),
+            Some(code) => Self::of_reply(code.into(), &cause),
             // Many servers offer no way to sign in until the connection is encrypted.
-            None if said.contains("authentication mechanism") => Self::new(
+            None if cause.contains("authentication mechanism") => Self::new(
                 Cause::NeedsTls,
                 "the mail server offers no sign-in by password: use `?tls=required` in `mail.url`, or leave the user out",
             ),

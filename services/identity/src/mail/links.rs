@@ -104,13 +104,13 @@ impl Mailer {
     }
 
     /// Sets the password. Of two requests with one link, only one does.
-    pub async fn reset(&self, user: UserId, wanted: &rest::ResetByMail) -> Result<(), Refusal> {
-        if !self.auth.locks().try_lock(&wanted.token, 2 * RESET_TTL).await? {
+    pub async fn reset(&self, user: UserId, request: &rest::ResetByMail) -> Result<(), Refusal> {
+        if !self.auth.locks().try_lock(&request.token, 2 * RESET_TTL).await? {
             return Err(link_is_over());
         }
-        let done = self.auth.recover(user, &wanted.password, wanted.totp.as_deref()).await;
+        let done = self.auth.recover(user, &request.password, request.totp.as_deref()).await;
         if done.is_err() {
-            self.auth.locks().unlock(&wanted.token).await;
+            self.auth.locks().unlock(&request.token).await;
         }
         done
     }

@@ -52,7 +52,7 @@ pub async fn check(
     }
     let endpoints = known.endpoints?;
     let lacks =
-        |list: &str, wanted: &str| endpoints[list].as_array().is_some_and(|all| !all.contains(&json!(wanted)));
+        |list: &str, expected: &str| endpoints[list].as_array().is_some_and(|all| !all.contains(&json!(expected)));
     if lacks("response_types_supported", "code") || lacks("code_challenge_methods_supported", "S256") {
         return Err("it does not offer the code flow with PKCE (S256): turn that on for this client".to_owned());
     }
@@ -81,7 +81,7 @@ pub async fn check(
     let url = provider
         .authorization_url(&endpoints, &Flow::new(redirect.clone(), Purpose::default()))
         .ok_or("it names no `authorization_endpoint`")?;
-    let begun = provider.ask(Method::GET, url.as_str(), |request| request).await?;
+    let begun = provider.request(Method::GET, url.as_str(), |request| request).await?;
     let sent_back = |key: &str| {
         let back = begun.location.as_ref().filter(|to| to.as_str().starts_with(&redirect))?;
         back.query_pairs().find(|(name, _)| name == key).map(|(_, value)| value.into_owned())

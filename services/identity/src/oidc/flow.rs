@@ -104,7 +104,7 @@ impl Provider {
                 .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
                 .body(serde_urlencoded::to_string(&form).unwrap_or_default())
         };
-        self.ask(Method::POST, text(endpoints, "token_endpoint"), fill).await
+        self.request(Method::POST, text(endpoints, "token_endpoint"), fill).await
     }
 
     /// The address at which a sign-in begins.
@@ -131,7 +131,7 @@ impl Provider {
     }
 
     async fn read(&self, url: &str, access_token: &str) -> Result<Answer, String> {
-        self.ask(Method::GET, url, |request| request.bearer_auth(access_token)).await
+        self.request(Method::GET, url, |request| request.bearer_auth(access_token)).await
     }
 
     /// Asks GitHub's API at `url` who has signed in.

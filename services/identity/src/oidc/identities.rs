@@ -163,21 +163,21 @@ impl Oidc {
 
     /// A free name for a new account.
     async fn name_for(&self, given: &Profile) -> Result<String, Refusal> {
-        let (store, wanted) = (self.0.hub.store(), profile::account_name(given));
-        let mut name = wanted.clone();
+        let (store, requested) = (self.0.hub.store(), profile::account_name(given));
+        let mut name = requested.clone();
         while name == NAMELESS || store.user_by_name(&name).await.or_unavailable()?.is_some() {
-            name = format!("{wanted}-{}", rand::random_range(1_000..100_000));
+            name = format!("{requested}-{}", rand::random_range(1_000..100_000));
         }
         Ok(name)
     }
 
     /// The display name for the account `name`. One that could pass for somebody else gets that name added.
     async fn display_for(&self, given: &Profile, name: &str) -> Result<Option<String>, Refusal> {
-        let (store, wanted) = (self.0.hub.store(), profile::account_name(given));
+        let (store, requested) = (self.0.hub.store(), profile::account_name(given));
         let Some(display) = profile::display_name(given) else { return Ok(None) };
         let as_name: String = unicode_security::skeleton(&names::folded(&display)).collect();
         let mut others = store.owners(None, 100).await.or_unavailable()?;
-        for candidate in [&wanted, &as_name, &names::folded(&display)] {
+        for candidate in [&requested, &as_name, &names::folded(&display)] {
             others.extend(store.user_by_name(candidate).await.or_unavailable()?);
         }
         let is_alike =

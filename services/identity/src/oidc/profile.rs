@@ -83,7 +83,7 @@ pub(super) fn display_name(profile: &Profile) -> Option<String> {
 /// The address, and whether the provider has verified it.
 pub(super) fn email(profile: &Profile) -> Option<(&str, bool)> {
     let is_verified =
-        [&profile.email_verified, &profile.xms_edov].iter().any(|said| **said == true || **said == "true");
+        [&profile.email_verified, &profile.xms_edov].iter().any(|value| **value == true || **value == "true");
     profile.email.as_deref().filter(|email| check_email(email).is_ok()).map(|email| (email, is_verified))
 }
 

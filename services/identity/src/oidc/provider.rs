@@ -80,7 +80,7 @@ impl Provider {
     }
 
     /// Makes a request to an address that the operator or the provider has named.
-    pub(super) async fn ask(
+    pub(super) async fn request(
         &self,
         method: Method,
         url: &str,
@@ -108,7 +108,7 @@ impl Provider {
     }
 
     async fn document(&self, url: &str, ahead_ms: &mut i64, now: Timestamp) -> Result<Value, String> {
-        let Answer { status, body, date_ms, .. } = self.ask(Method::GET, url, |request| request).await?;
+        let Answer { status, body, date_ms, .. } = self.request(Method::GET, url, |request| request).await?;
         if !status.is_success() || !body.is_object() {
             return Err(format!(
                 "{url} answers {status}, and not with the expected JSON: check `oidc.{}.issuer`",

@@ -55,15 +55,15 @@ impl Oidc {
         let rules: Vec<_> = settings.given.roles.0.iter().filter_map(|rule| role_rule(rule)).collect();
         let needs_groups = rules.iter().any(|(value, ..)| *value != "*");
         let groups = if needs_groups { self.groups_of(subject, user).await? } else { None };
-        let mut wanted: BTreeMap<(CommunityId, Option<&str>), bool> = BTreeMap::new();
+        let mut desired: BTreeMap<(CommunityId, Option<&str>), bool> = BTreeMap::new();
         for (value, community, role) in rules {
             let holds =
                 if value == "*" { Some(true) } else { groups.map(|all| all.iter().any(|one| one == value)) };
             if let Some(holds) = holds {
-                *wanted.entry((community, role)).or_default() |= holds;
+                *desired.entry((community, role)).or_default() |= holds;
             }
         }
-        for ((community, role), holds) in wanted {
+        for ((community, role), holds) in desired {
             let place = format!("{community}/{}", role.unwrap_or_default());
             match Box::pin(self.0.communities.roles().provide_role(community, user, role, holds)).await {
                 Ok(true) => {

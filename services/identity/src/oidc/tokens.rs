@@ -104,10 +104,10 @@ pub struct Claims {
 pub type Token<'a> = Jwt<'a, Claims>;
 
 impl Claims {
-    pub(super) fn has_audience(&self, wanted: &str) -> bool {
+    pub(super) fn has_audience(&self, expected: &str) -> bool {
         match &self.aud {
-            Some(Audience::One(one)) => one == wanted,
-            Some(Audience::Several(all)) => all.iter().any(|one| one == wanted),
+            Some(Audience::One(one)) => one == expected,
+            Some(Audience::Several(all)) => all.iter().any(|one| one == expected),
             None => false,
         }
     }

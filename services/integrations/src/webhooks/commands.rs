@@ -86,7 +86,7 @@ impl Webhooks {
                 format!("the bot of `/{name}` is not in this room: add it first"),
             ));
         }
-        let asked = Invocation {
+        let invocation = Invocation {
             community,
             room,
             user,
@@ -94,7 +94,7 @@ impl Webhooks {
             name: name.clone(),
             until: self.hub.now().plus_ms(RESPONSE_URL_TTL_MS),
         };
-        let claims = json!(asked).to_string();
+        let claims = json!(invocation).to_string();
         let token =
             [hmac::sign(&self.response_url_key().await?, claims.as_bytes()).as_ref(), claims.as_bytes()].concat();
         let command = CommandUse {
@@ -129,9 +129,9 @@ impl Webhooks {
         match answer.trim_ascii() {
             b"" | b"{}" => Ok(()),
             json @ [b'{', ..] => {
-                self.answer(asked, &Posted::read(json).map_err(|refusal| failed(refusal.message))?).await
+                self.answer(invocation, &Posted::read(json).map_err(|refusal| failed(refusal.message))?).await
             }
-            text => self.answer(asked, &Posted::of(json!({"text": String::from_utf8_lossy(text)}))).await,
+            text => self.answer(invocation, &Posted::of(json!({"text": String::from_utf8_lossy(text)}))).await,
         }
     }
 
@@ -142,16 +142,18 @@ impl Webhooks {
     pub async fn asked(&self, token: &str) -> Result<Invocation, Refusal> {
         let (key, token) = (self.response_url_key().await?, URL_SAFE_NO_PAD.decode(token).unwrap_or_default());
         let signed = token.split_at_checked(32).filter(|(mac, claims)| hmac::verify(&key, claims, mac).is_ok());
-        let asked = signed.and_then(|(_, claims)| serde_json::from_slice::<Invocation>(claims).ok());
-        asked.filter(|asked| asked.until > self.hub.now()).ok_or_else(|| Refusal::not_found("command"))
+        let invocation = signed.and_then(|(_, claims)| serde_json::from_slice::<Invocation>(claims).ok());
+        invocation
+            .filter(|invocation| invocation.until > self.hub.now())
+            .ok_or_else(|| Refusal::not_found("command"))
     }
 
     /// Shows a bot's response to the invoking user, or with `"response_type": "in_channel"` to the room.
     ///
     /// # Errors
     /// `bad_request`, `not_found` if either of them has lost the room, and the refusals of `send`.
-    pub async fn answer(&self, asked: Invocation, posted: &Posted) -> Result<(), Refusal> {
-        let Invocation { community, room, user, bot, name, .. } = asked;
+    pub async fn answer(&self, invocation: Invocation, posted: &Posted) -> Result<(), Refusal> {
+        let Invocation { community, room, user, bot, name, .. } = invocation;
         if !self.may_see(bot, room).await? || !self.may_see(user, room).await? {
             return Err(Refusal::not_found("command"));
         }

@@ -113,15 +113,15 @@ impl Upkeep<'_> {
 
     /// Makes sure that the cluster accepts the token for this node's secret.
     async fn keep_token(&self, directory: &Directory) {
-        let (cluster, wanted) = (&self.member.cluster, directory.kept_token(&self.config.secret.0));
+        let (cluster, desired) = (&self.member.cluster, directory.kept_token(&self.config.secret.0));
         let soon = u64::try_from(SystemClock.now().0).unwrap_or(0) + millis(TOKEN_TTL / 2);
-        let kept = cluster.facts(|control| control.tokens.get(&wanted.id).cloned());
+        let kept = cluster.facts(|control| control.tokens.get(&desired.id).cloned());
         if kept.is_some_and(|kept| {
-            kept.secret_sha256 == wanted.secret_sha256 && kept.uses_left >= USES_MIN && kept.admits(soon)
+            kept.secret_sha256 == desired.secret_sha256 && kept.uses_left >= USES_MIN && kept.admits(soon)
         }) {
             return;
         }
-        for command in [Command::DropToken { id: wanted.id }, wanted.command()] {
+        for command in [Command::DropToken { id: desired.id }, desired.command()] {
             if let Err(error) = cluster.propose(command).await {
                 return tracing::warn!(%error, "could not renew the join token for `cluster.secret`; retrying");
             }

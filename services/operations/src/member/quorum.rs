@@ -100,8 +100,8 @@ mod tests {
     fn removed_voter_is_not_listed_as_missing() {
         let mut status = ClusterStatus { leader: None, peers: vec![peer(2, false)], ..cluster_status() };
         status.members.retain(|known| known.node != NodeId(3));
-        let said = missing_voters(&status).expect("one of three");
-        assert!(said.contains("start node 2 `n2` (10.0.0.2:7400), or repair"), "{said}");
+        let message = missing_voters(&status).expect("one of three");
+        assert!(message.contains("start node 2 `n2` (10.0.0.2:7400), or repair"), "{message}");
     }
 
     #[test]

@@ -22,10 +22,10 @@ pub fn pending(status: &ClusterStatus, with_voters: bool) -> Option<String> {
     if let Some(apart) = up().find(|known| !is_linked(known.node)) {
         return Some(format!("this node has no link to node {} `{}` yet", apart.node, apart.member.about.name));
     }
-    let wanted = voters_for(up().filter(|known| known.member.about.role == Role::Voter).count());
+    let desired = voters_for(up().filter(|known| known.member.about.role == Role::Voter).count());
     let voters = status.voting_members().count();
-    (with_voters && (voters < wanted || status.voters_changing))
-        .then(|| format!("the cluster is choosing its voters, and has {voters} of {wanted}"))
+    (with_voters && (voters < desired || status.voters_changing))
+        .then(|| format!("the cluster is choosing its voters, and has {voters} of {desired}"))
 }
 
 #[cfg(test)]

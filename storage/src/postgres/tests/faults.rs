@@ -43,10 +43,10 @@ async fn resolution_of_cancelled_append_is_final() {
         let batch = messages(committed, 1 + turn % 2 * 30);
         let size = batch.shards[0].events.len() as u64;
         cancel_after(turn as usize / 2 % 12, store.append(&batch)).await;
-        let said = store.resolve(&batch).await.expect("a read")[0];
+        let outcome = store.resolve(&batch).await.expect("a read")[0];
         tokio::time::sleep(Duration::from_millis(2)).await;
         let now = head(&store).await;
-        match said {
+        match outcome {
             AppendOutcome::Committed => assert_eq!(now, committed + size, "turn {turn}"),
             AppendOutcome::Conflict { head } => assert_eq!((head.0, now), (committed, committed), "turn {turn}"),
             other => panic!("turn {turn}: {other:?}"),
@@ -87,13 +87,13 @@ async fn store_survives_server_restart_and_crash() {
     let store = PostgresStore::open(&url, PostgresConfig::default()).await.expect("a fresh store opens");
     let active = store.activate(&[(SHARD, EPOCH)], NodeId(1)).await.expect("a write");
     assert!(matches!(active[..], [Activation::Active { .. }]));
-    let told = Arc::new(AtomicU64::new(0));
+    let notifications = Arc::new(AtomicU64::new(0));
     let stops = {
-        let (server, told) = (server.clone(), told.clone());
+        let (server, notifications) = (server.clone(), notifications.clone());
         tokio::spawn(async move {
             for stop in [Server::stop, Server::crash] {
-                let before = told.load(Ordering::Relaxed);
-                while told.load(Ordering::Relaxed) < before + 30 {
+                let before = notifications.load(Ordering::Relaxed);
+                while notifications.load(Ordering::Relaxed) < before + 30 {
                     tokio::time::sleep(Duration::from_millis(5)).await;
                 }
                 let server = server.clone();
@@ -120,7 +120,7 @@ async fn store_survives_server_restart_and_crash() {
         match outcome {
             AppendOutcome::Committed => {
                 acknowledged += 3;
-                told.store(acknowledged, Ordering::Relaxed);
+                notifications.store(acknowledged, Ordering::Relaxed);
             }
             AppendOutcome::Conflict { head } => assert_eq!(head.0, acknowledged, "nothing else writes"),
             other => panic!("{other:?}"),
@@ -153,12 +153,12 @@ async fn read_only_server_is_reported_then_recovers() {
                WHERE datname = current_database() AND pid <> pg_backend_pid()";
     run(end.to_owned(), &mut admin).await;
     let batch = messages(1, 1);
-    let mut said = String::new();
+    let mut outcome = String::new();
     for _ in 0..3 {
         let error = store.append(&batch).await.expect_err("it is read-only");
-        said = crate::ErrorChain(&error).to_string();
+        outcome = crate::ErrorChain(&error).to_string();
     }
-    assert!(said.contains("read-only"), "{said}");
+    assert!(outcome.contains("read-only"), "{outcome}");
     store.check_writes().await.expect_err("the health check fails too");
     run("SET default_transaction_read_only = off".to_owned(), &mut admin).await;
     run(set("off"), &mut admin).await;

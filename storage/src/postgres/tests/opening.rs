@@ -166,9 +166,9 @@ async fn upgrade_redacts_previously_deleted_text() {
 
     let store = PostgresStore::open(&database.url, PostgresConfig::default()).await.expect("an old store opens");
     assert_eq!(store.events(ROOM, Seq(0), 10).await.expect("a read").len(), 3);
-    let told = "SELECT count(*) FROM message WHERE position('SWORDFISH'::bytea IN body) > 0";
-    let told = sqlx::query(told).fetch_one(&mut old.connection).await.expect("a count");
-    assert_eq!(sqlx::Row::get::<i64, _>(&told, 0), 0, "rows still contain the text");
+    let sql = "SELECT count(*) FROM message WHERE position('SWORDFISH'::bytea IN body) > 0";
+    let sql = sqlx::query(sql).fetch_one(&mut old.connection).await.expect("a count");
+    assert_eq!(sqlx::Row::get::<i64, _>(&sql, 0), 0, "rows still contain the text");
     assert_eq!(store.room(room).await.expect("a read").expect("a room").name, THREAD_NAME);
 }
 

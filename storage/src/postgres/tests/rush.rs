@@ -22,16 +22,16 @@ async fn concurrent_page_reads_are_coalesced() {
     let (store, _database) = ours(ONE_READER).await;
     store.append(&messages(0, 20)).await.expect("the store appends");
     let only = store.readers.acquire().await.expect("the reader is free");
-    let mut asking = JoinSet::new();
+    let mut requests = JoinSet::new();
     for _ in 0..50 {
         let store = store.clone();
-        asking.spawn(async move { newest(&store).await });
+        requests.spawn(async move { newest(&store).await });
     }
     while store.pages.joined() < 49 {
         tokio::task::yield_now().await;
     }
     drop(only);
-    let answers = asking.join_all().await;
+    let answers = requests.join_all().await;
     assert_eq!(answers, vec![20; 50]);
     let readers = store.pools()[1];
     assert_eq!((readers.name, readers.waits), ("readers", 1), "one of them waited for all");
@@ -41,20 +41,20 @@ async fn concurrent_page_reads_are_coalesced() {
 async fn coalesced_reads_see_preceding_writes() {
     let (store, _database) = ours(ONE_READER).await;
     let crowd = store.clone();
-    let asking = tokio::spawn(async move {
-        let mut asking = JoinSet::new();
+    let requests = tokio::spawn(async move {
+        let mut requests = JoinSet::new();
         for _ in 0..400 {
             let store = crowd.clone();
-            asking.spawn(async move { newest(&store).await });
+            requests.spawn(async move { newest(&store).await });
             tokio::task::yield_now().await;
         }
-        asking.join_all().await
+        requests.join_all().await
     });
     for head in 0..60 {
         store.append(&messages(head, 1)).await.expect("the store appends");
         assert_eq!(newest(&store).await, head + 1);
     }
-    asking.await.expect("no panic");
+    requests.await.expect("no panic");
 }
 
 #[tokio::test]
@@ -74,21 +74,21 @@ async fn cancelled_page_request_leaves_no_waiter() {
 #[tokio::test]
 async fn connections_are_bounded_and_counted() {
     let (store, _database) = ours(PostgresConfig { lanes: 2, readers: 3, writers: 1 }).await;
-    let mut asking = JoinSet::new();
+    let mut requests = JoinSet::new();
     // On a busy machine a fast query can finish before the next one starts, so one connection would serve them all.
     // Three slow queries prevent that.
     for _ in 0..3 {
         let store = store.clone();
-        asking.spawn(async move {
+        requests.spawn(async move {
             let slow = Statement::of("SELECT pg_sleep(0.3)::text");
             store.read("nothing", slow).await.expect("a read").len() as u64
         });
     }
     for _ in 0..37 {
         let store = store.clone();
-        asking.spawn(async move { store.member_count(CommunityId::from_raw(1)).await.expect("a read") });
+        requests.spawn(async move { store.member_count(CommunityId::from_raw(1)).await.expect("a read") });
     }
-    asking.join_all().await;
+    requests.join_all().await;
     let [lanes, readers, writers] = store.pools()[..] else { panic!("three kinds") };
     assert_eq!((lanes.max, lanes.open), (2, 0), "lanes connect only on first use");
     assert_eq!((readers.max, readers.open, readers.idle), (3, 3, 3), "{readers:?}");

@@ -35,8 +35,8 @@ async fn message_is_invisible_until_synchronous_standby_has_it() {
             break error;
         }
     };
-    let said = ErrorChain(&refused).to_string();
-    assert!(said.contains("take it out of the server's `synchronous_standby_names`"), "{said}");
+    let message = ErrorChain(&refused).to_string();
+    assert!(message.contains("take it out of the server's `synchronous_standby_names`"), "{message}");
     let stored = head(&store).await;
     let batch = messages(stored, 1);
     for _ in 0..2 {

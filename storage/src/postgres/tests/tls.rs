@@ -31,8 +31,8 @@ async fn connections_honour_sslmode() {
         assert!(!sentence.contains(secret), "{sentence}");
     };
     for mode in ["require", "verify-ca", "verify-full"] {
-        let said = "does not speak TLS: set `ssl = on` and a certificate in the server's postgresql.conf";
-        refused(&url(&format!("sslmode={mode}")), said).await;
+        let message = "does not speak TLS: set `ssl = on` and a certificate in the server's postgresql.conf";
+        refused(&url(&format!("sslmode={mode}")), message).await;
     }
 
     ours.sign(1);

@@ -67,15 +67,15 @@ async fn store_behind_proxy(database: &Database) -> (broadcast::Sender<Fault>, P
     (fault, store, tried)
 }
 
-async fn until(connection: &mut PgConnection, sql: &'static str, wanted: i64) {
+async fn until(connection: &mut PgConnection, sql: &'static str, expected: i64) {
     for _ in 0..6_000 {
         let row = sqlx::query(sql).fetch_one(&mut *connection).await.expect("a row");
-        if row.get::<i64, _>(0) == wanted {
+        if row.get::<i64, _>(0) == expected {
             return;
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    panic!("never {wanted}: {sql}");
+    panic!("never {expected}: {sql}");
 }
 
 /// The statement is waiting for a lock on the server when its connection is cut. It might still execute, so it is
@@ -111,8 +111,8 @@ async fn disconnected_append_cannot_commit_after_resolve() {
     let waiting = sqlx::query(waits).fetch_one(&mut watch).await.expect("a row");
     assert_eq!(waiting.get::<i64, _>(0), 1, "the append still waits for the lock");
     other.execute("COMMIT").await.expect("the lock is released");
-    let said = resolving.await.expect("no panic").expect("a read")[0];
-    assert_eq!(said, AppendOutcome::Conflict { head: Default::default() });
+    let outcome = resolving.await.expect("no panic").expect("a read")[0];
+    assert_eq!(outcome, AppendOutcome::Conflict { head: Default::default() });
     tokio::time::sleep(Duration::from_millis(200)).await;
     assert_eq!(head(&store).await, 0, "the append committed late");
     assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
@@ -156,8 +156,8 @@ async fn request_recovers_from_connection_that_just_died() {
     let (begun, batch) = (Instant::now(), messages(1, 1));
     // On a slow machine it may have been idle long enough to be pinged.
     if store.append(&batch).await.is_err() {
-        let said = store.resolve(&batch).await.expect("a read")[0];
-        assert_eq!(said, AppendOutcome::Conflict { head: ShardSeq(1) }, "it never arrived");
+        let outcome = store.resolve(&batch).await.expect("a read")[0];
+        assert_eq!(outcome, AppendOutcome::Conflict { head: ShardSeq(1) }, "it never arrived");
         assert_eq!(store.append(&batch).await.expect("the store appends"), [AppendOutcome::Committed]);
     }
     assert_eq!(store.events(ROOM, Seq(0), 9).await.expect("a read").len(), 2);

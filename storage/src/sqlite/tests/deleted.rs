@@ -84,10 +84,10 @@ async fn upgrade_redacts_previously_deleted_text() {
     old.close().await.expect("it closes");
 
     let store = SqliteStore::open(&file).await.expect("an old file opens");
-    let told = store.events(ROOM, Seq(0), 10).await.expect("a read");
+    let logged = store.events(ROOM, Seq(0), 10).await.expect("a read");
     let edits = store.edits(ROOM, Seq(1), 10).await.expect("a read");
-    assert_eq!((told.len(), edits.len()), (4, 2));
-    for event in told.iter().chain(&edits) {
+    assert_eq!((logged.len(), edits.len()), (4, 2));
+    for event in logged.iter().chain(&edits) {
         let push = String::from_utf8_lossy(&event.push);
         assert!(!push.contains(SECRET) && !push.contains("message 1"), "{push}");
     }

@@ -40,11 +40,11 @@ async fn resolution_of_cancelled_append_is_final() {
         let size = SIZES[turn % 2];
         let batch = messages(committed, size);
         cancel_after(turn / 2 % 12, store.append(&batch)).await;
-        let said = store.resolve(&batch).await.expect("a read")[0];
+        let outcome = store.resolve(&batch).await.expect("a read")[0];
         // Another write completes only after everything that was in flight.
         store.secret_or("after", b"all").await.expect("a write");
         let now = head(&store).await;
-        match said {
+        match outcome {
             AppendOutcome::Committed => assert_eq!(now, committed + size, "turn {turn}"),
             AppendOutcome::Conflict { head } => assert_eq!((head.0, now), (committed, committed), "turn {turn}"),
             other => panic!("turn {turn}: {other:?}"),

@@ -24,7 +24,7 @@ async fn set(at: &Injection<'_>, nodes: &[usize], seconds: i64) -> Result<()> {
         within(30, || async {
             // Registering writes a line.
             at.community.owner.at(*node).register(None).await?;
-            let log = at.members.last_words(*node);
+            let log = at.members.log_tail(*node);
             let date = log.lines().next_back().and_then(|line| line.get(..19)).context("a line")?;
             ensure!(
                 date.chars().all(|letter| letter.is_ascii_digit() || "-T:".contains(letter)),

@@ -61,10 +61,10 @@ async fn must_not_return(at: &Injection<'_>) -> Result<String> {
         at.members.established().await?;
         return Ok("the node has joined anew".to_owned());
     };
-    let said = at.members.last_words(at.node).lines().next_back().unwrap_or_default().to_owned();
+    let log_text = at.members.log_tail(at.node).lines().next_back().unwrap_or_default().to_owned();
     at.expect(
-        status.code() == Some(7) && said.contains("raft.journal"),
-        format_args!("a damaged node ended with {status}: {said}"),
+        status.code() == Some(7) && log_text.contains("raft.journal"),
+        format_args!("a damaged node ended with {status}: {log_text}"),
     );
     membership::replace(at).await
 }
@@ -73,7 +73,7 @@ async fn must_not_return(at: &Injection<'_>) -> Result<String> {
 pub(crate) async fn old_journal(at: &Injection<'_>) -> Result<String> {
     let raft = format!("n{}/cluster/raft", at.node);
     sh(&format!("rm -rf old; cp -a {raft} old"))?;
-    at.tell(at.node, &["token", "create", "--role", "worker", "--ttl", "1min"]).await?;
+    at.run_cli(at.node, &["token", "create", "--role", "worker", "--ttl", "1min"]).await?;
     at.hold().await;
     at.members.kill(at.node);
     let lost = fs::metadata(journal(at))?.len().abs_diff(fs::metadata("old/raft.journal")?.len());
@@ -108,7 +108,7 @@ pub(crate) async fn corrupt_index(at: &Injection<'_>, suffix: &str) -> Result<St
 }
 
 pub(crate) async fn kill_while_indexing(at: &Injection<'_>) -> Result<String> {
-    at.tell(at.node, &["search", "rebuild"]).await?;
+    at.run_cli(at.node, &["search", "rebuild"]).await?;
     sleep_ms(rand::random_range(0..300)).await;
     at.members.kill(at.node);
     Ok("the rebuild was accepted".to_owned())

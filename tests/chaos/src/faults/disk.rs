@@ -17,7 +17,7 @@ async fn propose(at: &Injection<'_>) {
     // Without a working leader it fails, and the election that follows writes instead.
     let _ = timeout(
         Duration::from_secs(3),
-        at.members.tell(at.next(), &["token", "create", "--role", "worker", "--ttl", "1min"]),
+        at.members.run_cli(at.next(), &["token", "create", "--role", "worker", "--ttl", "1min"]),
     )
     .await;
 }

@@ -108,8 +108,8 @@ impl<'a> Injection<'a> {
     }
 
     /// Runs an operator's command until it succeeds, as it may need a leader.
-    pub(crate) async fn tell(&self, node: usize, arguments: &[&str]) -> Result<String> {
-        within(RECOVERY_TIMEOUT_S, || self.members.tell(node, arguments)).await
+    pub(crate) async fn run_cli(&self, node: usize, arguments: &[&str]) -> Result<String> {
+        within(RECOVERY_TIMEOUT_S, || self.members.run_cli(node, arguments)).await
     }
 
     /// Empties a stopped node's data directory.
@@ -125,7 +125,7 @@ impl<'a> Injection<'a> {
                 ensure!(
                     self.members.is_ready(node).await,
                     "n{node} is not ready:\n{}",
-                    self.members.last_words(node)
+                    self.members.log_tail(node)
                 );
             }
             let owners: Vec<_> = self.all().into_iter().map(|node| self.community.owner.at(node)).collect();
@@ -147,7 +147,7 @@ impl<'a> Injection<'a> {
                 let is_permitted =
                     self.may_exit_until.borrow().get(&node).is_some_and(|until| Instant::now() < *until);
                 let is_expected = !is_final && (is_permitted || self.members.exited_without_database(node));
-                let last = self.members.last_words(node).lines().next_back().unwrap_or_default().to_owned();
+                let last = self.members.log_tail(node).lines().next_back().unwrap_or_default().to_owned();
                 self.expect(is_expected, format_args!("n{node} ended by itself with {status}: {last}"));
             }
         } else if self.members.pid(node).is_some() {

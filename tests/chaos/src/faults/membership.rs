@@ -26,7 +26,7 @@ pub(crate) async fn replace(at: &Injection<'_>) -> Result<String> {
     at.members.kill(at.node);
     at.wipe(at.node)?;
     if at.site.setup != Setup::Secret {
-        at.tell(at.next(), &["node", "remove", &before.to_string(), "--wait"]).await?;
+        at.run_cli(at.next(), &["node", "remove", &before.to_string(), "--wait"]).await?;
         within(RECOVERY_TIMEOUT_S, || at.members.join(at.node, at.next(), "voter")).await?;
     }
     at.recover().await?;
@@ -41,7 +41,7 @@ pub(crate) async fn join_and_remove(at: &Injection<'_>, is_killed: bool) -> Resu
     let spare = spare(at)?;
     let token = within(RECOVERY_TIMEOUT_S, || at.members.join(spare, at.node, "worker")).await?;
     at.members.start(spare)?;
-    at.members.ready_within(spare, READY_TIMEOUT).await?;
+    at.members.wait_until_ready(spare, READY_TIMEOUT).await?;
     within(RECOVERY_TIMEOUT_S, || async {
         ensure!(at.metric(spare, "hubbub_shards_owned").await? > 0.0, "the new node gets no shards");
         Ok(())
@@ -51,7 +51,7 @@ pub(crate) async fn join_and_remove(at: &Injection<'_>, is_killed: bool) -> Resu
         at.members.kill(spare);
     }
     let number = at.members.node_id(spare).to_string();
-    at.tell(at.node, &["node", "remove", &number, "--wait"]).await?;
+    at.run_cli(at.node, &["node", "remove", &number, "--wait"]).await?;
     if is_killed {
         at.members.start(spare)?;
     }
@@ -85,21 +85,21 @@ async fn refused_start(at: &Injection<'_>, node: usize) -> Result<String> {
     at.members.kill(node);
     at.expect(
         matches!(ended, Ok(Some(4 | 6))),
-        format_args!("a node was not refused: {ended:?}, {}", at.members.last_words(node)),
+        format_args!("a node was not refused: {ended:?}, {}", at.members.log_tail(node)),
     );
     Ok("the node was refused".to_owned())
 }
 
 pub(crate) async fn expired_token(at: &Injection<'_>) -> Result<String> {
-    let token = at.tell(at.node, &["token", "create", "--role", "worker", "--ttl", "1s"]).await?;
+    let token = at.run_cli(at.node, &["token", "create", "--role", "worker", "--ttl", "1s"]).await?;
     sleep_ms(2_000).await;
     refused_token(at, token.trim()).await
 }
 
 pub(crate) async fn dropped_token(at: &Injection<'_>) -> Result<String> {
     let made: serde_json::Value =
-        serde_json::from_str(&at.tell(at.node, &["token", "create", "--role", "worker", "--json"]).await?)?;
-    at.tell(at.next(), &["token", "drop", &crate::api::text(&made["id"])]).await?;
+        serde_json::from_str(&at.run_cli(at.node, &["token", "create", "--role", "worker", "--json"]).await?)?;
+    at.run_cli(at.next(), &["token", "drop", &crate::api::text(&made["id"])]).await?;
     refused_token(at, &crate::api::text(&made["token"])).await
 }
 

@@ -186,7 +186,7 @@ pub(crate) async fn move_port(at: &Injection<'_>) -> Result<String> {
         at.recover().await?;
         within(30, || async {
             ensure!(
-                at.members.tell(at.next(), &["status", "--json"]).await?.contains(address),
+                at.members.run_cli(at.next(), &["status", "--json"]).await?.contains(address),
                 "the others do not know {address}"
             );
             Ok(())

@@ -39,13 +39,13 @@ pub(crate) async fn of_all(at: &Injection<'_>, with_database: bool) -> Result<St
     let cluster = async || Some(at.members.status().await?["cluster"].take());
     let (before, term) = (cluster().await, at.metric(at.node, "hubbub_raft_term").await?);
     let token: Value =
-        serde_json::from_str(&at.tell(at.node, &["token", "create", "--role", "worker", "--json"]).await?)?;
+        serde_json::from_str(&at.run_cli(at.node, &["token", "create", "--role", "worker", "--json"]).await?)?;
     let id = token["id"].as_str().context("the token's id")?;
     let proof = lose(at, &Vec::from_iter(0..at.members.len() + usize::from(with_database))).await?;
     at.recover().await?;
     // Nodes with the secret replace a cluster that is slow to come back.
     if cluster().await == before {
-        at.expect(at.tell(at.node, &["token", "list"]).await?.contains(id), "Raft has lost a committed entry");
+        at.expect(at.run_cli(at.node, &["token", "list"]).await?.contains(id), "Raft has lost a committed entry");
         at.expect(at.metric(at.node, "hubbub_raft_term").await? >= term, "Raft's term has gone back");
     }
     Ok(proof)
@@ -64,7 +64,7 @@ pub(crate) async fn with_backup(at: &Injection<'_>, is_finished: bool) -> Result
     let folder = format!("n{}/copies", at.node);
     let arguments = ["backup", "create", &folder];
     if is_finished {
-        at.members.tell(at.node, &arguments).await?;
+        at.members.run_cli(at.node, &arguments).await?;
     } else {
         let mut command = Background::of(at.members.command(at.node).args(arguments))?;
         until(30, "no backup was begun", || {
@@ -79,7 +79,7 @@ pub(crate) async fn with_backup(at: &Injection<'_>, is_finished: bool) -> Result
     let backups = sh(&format!("ls {folder}/*.backup || true"))?;
     at.expect(!is_finished || !backups.is_empty(), "a finished backup is gone");
     for backup in backups.lines() {
-        if let Err(error) = at.members.tell(at.node, &["backup", "verify", backup]).await {
+        if let Err(error) = at.members.run_cli(at.node, &["backup", "verify", backup]).await {
             at.expect(false, format_args!("a backup is damaged: {error}"));
         }
     }

@@ -45,7 +45,7 @@ pub(crate) async fn kill_command(at: &Injection<'_>) -> Result<String> {
     drop(command);
     let killed = kill(at).await;
     at.members.start(at.node)?;
-    at.tell(at.next(), &["node", "undrain", &number]).await?;
+    at.run_cli(at.next(), &["node", "undrain", &number]).await?;
     begun.and(killed)
 }
 

@@ -42,7 +42,7 @@ const WARM: usize = 3;
 ///
 /// # Errors
 /// When a node does not come back.
-pub(crate) async fn kill(orders: &Orders, count: usize, tell: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn kill(orders: &Orders, count: usize, report: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
     let mut ground = Ground::lay(orders, ROOMS).await?;
     let (mut all, mut followers, mut leaders) = (Times::default(), Times::default(), Times::default());
     let mut never = 0;
@@ -61,7 +61,7 @@ pub(crate) async fn kill(orders: &Orders, count: usize, tell: impl Fn(&str)) -> 
         let begun = Instant::now();
         match first_accepted(&ground.shared, room, others, begun).await {
             Some(time) => {
-                tell(&format!(
+                report(&format!(
                     "{number:3}: n{owner}{} died: {} ms",
                     if led { ", the leader," } else { "" },
                     time.as_millis()

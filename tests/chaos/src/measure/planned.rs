@@ -92,7 +92,11 @@ fn longest_gap(acked: &[Instant], from: Instant, to: Instant) -> Option<Duration
 ///
 /// # Errors
 /// When a move is refused.
-pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn shard_moves(
+    orders: &Orders,
+    count: usize,
+    report: impl Fn(&str),
+) -> anyhow::Result<Vec<String>> {
     let mut ground = Ground::lay(orders, ROOMS).await?;
     ground.members.settled(AROUND).await?;
     let (end, over) = watch::channel(false);
@@ -106,10 +110,10 @@ pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&st
         let owner = ground.members.owner(room).await.context("nobody owns the room")?;
         let to = ground.members.node_id((owner + 1) % ground.members.len()).to_string();
         let from = Instant::now();
-        ground.members.tell(owner, &["shard", "move", &shard, "--to", &to, "--wait"]).await?;
+        ground.members.run_cli(owner, &["shard", "move", &shard, "--to", &to, "--wait"]).await?;
         sleep(Duration::from_millis(500)).await;
         moves.push((which, from, Instant::now()));
-        tell(&format!("{number:3}: shard {shard} from n{owner} to node {to}"));
+        report(&format!("{number:3}: shard {shard} from n{owner} to node {to}"));
     }
     sleep(AROUND).await;
     let _ = end.send(true);
@@ -132,7 +136,7 @@ pub(crate) async fn shard_moves(orders: &Orders, count: usize, tell: impl Fn(&st
 ///
 /// # Errors
 /// If a node does not exit cleanly or does not restart.
-pub(crate) async fn rolling(orders: &Orders, count: usize, tell: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn rolling(orders: &Orders, count: usize, report: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
     let mut ground = Ground::lay(orders, ROOMS).await?;
     ground.members.settled(AROUND).await?;
     let (end, over) = watch::channel(false);
@@ -144,10 +148,10 @@ pub(crate) async fn rolling(orders: &Orders, count: usize, tell: impl Fn(&str)) 
         for node in 0..ground.members.len() {
             ground.members.stop(node).await?;
             ground.members.start(node)?;
-            ground.members.ready_within(node, READY_TIMEOUT).await?;
+            ground.members.wait_until_ready(node, READY_TIMEOUT).await?;
         }
         took.add(begun.elapsed());
-        tell(&format!("{number:3}: all nodes restarted in {:.1} s", begun.elapsed().as_secs_f64()));
+        report(&format!("{number:3}: all nodes restarted in {:.1} s", begun.elapsed().as_secs_f64()));
         ground.members.settled(AROUND).await?;
     }
     let to = Instant::now();

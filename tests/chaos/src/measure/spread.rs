@@ -37,13 +37,13 @@ const REST: Duration = Duration::from_secs(10);
 ///
 /// # Errors
 /// When a cluster cannot be founded.
-pub(crate) async fn spread(orders: &Orders, tell: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn spread(orders: &Orders, report: impl Fn(&str)) -> anyhow::Result<Vec<String>> {
     let mut each = Vec::new();
     let mut lines = Vec::new();
     for nodes in [1, orders.nodes] {
         let orders = Orders { nodes, folder: orders.folder.join(format!("{nodes}")), ..orders.clone() };
         let (cpu_us, line) = once(&orders).await?;
-        tell(&line);
+        report(&line);
         lines.push(line);
         each.push(cpu_us);
     }

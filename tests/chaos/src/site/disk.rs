@@ -49,9 +49,9 @@ impl Disk {
     pub(crate) fn fill(&self) -> Result<Undo> {
         let ballast = format!("{}/ballast", self.path);
         let undo = Undo(format!("rm -f {ballast} {ballast}-rest"));
-        let said =
+        let output =
             sh(&format!("fallocate -l 1G {ballast} || true; LC_ALL=C cat /dev/zero 2>&1 >{ballast}-rest || true"))?;
-        ensure!(said.contains("No space"), "the disk is not full");
+        ensure!(output.contains("No space"), "the disk is not full");
         Ok(undo)
     }
 

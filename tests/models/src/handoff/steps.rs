@@ -1,7 +1,7 @@
 //! The steps of [`super::Handoff`]: when each is enabled, and what it does.
 
 use super::{
-    Ask, CANCELS, EPOCHS, Handoff, KEYS, OTHER, Owner, State, Statement, Step,
+    CANCELS, EPOCHS, EdgeRequest, Handoff, KEYS, OTHER, Owner, State, Statement, Step,
     map::{Change, Placed, changed},
 };
 
@@ -40,7 +40,7 @@ impl Handoff {
             Some((_, last)) => last + 1,
         };
         let to = if state.batch.is_some() && self.design.one_batch { from } else { KEYS };
-        steps.extend((from..=to).map(|last| Step::Ask { last }));
+        steps.extend((from..=to).map(|last| Step::EdgeRequest { last }));
         steps.extend((0..2).map(|node| Step::Other { node }));
         steps.extend(state.asks.iter().map(|&ask| Step::Take { ask }));
         steps.push(Step::Answered);
@@ -66,8 +66,8 @@ impl Handoff {
                     state.released.insert(epoch);
                 }
             }
-            Step::Ask { last } => self.ask(state, last),
-            Step::Other { node } => take(state, Ask { node, first: OTHER, last: OTHER }),
+            Step::EdgeRequest { last } => self.send_batch(state, last),
+            Step::Other { node } => take(state, EdgeRequest { node, first: OTHER, last: OTHER }),
             Step::Take { ask } => take(state, ask),
             Step::Answered => {
                 if let Some((first, last)) = state.batch {
@@ -87,7 +87,7 @@ impl Handoff {
     }
 
     /// Sends the next batch, or resends the one in flight, to the node that the edge considers the owner.
-    fn ask(&self, state: &mut State, last: u8) {
+    fn send_batch(&self, state: &mut State, last: u8) {
         let first = match state.batch {
             Some((first, _)) if self.design.one_batch => first,
             // Without the rule, the next batch is sent while the previous one is in flight.
@@ -95,7 +95,7 @@ impl Handoff {
             None => answered(state) + 1,
         };
         state.batch = Some((first, last));
-        state.asks.insert(Ask { node: state.views[EDGE].owner, first, last });
+        state.asks.insert(EdgeRequest { node: state.views[EDGE].owner, first, last });
     }
 
     /// All or nothing. The log's primary key rejects a duplicate seq.
@@ -158,7 +158,7 @@ fn activate(state: &mut State, node: u8) {
 
 /// An owner that is accepting messages takes the next one in the batch; a key that is already stored is a
 /// duplicate.
-fn take(state: &mut State, ask: Ask) {
+fn take(state: &mut State, ask: EdgeRequest) {
     let view = state.views[usize::from(ask.node)];
     let Some(owner) = &mut state.owners[usize::from(ask.node)] else { return };
     if view.moving || !is_placed(view, ask.node, owner.epoch) || owner.sent.is_some() {

@@ -43,9 +43,9 @@ impl Members {
     pub async fn status(&self) -> Option<Value> {
         for node in 0..self.len() {
             if self.is_ready(node).await
-                && let Ok(said) = self.tell(node, &["status", "--json"]).await
+                && let Ok(output) = self.run_cli(node, &["status", "--json"]).await
             {
-                return serde_json::from_str(&said).ok();
+                return serde_json::from_str(&output).ok();
             }
         }
         None
@@ -64,21 +64,24 @@ impl Members {
     /// # Errors
     /// If that does not happen in time.
     pub async fn established(&self) -> anyhow::Result<()> {
-        let wanted = [5, 3].into_iter().find(|voters| self.len() >= *voters).unwrap_or(1);
+        let expected = [5, 3].into_iter().find(|voters| self.len() >= *voters).unwrap_or(1);
         let until = Instant::now() + FORMATION_TIMEOUT;
-        let mut told = None;
+        let mut reported = None;
         while Instant::now() < until {
-            told = self.status().await;
+            reported = self.status().await;
             // Earlier releases list a removed node in `voters` until it is replaced.
-            let members = told.as_ref().and_then(|told| field(told, "members")?.as_array());
+            let members = reported.as_ref().and_then(|reported| field(reported, "members")?.as_array());
             let voters = members.into_iter().flatten().filter(|member| member["votes"] == true).count();
-            let moving = told.as_ref().and_then(|told| field(told, "moving")).and_then(number);
-            if voters >= wanted && moving == Some(0) {
+            let moving = reported.as_ref().and_then(|reported| field(reported, "moving")).and_then(number);
+            if voters >= expected && moving == Some(0) {
                 return Ok(());
             }
             sleep(POLL_INTERVAL).await;
         }
-        bail!("{} s after the nodes were ready, not {wanted} of them vote: {told:?}", FORMATION_TIMEOUT.as_secs())
+        bail!(
+            "{} s after the nodes were ready, not {expected} of them vote: {reported:?}",
+            FORMATION_TIMEOUT.as_secs()
+        )
     }
 
     /// Waits until all nodes are ready and the cluster is established, and then for `rest`.
@@ -87,7 +90,7 @@ impl Members {
     /// If that does not happen in time.
     pub async fn settled(&self, rest: Duration) -> anyhow::Result<()> {
         for node in 0..self.len() {
-            self.ready_within(node, READY_TIMEOUT).await?;
+            self.wait_until_ready(node, READY_TIMEOUT).await?;
         }
         self.established().await?;
         sleep(rest).await;
@@ -132,8 +135,8 @@ mod tests {
 
     #[test]
     fn nested_number_field_is_found() {
-        let said = json!({"cluster": {"leader": null, "raft": [{"leader": "n3"}]}});
-        assert_eq!(field(&said, "leader").and_then(number), Some(3));
+        let output = json!({"cluster": {"leader": null, "raft": [{"leader": "n3"}]}});
+        assert_eq!(field(&output, "leader").and_then(number), Some(3));
         assert_eq!(field(&json!({"node": 2}), "node").and_then(number), Some(2));
         assert_eq!(field(&json!([]), "node"), None);
     }

@@ -37,15 +37,15 @@ impl Members {
     /// # Errors
     /// As [`Members::found`].
     pub async fn init_and_join(&self) -> anyhow::Result<()> {
-        self.tell(0, &["init"]).await?;
+        self.run_cli(0, &["init"]).await?;
         self.start(0)?;
-        self.ready_within(0, READY_TIMEOUT).await?;
+        self.wait_until_ready(0, READY_TIMEOUT).await?;
         for node in 1..self.len() {
             self.join(node, 0, "voter").await?;
             self.start(node)?;
         }
         for node in 1..self.len() {
-            self.ready_within(node, READY_TIMEOUT).await?;
+            self.wait_until_ready(node, READY_TIMEOUT).await?;
         }
         Ok(())
     }
@@ -55,8 +55,9 @@ impl Members {
     /// # Errors
     /// As [`Members::found`].
     pub async fn join(&self, node: usize, seed: usize, role: &str) -> anyhow::Result<String> {
-        let token = self.tell(seed, &["token", "create", "--role", role, "--uses", "1"]).await?.trim().to_owned();
-        self.tell(node, &["join", "--seed", &self.peer_address(seed), "--token", &token]).await?;
+        let token =
+            self.run_cli(seed, &["token", "create", "--role", role, "--uses", "1"]).await?.trim().to_owned();
+        self.run_cli(node, &["join", "--seed", &self.peer_address(seed), "--token", &token]).await?;
         Ok(token)
     }
 

@@ -25,17 +25,17 @@ async fn heavy_doctor_detects_unshared_file_storage() {
     let shared = vec![("HUBBUB__FILES__URL".to_owned(), files.path().display().to_string())];
     let nodes = Members::found_with(Lab::open(2, true), Server::start(), &program(), folder.path(), shared).await;
     let nodes = nodes.expect("a cluster of two");
-    let doctor_says = async |wanted: &str| {
-        let mut said = String::new();
+    let doctor_says = async |expected: &str| {
+        let mut output = String::new();
         for _ in 0..60 {
-            said = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it terminates").stdout)
+            output = String::from_utf8_lossy(&nodes.run(0, &["doctor"]).await.expect("it terminates").stdout)
                 .into_owned();
-            if said.contains(wanted) {
+            if output.contains(expected) {
                 return;
             }
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;
         }
-        panic!("{said}");
+        panic!("{output}");
     };
     doctor_says("1 other nodes use the same storage").await;
     // This is what a folder of the same name on another machine looks like.

@@ -125,8 +125,8 @@ async fn s11_file_names_lose_paths_and_control_characters() {
     let node = Node::without_search();
     let ada = Sender::at(&node).await;
     for name in names {
-        let wanted = json!({"name": name, "type": "text/plain", "size": 1});
-        let slot: Value = ada.person.rest.post("/v1/files", &wanted).await.expect("a slot");
+        let request = json!({"name": name, "type": "text/plain", "size": 1});
+        let slot: Value = ada.person.rest.post("/v1/files", &request).await.expect("a slot");
         let (id, url) = (slot["id"].as_str().expect("an id"), slot["upload"]["url"].as_str().expect("an address"));
         let put = reqwest::Client::new().put(format!("{}{url}", ada.url)).header("content-type", "text/plain");
         put.body("a").send().await.expect("an answer");

@@ -72,8 +72,11 @@ async fn heavy_incomplete_backup_fails_and_keeps_older_backups() {
         }
         assert!(fs::exists(complete["file"].as_str().expect("a path")).expect("a writable folder"));
         assert_eq!(files_below(backups.path()).len(), 2, "the complete one, and the newest incomplete one");
-        let said = doctor();
-        assert!(said.contains("1 of 2 sampled files are missing") && said.contains("is incomplete"), "{said}");
+        let output = doctor();
+        assert!(
+            output.contains("1 of 2 sampled files are missing") && output.contains("is incomplete"),
+            "{output}"
+        );
 
         json(node.folder(), &["file", "remove", lost[0]["id"].as_str().expect("an id"), "--json"]);
         json(node.folder(), &["backup", "create", "--json"]);

@@ -25,9 +25,9 @@ fn run(code: i32, data: &Path, url: &str, arguments: &[&str]) -> String {
     let mut command = Command::new("timeout");
     command.arg("60").arg(program()).args(arguments).arg("--data-dir").arg(data).env("HUBBUB__STORE__URL", url);
     let done = command.output().expect("the program starts");
-    let said = format!("{}{}", String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
-    assert_eq!(done.status.code(), Some(code), "{arguments:?}: {said}");
-    said
+    let output = format!("{}{}", String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
+    assert_eq!(done.status.code(), Some(code), "{arguments:?}: {output}");
+    output
 }
 
 /// A data directory with the account `ada`, moved to a database.
@@ -38,10 +38,10 @@ fn moved() -> (TempDir, String) {
     (folder, url)
 }
 
-fn assert_names_without_password(said: &str, url: &str) {
+fn assert_names_without_password(output: &str, url: &str) {
     let (account, place) = url.split_once('@').expect("a user");
     let password = account.rsplit(':').next().expect("a password");
-    assert!(said.contains(place) && !said.contains(password), "{said}");
+    assert!(output.contains(place) && !output.contains(password), "{output}");
 }
 
 #[test]
@@ -98,7 +98,11 @@ fn store_change_without_migration_warns() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
     run(0, folder.path(), "sqlite", &["user", "create", "ada"]);
     let mut node = node_on(&url, folder.path());
-    assert!(node.said().iter().any(|line| line.contains("hubbub store migrate")), "{:#?}", node.said());
+    assert!(
+        node.startup_log().iter().any(|line| line.contains("hubbub store migrate")),
+        "{:#?}",
+        node.startup_log()
+    );
     assert_eq!(node.stop(), Some(0));
     assert_names_without_password(&run(6, folder.path(), "sqlite", &SERVE), &url);
 }
@@ -138,8 +142,8 @@ async fn heavy_init_is_refused_while_node_uses_database() {
 #[test]
 fn status_describes_standalone_node() {
     let node = Node::fresh(&[]);
-    let said = run(0, node.folder(), "sqlite", &["status"]);
-    assert!(said.contains("standalone node") && said.contains(&node.port().to_string()), "{said}");
+    let output = run(0, node.folder(), "sqlite", &["status"]);
+    assert!(output.contains("standalone node") && output.contains(&node.port().to_string()), "{output}");
     let status: Value =
         serde_json::from_str(&run(0, node.folder(), "sqlite", &["status", "--json"])).expect("JSON");
     assert!(status["cluster"].is_null() && status["store"] == "sqlite", "{status}");

@@ -84,7 +84,7 @@ async fn with_retries<T>(call: impl AsyncFn() -> Result<T, RestError>) -> Result
 }
 
 /// Blanks the text of deleted messages, which a client that catches up late never receives.
-fn without_deleted(heard: Vec<String>, log: &[String]) -> Vec<String> {
+fn without_deleted(received: Vec<String>, log: &[String]) -> Vec<String> {
     let read = |line: &String| serde_json::from_str::<Value>(line).expect("our own JSON");
     let emptied: BTreeMap<String, &String> = log
         .iter()
@@ -92,7 +92,7 @@ fn without_deleted(heard: Vec<String>, log: &[String]) -> Vec<String> {
         .filter(|(event, _)| event["type"] == "message.created" && event["data"]["text"] == "")
         .map(|(event, line)| (event["seq"].to_string(), line))
         .collect();
-    heard
+    received
         .into_iter()
         .map(|line| emptied.get(&read(&line)["seq"].to_string()).map_or(line, |left| (*left).clone()))
         .collect()
@@ -124,7 +124,7 @@ impl Drop for Flusher {
 
 /// The result of a conversation.
 pub(super) struct Conversation {
-    pub(super) told: Transcript,
+    pub(super) transcript: Transcript,
     /// How long the slowest answer took.
     pub(super) longest: Duration,
     /// A client that can read the room.
@@ -166,13 +166,13 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
         with_retries(|| person.join(community.id)).await.expect("it is public");
     }
     let forgetting = (fault == Fault::Forgets).then(|| Flusher::of(redis.expect("a Redis")));
-    let mut told = Transcript::default();
+    let mut transcript = Transcript::default();
 
     let (mut ada, mut bob) = (Talker::at(ports[0], &names), Talker::at(ports[1], &names));
     ada.identify(&signed["ada"]);
     let session = bob.identify(&signed["bob"]);
     for talker in [&mut ada, &mut bob] {
-        let answer = talker.ask(json!({"op": "subscribe", "room": room, "after": 0}));
+        let answer = talker.send_request(json!({"op": "subscribe", "room": room, "after": 0}));
         assert!(answer["ok"]["head"].is_u64() && answer["ok"]["gap"].is_null(), "{answer}");
     }
     talk(&mut [&mut ada, &mut bob], room, 40);
@@ -183,7 +183,7 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
     }
     let seen = talk(&mut [&mut ada, &mut bob], room, 20);
     bob.until(seen);
-    told.bob.append(&mut bob.heard);
+    transcript.bob.append(&mut bob.received);
     let mut longest = bob.longest;
     drop(bob);
     let missed = talk(&mut [&mut ada], room, 40);
@@ -204,19 +204,19 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
     let mut bob = Talker::at(ports[0], &names);
     let cursors = BTreeMap::from([(room.to_string(), seen)]);
     let token = &signed["bob"].access_token;
-    let resumed = bob.ask(json!({"op": "resume", "token": token, "session": session, "cursors": cursors}));
-    told.pages.push(plain(&resumed["ok"]["rooms"][room.to_string()], &names).to_string());
+    let resumed = bob.send_request(json!({"op": "resume", "token": token, "session": session, "cursors": cursors}));
+    transcript.pages.push(plain(&resumed["ok"]["rooms"][room.to_string()], &names).to_string());
     bob.until(missed);
 
     // Read history from both nodes, over the socket and REST.
     for limit in [1, 10, 50, 100] {
-        told.pages.push(ada.page(room, limit));
-        told.pages.push(bob.page(room, limit));
+        transcript.pages.push(ada.page(room, limit));
+        transcript.pages.push(bob.page(room, limit));
         for node in [0, 1] {
             let (reader, query) = (rest(node, &signed["ada"]), format!("limit={limit}"));
             let page = with_retries(|| reader.history(room, &query)).await.expect("a page");
             let page = serde_json::to_value(page).expect("plain data");
-            told.pages.push(plain(&page, &names).to_string());
+            transcript.pages.push(plain(&page, &names).to_string());
         }
     }
 
@@ -226,7 +226,7 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
         let text = format!("found at once {at}");
         let seq = ada.says(room, &text);
         // Keep the idle connection alive.
-        bob.ask(json!({"op": "heartbeat"}));
+        bob.send_request(json!({"op": "heartbeat"}));
         for reader in &readers {
             let begun = Instant::now();
             let page = with_retries(|| reader.history(room, "limit=3")).await.expect("a page");
@@ -246,7 +246,7 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
     for reader in &eve {
         let refused = with_retries(|| reader.history(room, "limit=3")).await.expect_err("eve is no member");
         let RestError::Refused(refusal) = refused else { panic!("{refused}") };
-        told.pages.push(format!("{:?}", refusal.code));
+        transcript.pages.push(format!("{:?}", refusal.code));
     }
     let last = ada.says(room, "the end");
     ada.until(last);
@@ -258,14 +258,14 @@ pub(super) async fn converse(members: &Members, redis: Option<&Arc<Server>>, fau
         let (pushes, next) = with_retries(|| owner.events(room, after, 100)).await.expect("allowed for the owner");
         for push in pushes {
             let push: Value = serde_json::from_slice(&push).expect("JSON");
-            told.log.push(plain(&push, &names).to_string());
+            transcript.log.push(plain(&push, &names).to_string());
         }
         let Some(next) = next else { break };
         after = next;
     }
-    told.bob.append(&mut bob.heard);
-    told.ada = without_deleted(ada.heard, &told.log);
-    told.bob = without_deleted(told.bob, &told.log);
+    transcript.bob.append(&mut bob.received);
+    transcript.ada = without_deleted(ada.received, &transcript.log);
+    transcript.bob = without_deleted(transcript.bob, &transcript.log);
     let longest = longest.max(ada.longest).max(bob.longest);
-    Conversation { told, longest, reader: rest(0, &signed["ada"]), room }
+    Conversation { transcript, longest, reader: rest(0, &signed["ada"]), room }
 }

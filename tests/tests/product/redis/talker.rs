@@ -7,7 +7,7 @@ use std::{
 };
 
 use hubbub_protocol::{ids::RoomId, rest::SignedIn};
-use hubbub_tests::raw::{Raw, Said};
+use hubbub_tests::raw::{Raw, Received};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -17,7 +17,7 @@ const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) struct Talker<'a> {
     raw: Raw,
     next: u64,
-    pub(super) heard: Vec<String>,
+    pub(super) received: Vec<String>,
     names: &'a BTreeMap<String, String>,
     pub(super) longest: Duration,
 }
@@ -38,23 +38,23 @@ pub(super) fn plain(value: &Value, names: &BTreeMap<String, String>) -> Value {
 
 impl<'a> Talker<'a> {
     pub(super) fn at(port: u16, names: &'a BTreeMap<String, String>) -> Self {
-        Self { raw: Raw::greeted_at(port), next: 2, heard: Vec::new(), names, longest: Duration::ZERO }
+        Self { raw: Raw::greeted_at(port), next: 2, received: Vec::new(), names, longest: Duration::ZERO }
     }
 
     fn hear(&mut self) -> Value {
         let value = match self.raw.hear() {
-            Said::Json(value) => value,
+            Received::Json(value) => value,
             other => panic!("the node ended the connection: {other:?}"),
         };
         if value["ev"] == "room" {
-            self.heard.push(plain(&value, self.names).to_string());
+            self.received.push(plain(&value, self.names).to_string());
         }
         value
     }
 
     /// Retries on retryable errors, as clients do.
     #[expect(clippy::disallowed_methods, reason = "no runtime is on this thread")]
-    pub(super) fn ask(&mut self, request: Value) -> Value {
+    pub(super) fn send_request(&mut self, request: Value) -> Value {
         let until = Instant::now() + RETRY_TIMEOUT;
         loop {
             let answer = self.ask_once(request.clone());
@@ -69,7 +69,7 @@ impl<'a> Talker<'a> {
         self.next += 1;
         request["id"] = self.next.into();
         let begun = Instant::now();
-        self.raw.ask(&request);
+        self.raw.send_request(&request);
         loop {
             let value = self.hear();
             if value["re"] == self.next {
@@ -80,37 +80,37 @@ impl<'a> Talker<'a> {
     }
 
     pub(super) fn identify(&mut self, signed: &SignedIn) -> String {
-        let answer = self.ask(json!({"op": "identify", "token": signed.access_token, "device": "test"}));
+        let answer = self.send_request(json!({"op": "identify", "token": signed.access_token, "device": "test"}));
         answer["ok"]["session"].as_str().unwrap_or_else(|| panic!("{answer}")).to_owned()
     }
 
     /// Changes a message; gives the newest event of the room.
     pub(super) fn changes(&mut self, room: RoomId, change: Value) -> u64 {
-        let answer = self.ask(change);
+        let answer = self.send_request(change);
         if let Some(seq) = answer["ok"]["event_seq"].as_u64() {
             return seq;
         }
         assert_eq!(answer["ok"]["repeat"], true, "{answer}");
         // The answer to the first try was lost.
-        let page = self.ask(json!({"op": "history", "room": room, "limit": 1}));
+        let page = self.send_request(json!({"op": "history", "room": room, "limit": 1}));
         page["ok"]["head"].as_u64().unwrap_or_else(|| panic!("{page}"))
     }
 
     pub(super) fn says(&mut self, room: RoomId, text: &str) -> u64 {
         let key = Uuid::now_v7();
-        let answer = self.ask(json!({"op": "send", "room": room, "key": key, "text": text}));
+        let answer = self.send_request(json!({"op": "send", "room": room, "key": key, "text": text}));
         answer["ok"]["seq"].as_u64().unwrap_or_else(|| panic!("{answer}"))
     }
 
     pub(super) fn page(&mut self, room: RoomId, limit: u64) -> String {
-        let answer = self.ask(json!({"op": "history", "room": room, "limit": limit}));
+        let answer = self.send_request(json!({"op": "history", "room": room, "limit": limit}));
         plain(&answer, self.names).to_string()
     }
 
     /// Reads events up to `seq`.
     pub(super) fn until(&mut self, seq: u64) {
         let has = |line: &String| line.contains(&format!("\"seq\":{seq},"));
-        while !self.heard.iter().any(has) {
+        while !self.received.iter().any(has) {
             self.hear();
         }
     }

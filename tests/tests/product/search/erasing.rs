@@ -61,10 +61,10 @@ async fn index_threads_have_lowest_priority() {
         .expect("allowed for a member");
     assert_eq!(texts(&ada, "tide").await.len(), 1);
     // The nice value is the 17th field behind the name.
-    let nice_of = |wanted: &str| -> Option<String> {
+    let nice_of = |needle: &str| -> Option<String> {
         let threads = fs::read_dir(format!("/proc/{}/task", node.pid())).expect("it runs").flatten();
         let mut stats = threads.filter_map(|thread| fs::read_to_string(thread.path().join("stat")).ok());
-        let stat = stats.find(|stat| stat.contains(wanted))?;
+        let stat = stats.find(|stat| stat.contains(needle))?;
         stat.rsplit_once(") ")?.1.split(' ').nth(16).map(str::to_owned)
     };
     let begun = std::time::Instant::now();

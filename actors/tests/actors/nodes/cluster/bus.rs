@@ -61,8 +61,8 @@ impl PeerBus for Bus {
                 while let Some((arrives, envelope)) = waiting.recv().await {
                     tokio::time::sleep_until(arrives).await;
                     // Messages in flight are lost with their link.
-                    let heard = !shared.blackholed.read().contains(&to);
-                    if heard && (shared.lag.get().is_none() || shared.reaches(from, to)) {
+                    let delivered = !shared.blackholed.read().contains(&to);
+                    if delivered && (shared.lag.get().is_none() || shared.reaches(from, to)) {
                         inbox.handle_message(from, stream, envelope).await;
                     }
                 }

@@ -83,12 +83,12 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>, fault: Fault) {
 
 /// Answers one call and closes.
 async fn rest(mut stream: TcpStream, state: &Mutex<State>) {
-    let mut asked = Vec::new();
+    let mut requests = Vec::new();
     let (head, body) = loop {
-        if stream.read_buf(&mut asked).await.expect("readable") == 0 {
+        if stream.read_buf(&mut requests).await.expect("readable") == 0 {
             return;
         }
-        let text = String::from_utf8_lossy(&asked).into_owned();
+        let text = String::from_utf8_lossy(&requests).into_owned();
         let Some((head, body)) = text.split_once("\r\n\r\n") else {
             continue;
         };

@@ -53,10 +53,10 @@ async fn known(
     ApiQuery(query): ApiQuery<ImportQuery>,
     body: Body,
 ) -> ApiResult<Json<ReplayAnswer>> {
-    let asked: Vec<ReplayLine> = lines(body).await?;
+    let requested: Vec<ReplayLine> = lines(body).await?;
     let _turn = Arc::clone(&app.importing).lock_owned().await;
     let importer = Importer::begin(app.hub.clone(), app.communities.clone(), &query.community).await?;
-    Ok(Json(importer.check_lines(asked).await?))
+    Ok(Json(importer.check_lines(requested).await?))
 }
 
 /// Records where the messages of an archive's lines were stored, so that they are recognised later.

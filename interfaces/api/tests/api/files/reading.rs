@@ -68,13 +68,16 @@ async fn ranges_variants_and_previews_are_served() {
     let (text, picture) =
         (lab.upload(&lab.bob, "a", b"caf\xe9 noir").await, lab.upload(&lab.bob, "b", PICTURE).await);
     let get = || lab.world.request("GET", &format!("/v1/files/{text}")).by(&lab.bob);
-    for (range, status, told, bytes) in [
+    for (range, status, content_range, bytes) in [
         ("bytes=1-2", 206, "bytes 1-2/9", &b"af"[..]),
         ("bytes=-4", 206, "bytes 5-8/9", b"noir"),
         ("bytes=7-99", 206, "bytes 7-8/9", b"ir"),
     ] {
         let got = get().header("range", range).send().await;
-        assert_eq!((got.status.as_u16(), got.header("content-range"), &got.bytes[..]), (status, told, bytes));
+        assert_eq!(
+            (got.status.as_u16(), got.header("content-range"), &got.bytes[..]),
+            (status, content_range, bytes)
+        );
     }
     for (range, status) in [("bytes=9-", 416), ("bytes=-0", 416), ("bytes=3-1", 200), ("bytes=0-1,3-4", 200)] {
         assert_eq!(get().header("range", range).send().await.status, status, "{range}");

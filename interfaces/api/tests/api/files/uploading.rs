@@ -97,16 +97,16 @@ async fn s16_quotas_apply_before_upload_and_deletion_frees_space() {
         ..FileSettings::default()
     };
     let lab = Lab::in_world(World::with_files(limits).await).await;
-    let ask = async |by, size: u64| lab.code(by, "POST /v1/files", json!({"name": "a", "size": size})).await;
-    assert_eq!([ask(&lab.bob, 0).await, ask(&lab.bob, 11).await], ["bad_request", "too_large"]);
+    let request = async |by, size: u64| lab.code(by, "POST /v1/files", json!({"name": "a", "size": size})).await;
+    assert_eq!([request(&lab.bob, 0).await, request(&lab.bob, 11).await], ["bad_request", "too_large"]);
     let (first, second) =
         (lab.upload(&lab.bob, "a", b"12345678").await, lab.upload(&lab.bob, "b", b"abcdefgh").await);
-    assert_eq!([ask(&lab.bob, 1).await, ask(&lab.ada, 1).await], ["quota_exceeded", ""]);
+    assert_eq!([request(&lab.bob, 1).await, request(&lab.ada, 1).await], ["quota_exceeded", ""]);
     let sent = lab.send_file(&lab.bob, &first).await.body;
     assert_eq!(lab.send_file(&lab.bob, &second).await.code(), "quota_exceeded");
     assert_eq!(lab.done(&lab.ada, "GET ~/file-usage", Null).await, json!({"used": 8, "quota": 12, "size_max": 10}));
     lab.done(&lab.bob, &format!("DELETE {}/{}", lab.room("/messages"), sent["seq"]), Null).await;
     assert_eq!(lab.send_file(&lab.bob, &second).await.code(), "");
     lab.done(&lab.bob, &format!("DELETE /v1/files/{first}"), Null).await;
-    assert_eq!(ask(&lab.bob, 8).await, "");
+    assert_eq!(request(&lab.bob, 8).await, "");
 }

@@ -114,7 +114,10 @@ async fn file_rule_must_match_its_named_type() {
         assert_eq!(lab.send_file(&lab.bob, &file).await.code(), code, "{name}");
     }
     for unknown in ["application/x-tides", "tides/*"] {
-        assert_eq!(lab.ask(&lab.ada, "PUT ~/file-rules", json!({"denied": [unknown]})).await.field(), "denied");
+        assert_eq!(
+            lab.send_request(&lab.ada, "PUT ~/file-rules", json!({"denied": [unknown]})).await.field(),
+            "denied"
+        );
     }
 }
 

@@ -18,7 +18,8 @@ async fn forum(lab: &Lab, name: &str, tags: &[&str]) -> String {
 /// A post by bob with two replies, of which the second is its answer.
 async fn answered_post(lab: &Lab, forum: &str) -> String {
     let body = json!({"title": "Crash", "text": "Any idea?", "tags": ["bug", "old"]});
-    let post = lab.ask(&lab.bob, &format!("POST /v1/rooms/{forum}/posts"), body).await.text("room").to_owned();
+    let post =
+        lab.send_request(&lab.bob, &format!("POST /v1/rooms/{forum}/posts"), body).await.text("room").to_owned();
     lab.say_in(&lab.bob, &post, "Anyone?").await;
     lab.message(&lab.ada, &post, json!({"text": "Upgrade", "reply_to": 1})).await;
     lab.done(&lab.ada, &format!("PATCH /v1/rooms/{post}"), json!({"answer": 2, "locked": true})).await;
@@ -109,7 +110,7 @@ async fn erasure_reaches_the_title_of_a_moved_thread() {
     let (root, help) = (lab.world.owner("root").await, room(&lab, json!({"name": "help"})).await);
     for rename in [None, Some("By ada")] {
         let first = lab.message(&lab.ada, &lab.general, json!("Hello")).await;
-        let thread = lab.ask(&lab.bob, &format!("POST {first}/thread"), json!({"title": "By bob"})).await;
+        let thread = lab.send_request(&lab.bob, &format!("POST {first}/thread"), json!({"title": "By bob"})).await;
         if let Some(name) = rename {
             lab.done(&lab.ada, &format!("PATCH /v1/rooms/{}", thread.text("room")), json!({"name": name})).await;
         }

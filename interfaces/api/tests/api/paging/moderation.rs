@@ -17,14 +17,14 @@ impl ListUnderTest<'_> {
             _ => json!({"name": name}),
         };
         if self.listed == PagedList::Users {
-            self.ask("PUT", &format!("{}/{user}", self.path), ada, Some(body)).await;
+            self.send_request("PUT", &format!("{}/{user}", self.path), ada, Some(body)).await;
             return json!(user);
         }
-        let added = self.ask("POST", &self.path.replace("audit-log", "roles"), ada, Some(body)).await;
+        let added = self.send_request("POST", &self.path.replace("audit-log", "roles"), ada, Some(body)).await;
         if let PagedList::Posted(key) = self.listed {
             return added[key].clone();
         }
-        let page = self.ask("GET", &self.path, ada, None).await;
+        let page = self.send_request("GET", &self.path, ada, None).await;
         let ids = page["items"].as_array().into_iter().flatten().filter_map(|item| item["id"].as_str());
         json!(ids.max())
     }

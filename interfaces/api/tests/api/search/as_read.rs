@@ -19,14 +19,14 @@ async fn mention_is_found_by_current_name() {
     let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
     let (lab, general) = scene.community(&ada, "Lab").await;
     scene.join(&bob, &lab).await;
-    scene.ask(&bob, "PATCH", "/v1/users/@me", json!({"display": "Robert Miller"})).await;
+    scene.send_request(&bob, "PATCH", "/v1/users/@me", json!({"display": "Robert Miller"})).await;
     scene.say(&ada, &general, &format!("ask <@{}> now", bob["user"]["id"].as_str().expect("an id"))).await;
     for q in ["bob", "@bob", "miller", "\"ask robert miller now\"", "rob*"] {
         assert_eq!(found(&scene, &ada, q).await, 1, "{q}");
     }
     assert_eq!(scene.search(&ada, &typed("bob")).await.body["items"][0]["highlights"], json!([[4, 20]]));
     assert_eq!(found(&scene, &ada, "ask -bob").await, 0);
-    scene.ask(&bob, "PATCH", "/v1/users/@me", json!({"display": "Captain"})).await;
+    scene.send_request(&bob, "PATCH", "/v1/users/@me", json!({"display": "Captain"})).await;
     assert_eq!((found(&scene, &ada, "captain").await, found(&scene, &ada, "miller").await), (1, 0));
 }
 
@@ -39,7 +39,7 @@ async fn room_name_matches_only_for_its_viewers() {
     let mut rooms = Vec::new();
     for (name, private) in [("helpdesk", false), ("layoffs", true)] {
         let room = json!({"name": name, "private": private});
-        let made = scene.ask(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), room).await;
+        let made = scene.send_request(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), room).await;
         scene.say(&ada, &general, &format!("see <#{}>", made.text("id"))).await;
         rooms.push(made.text("id").to_owned());
     }
@@ -47,7 +47,7 @@ async fn room_name_matches_only_for_its_viewers() {
         assert_eq!(found(&scene, by, q).await, count, "{q}");
     }
     assert_eq!(found(&scene, &bob, "see -layoffs").await, 2, "excluding a name leaks nothing either");
-    scene.ask(&ada, "PATCH", &format!("/v1/rooms/{}", rooms[0]), json!({"name": "support"})).await;
+    scene.send_request(&ada, "PATCH", &format!("/v1/rooms/{}", rooms[0]), json!({"name": "support"})).await;
     assert_eq!((found(&scene, &bob, "support").await, found(&scene, &bob, "helpdesk").await), (1, 0));
 }
 

@@ -9,13 +9,18 @@ async fn question_includes_accepted_answer_until_deleted() {
     let (lab, _) = scene.community(&ada, "Lab").await;
     scene.join(&bob, &lab).await;
     let forum = scene
-        .ask(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "help", "kind": "forum"}))
+        .send_request(
+            &ada,
+            "POST",
+            &format!("/v1/communities/{lab}/rooms"),
+            json!({"name": "help", "kind": "forum"}),
+        )
         .await;
     let posts = format!("/v1/rooms/{}/posts", forum.text("id"));
-    let post = scene.ask(&ada, "POST", &posts, json!({"title": "Tides", "text": "When?"})).await;
+    let post = scene.send_request(&ada, "POST", &posts, json!({"title": "Tides", "text": "When?"})).await;
     let (post, by) = (post.text("room"), &bob["user"]["id"]);
     let seq = scene.say(&bob, post, "At noon").await;
-    scene.ask(&ada, "PATCH", &format!("/v1/rooms/{post}"), json!({"answer": seq})).await;
+    scene.send_request(&ada, "PATCH", &format!("/v1/rooms/{post}"), json!({"answer": seq})).await;
 
     let found = scene.search(&ada, &typed("tides")).await.body;
     assert_eq!(found["items"][0]["answer"], json!({"room": post, "seq": seq, "by": by, "text": "At noon"}));
@@ -34,12 +39,18 @@ async fn moved_message_is_found_once_under_its_original_time() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, general) = scene.community(&ada, "Lab").await;
-    let other = scene.ask(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "other"})).await;
+    let other =
+        scene.send_request(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "other"})).await;
     let (seq, written) = (scene.say(&ada, &general, "early tide").await, scene.world.app.now());
     scene.world.clock.advance(Duration::from_secs(60));
     scene.say(&ada, other.text("id"), "late tide").await;
     scene
-        .ask(&ada, "POST", &format!("/v1/rooms/{general}/moves"), json!({"seqs": [seq], "to": other.text("id")}))
+        .send_request(
+            &ada,
+            "POST",
+            &format!("/v1/rooms/{general}/moves"),
+            json!({"seqs": [seq], "to": other.text("id")}),
+        )
         .await;
     let found = scene.search(&ada, &SearchQuestion { sort: Some("newest".into()), ..typed("tide") }).await;
     assert_eq!(texts(&found), ["late tide", "early tide"]);
@@ -56,7 +67,9 @@ async fn author_is_found_by_their_nickname() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (lab, general) = scene.community(&ada, "Lab").await;
-    scene.ask(&ada, "PATCH", &format!("/v1/communities/{lab}/members/@me"), json!({"nickname": "Countess"})).await;
+    scene
+        .send_request(&ada, "PATCH", &format!("/v1/communities/{lab}/members/@me"), json!({"nickname": "Countess"}))
+        .await;
     scene.say(&ada, &general, "hello").await;
     assert_eq!(texts(&scene.search(&ada, &typed("from:countess")).await), ["hello"]);
 }

@@ -115,12 +115,12 @@ async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, servic
     let mut threads = Vec::new();
     for hit in found(&services[0], caller).await.items.iter().take(12) {
         let path = format!("/v1/rooms/{}/messages/{}/thread", hit.room, hit.seq);
-        let begun = scene.ask(by, "POST", &path, json!({"title": "Quay"})).await;
+        let begun = scene.send_request(by, "POST", &path, json!({"title": "Quay"})).await;
         threads.push(begun.text("room").to_owned());
     }
     all_find("quay").await;
     for thread in &threads {
-        scene.ask(by, "PATCH", &format!("/v1/rooms/{thread}"), json!({"name": "Harbour"})).await;
+        scene.send_request(by, "PATCH", &format!("/v1/rooms/{thread}"), json!({"name": "Harbour"})).await;
         let room: RoomId = thread.parse().expect("an id");
         // The test's hub notifies a different service.
         services.iter().for_each(|service| service.room_changed(room));
@@ -135,7 +135,7 @@ async fn search_survives_lost_node_and_reports_missing_shards() {
     let (community, _) = scene.community(&ada, "Lab").await;
     for number in 0..30 {
         let body = json!({"name": format!("room {number}")});
-        let made = scene.ask(&ada, "POST", &format!("/v1/communities/{community}/rooms"), body).await;
+        let made = scene.send_request(&ada, "POST", &format!("/v1/communities/{community}/rooms"), body).await;
         scene.say(&ada, made.text("id"), &format!("tides of <#{}>", made.text("id"))).await;
     }
     let (wires, folder, stopping) =

@@ -30,7 +30,7 @@ struct Town {
     people: Vec<Value>,
     communities: Vec<String>,
     rooms: Vec<String>,
-    said: u32,
+    sent_count: u32,
     dice: StdRng,
 }
 
@@ -62,7 +62,7 @@ impl Town {
             communities.push(community);
             rooms.push(general);
         }
-        Self { scene, people, communities, rooms, said: 0, dice: StdRng::seed_from_u64(seed) }
+        Self { scene, people, communities, rooms, sent_count: 0, dice: StdRng::seed_from_u64(seed) }
     }
 
     fn one_of<'a, T>(dice: &mut StdRng, things: &'a [T]) -> &'a T {
@@ -77,17 +77,18 @@ impl Town {
         let (other, seq) = (other["user"]["id"].as_str().expect("an id"), self.dice.random_range(1..12));
         let (members, messages) =
             (format!("/v1/communities/{community}/members"), format!("/v1/rooms/{room}/messages"));
-        self.said += 1;
-        let text = json!({"text": format!("common {}", word(self.said))});
+        self.sent_count += 1;
+        let text = json!({"text": format!("common {}", word(self.sent_count))});
         let (method, path, body) = match self.dice.random_range(0..21) {
             0..=8 => ("POST", messages, text),
             9 => ("PATCH", format!("{messages}/{seq}"), text),
             10 => ("DELETE", format!("{messages}/{seq}"), json!({})),
-            11 => ("POST", format!("{messages}/{seq}/thread"), json!({"title": word(self.said)})),
+            11 => ("POST", format!("{messages}/{seq}/thread"), json!({"title": word(self.sent_count)})),
             12 | 13 => ("PUT", format!("{members}/@me"), json!({})),
             14 => ("DELETE", format!("{members}/{other}"), json!({})),
             15 => {
-                let room = json!({"name": format!("room {}", self.said), "private": self.dice.random_bool(0.5)});
+                let room =
+                    json!({"name": format!("room {}", self.sent_count), "private": self.dice.random_bool(0.5)});
                 ("POST", format!("/v1/communities/{community}/rooms"), room)
             }
             16 => ("PATCH", format!("/v1/rooms/{room}"), json!({"private": self.dice.random_bool(0.5)})),
@@ -96,7 +97,7 @@ impl Town {
             19 => ("DELETE", format!("/v1/rooms/{room}"), json!({})),
             _ => ("POST", "/v1/dms".to_owned(), json!({"users": [other]})),
         };
-        let answer = self.scene.ask(by, method, &path, body).await;
+        let answer = self.scene.send_request(by, method, &path, body).await;
         let made = match path.rsplit('/').next() {
             Some("thread") => answer.text("room"),
             Some("rooms" | "dms") => answer.text("id"),
@@ -154,7 +155,7 @@ impl Town {
         }
 
         // A word in an unreadable message must behave like one that was never sent.
-        let words = (1..=self.said).rev().map(word);
+        let words = (1..=self.sent_count).rev().map(word);
         for word in words.filter(|word| !readable.has(word)).take(WORDS_TRIED) {
             let found = self.scene.search(reader, &typed(&format!("\"{word}\""))).await.body;
             let nothing = (&json!([]), &json!(0), &json!([]));

@@ -48,9 +48,9 @@ mod tests {
 
     #[test]
     fn unreachable_redis_is_only_warning() {
-        let said = found(Err("connection refused".to_owned()), State::Warning);
+        let message = found(Err("connection refused".to_owned()), State::Warning);
         for part in ["redis://cache:6379/0", "connection refused", "works without it", "redis.url"] {
-            assert!(said.contains(part), "{part}: {said}");
+            assert!(message.contains(part), "{part}: {message}");
         }
         assert!(found(Ok(Duration::from_millis(30)), State::Warning).contains("30 ms"));
         assert!(found(Ok(Duration::from_millis(1)), State::Ok).contains("answers in 1 ms"));

@@ -57,8 +57,8 @@ pub(super) fn of_members(cluster: &ClusterFacts) -> Finding {
         return Finding::ok("clocks", found);
     }
     let odd = others.into_iter().filter(|member| apart(member) > SKEW_WARNING_MS);
-    let told = |member: &MemberFacts| member.clock.map_or_else(String::new, ClockFacts::describe);
-    let found = named(odd, |member| format!("the clock of {} is {}", name(member), told(member)));
+    let reported = |member: &MemberFacts| member.clock.map_or_else(String::new, ClockFacts::describe);
+    let found = named(odd, |member| format!("the clock of {} is {}", name(member), reported(member)));
     finding("clocks", worst, found)
 }
 
@@ -83,10 +83,13 @@ mod tests {
         assert!(
             only(&with([Some((250, 0)), Some((-300, 50)), None]), "clocks", State::Ok).contains("2 other members")
         );
-        let said = only(&with([Some((300, 10)), Some((-1_900, 10)), Some((0, 0))]), "clocks", State::Warning);
+        let message = only(&with([Some((300, 10)), Some((-1_900, 10)), Some((0, 0))]), "clocks", State::Warning);
         let first =
             "the clock of node 3 `chat-3` is 1900 ms behind this machine's, give or take 10 ms, the clock of";
-        assert!(said.starts_with(first) && said.contains("chrony") && !said.contains("chat-4"), "{said}");
+        assert!(
+            message.starts_with(first) && message.contains("chrony") && !message.contains("chat-4"),
+            "{message}"
+        );
         only(&with([Some((2_100, 99)), None, None]), "clocks", State::Fault);
         only(&with([Some((2_100, 100)), None, None]), "clocks", State::Warning);
         assert!(only(&with([None; 3]), "clocks", State::Ok).contains("no other member reported"));

@@ -97,16 +97,16 @@ mod tests {
         // Seven days in all; renewed after 112 hours.
         only(&with(Some(valid(-112, 56))), "certificate", State::Ok);
         only(&with(Some(valid(-126, 42))), "certificate", State::Ok);
-        let said = only(&with(Some(valid(-127, 41))), "certificate", State::Warning);
-        assert!(said.contains("41 h") && said.contains("should already have been renewed"), "{said}");
+        let message = only(&with(Some(valid(-127, 41))), "certificate", State::Warning);
+        assert!(message.contains("41 h") && message.contains("should already have been renewed"), "{message}");
         only(&with(Some(valid(-144, 24))), "certificate", State::Warning);
         only(&with(Some(valid(-145, 23))), "certificate", State::Fault);
     }
 
     #[test]
     fn expired_future_or_unreadable_certificate_is_fault() {
-        let said = only(&with(Some(valid(-200, -3))), "certificate", State::Fault);
-        assert!(said.contains("expired 3 h ago") && said.contains("hubbub join"), "{said}");
+        let message = only(&with(Some(valid(-200, -3))), "certificate", State::Fault);
+        assert!(message.contains("expired 3 h ago") && message.contains("hubbub join"), "{message}");
         assert!(only(&with(Some(valid(5, 168))), "certificate", State::Fault).contains("set the clock"));
         assert!(only(&with(None), "certificate", State::Fault).contains("cannot be read"));
     }

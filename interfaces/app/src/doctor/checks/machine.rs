@@ -97,8 +97,8 @@ mod tests {
     fn stopped_node_is_reported() {
         let mut facts = alone();
         facts.running = false;
-        let said = only(&check(&facts), "node", State::Warning);
-        assert!(said.contains("/var/lib/hubbub") && said.contains("hubbub serve"), "{said}");
+        let message = only(&check(&facts), "node", State::Warning);
+        assert!(message.contains("/var/lib/hubbub") && message.contains("hubbub serve"), "{message}");
     }
 
     #[test]
@@ -115,8 +115,8 @@ mod tests {
             check(&facts)
         };
         assert!(only(&disk(64 << 20), "disk", State::Ok).contains("64 MiB"));
-        let said = only(&disk((64 << 20) - 1), "disk", State::Warning);
-        assert!(said.contains("store.space_min") && said.contains("free up space"), "{said}");
+        let message = only(&disk((64 << 20) - 1), "disk", State::Warning);
+        assert!(message.contains("store.space_min") && message.contains("free up space"), "{message}");
         only(&disk(SPACE_CRITICAL_BYTES), "disk", State::Warning);
         only(&disk(SPACE_CRITICAL_BYTES - 1), "disk", State::Fault);
     }
@@ -128,10 +128,10 @@ mod tests {
         only(&files(Some(OPEN_FILES_MIN), Connections::Auto), "open_files", State::Ok);
         only(&files(Some(OPEN_FILES_MIN - 1), Connections::Auto), "open_files", State::Warning);
         only(&files(Some(1_024), Connections::AtMost(700)), "open_files", State::Ok);
-        let said = only(&files(Some(1_024), Connections::AtMost(5_000)), "open_files", State::Warning);
+        let message = only(&files(Some(1_024), Connections::AtMost(5_000)), "open_files", State::Warning);
         assert!(
-            said.contains("768 client connections") && said.contains("is 5000") && said.contains("ulimit"),
-            "{said}"
+            message.contains("768 client connections") && message.contains("is 5000") && message.contains("ulimit"),
+            "{message}"
         );
     }
 
@@ -140,8 +140,8 @@ mod tests {
         let mut facts = member();
         let buffers = SocketFacts { receive_bytes_max: 212_992, send_bytes_max: 8 << 20, wanted_bytes: 8 << 20 };
         facts.sockets = Some(buffers);
-        let said = only(&check(&facts), "udp_buffers", State::Warning);
-        assert!(said.contains("208 KiB") && said.contains("net.core.rmem_max=8388608"), "{said}");
+        let message = only(&check(&facts), "udp_buffers", State::Warning);
+        assert!(message.contains("208 KiB") && message.contains("net.core.rmem_max=8388608"), "{message}");
         facts.sockets = Some(SocketFacts { send_bytes_max: 212_992, receive_bytes_max: 8 << 20, ..buffers });
         only(&check(&facts), "udp_buffers", State::Warning);
     }

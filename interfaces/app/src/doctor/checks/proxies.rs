@@ -39,10 +39,10 @@ mod tests {
     fn proxy_hiding_client_addresses_is_reported_with_setting() {
         let shared_address = |trusted| Some(SharedAddress { address: [10, 0, 0, 5].into(), trusted });
         let judged = |shared_address| check(&Facts { shared_address, ..alone() });
-        let said = only(&judged(shared_address(false)), "proxies", State::Warning);
-        assert!(said.contains("10.0.0.5") && said.contains("edge.trusted_proxies"), "{said}");
-        let said = only(&judged(shared_address(true)), "proxies", State::Warning);
-        assert!(said.contains("10.0.0.5") && said.contains("X-Forwarded-For"), "{said}");
+        let message = only(&judged(shared_address(false)), "proxies", State::Warning);
+        assert!(message.contains("10.0.0.5") && message.contains("edge.trusted_proxies"), "{message}");
+        let message = only(&judged(shared_address(true)), "proxies", State::Warning);
+        assert!(message.contains("10.0.0.5") && message.contains("X-Forwarded-For"), "{message}");
         only(&judged(None), "proxies", State::Ok);
     }
 }

@@ -33,7 +33,7 @@ mod tests {
         };
         assert!(only(&[check(&status)], "search", State::Ok).contains("25 %"));
         status.failure = Some("no space left on device".to_owned());
-        let said = only(&[check(&status)], "search", State::Warning);
-        assert!(said.contains("no space left") && said.contains("free up space"), "{said}");
+        let message = only(&[check(&status)], "search", State::Warning);
+        assert!(message.contains("no space left") && message.contains("free up space"), "{message}");
     }
 }

@@ -178,12 +178,12 @@ mod tests {
     #[test]
     fn unreachable_store_is_fault_but_absent_store_is_not() {
         let away = StoreFacts::Unreachable("connection refused".to_owned());
-        let said = only(&check(&away, false), "store", State::Fault);
-        assert!(said.contains("connection refused") && said.contains("store.url"), "{said}");
-        let said = only(&check(&away, true), "store", State::Fault);
+        let message = only(&check(&away, false), "store", State::Fault);
+        assert!(message.contains("connection refused") && message.contains("store.url"), "{message}");
+        let message = only(&check(&away, true), "store", State::Fault);
         assert!(
-            said.contains("automatically") && !said.contains("store.url"),
-            "a URL that has worked is right: {said}"
+            message.contains("automatically") && !message.contains("store.url"),
+            "a URL that has worked is right: {message}"
         );
         only(&check(&StoreFacts::Absent, false), "store", State::Ok);
     }

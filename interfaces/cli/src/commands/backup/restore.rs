@@ -206,10 +206,10 @@ async fn ensure_empty(data: &DataDir) -> Result<PathBuf, Failure> {
 impl Restore {
     pub(super) async fn run(self, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
         let (backup, for_files) = open_backup(&self.file, &self.sealing, config).await?;
-        let (bits, wanted) = (config.store.shard_bits, backup.header.shard_bits);
-        if bits != wanted {
+        let (bits, configured) = (config.store.shard_bits, backup.header.shard_bits);
+        if bits != configured {
             return Err(Failure::Usage(format!(
-                "{} was taken from a store with `store.shard_bits = {wanted}`, but the value here is {bits}: \
+                "{} was taken from a store with `store.shard_bits = {configured}`, but the value here is {bits}: \
                  change the setting permanently to match",
                 self.file.display()
             )));

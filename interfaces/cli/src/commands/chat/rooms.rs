@@ -75,11 +75,11 @@ fn choices(rooms: &[&KnownRoom]) -> String {
         let is_one = names.iter().filter(|name| **name == names[at]).count() == 1;
         if is_one { format!("`{}`", names[at]) } else { format!("`{}` ({})", room.1.id, names[at]) }
     };
-    let mut told: Vec<String> = rooms.iter().enumerate().take(CHOICES_MAX).map(choice).collect();
+    let mut lines: Vec<String> = rooms.iter().enumerate().take(CHOICES_MAX).map(choice).collect();
     if rooms.len() > CHOICES_MAX {
-        told.push("one of the others that `hubbub chat rooms` lists".to_owned());
+        lines.push("one of the others that `hubbub chat rooms` lists".to_owned());
     }
-    told.join(" or ")
+    lines.join(" or ")
 }
 
 #[cfg(test)]

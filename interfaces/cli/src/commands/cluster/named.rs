@@ -94,18 +94,18 @@ mod tests {
         for (text, node) in [("berlin", 1), ("Paris", 2), ("2", 2), ("n2", 2), ("n1", 3), ("3", 3), (" 3", 3)] {
             assert_eq!(found(names, text), Ok(node), "{text}");
         }
-        let (exit, said) = found(names, "rome").expect_err("nobody's");
+        let (exit, message) = found(names, "rome").expect_err("nobody's");
         assert_eq!(
-            (exit, said.as_str()),
+            (exit, message.as_str()),
             (5, "there is no node `rome`; the members are node 1 `berlin`, node 2 `paris`, node 3 `n1`")
         );
     }
 
     #[test]
     fn ambiguous_node_name_lists_both() {
-        let (exit, said) = found(["2", "paris", "rome"], "2").expect_err("two");
+        let (exit, message) = found(["2", "paris", "rome"], "2").expect_err("two");
         assert_eq!(exit, 2);
-        assert!(said.contains("node 1") && said.contains("node 2 `paris`"), "{said}");
+        assert!(message.contains("node 1") && message.contains("node 2 `paris`"), "{message}");
         assert_eq!(found(["berlin", "Berlin", "rome"], "Berlin"), Ok(2));
         assert_eq!(found(["berlin", "Berlin", "rome"], "BERLIN").expect_err("two").0, 5);
     }

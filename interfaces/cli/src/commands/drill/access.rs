@@ -34,10 +34,10 @@ async fn enter(run: &Run<'_>, node: &Endpoint) -> Result<Socket, CallError> {
     let (guest, room) = (&run.drill.guest, run.drill.rooms[0]);
     let mut socket = node.socket().await?;
     socket.identify(&guest.token).await?;
-    socket.ask(json!({"op": "subscribe", "room": room}), |_| {}).await?;
+    socket.request(json!({"op": "subscribe", "room": room}), |_| {}).await?;
     let message = run.draft(guest, room, "drill guest".to_owned());
-    run.acknowledged(&message, &socket.ask(send_request(&message, false), |_| {}).await?)?;
-    let subscribed = socket.ask(json!({"op": "subscribe", "room": run.drill.private_room}), |_| {}).await;
+    run.acknowledged(&message, &socket.request(send_request(&message, false), |_| {}).await?)?;
+    let subscribed = socket.request(json!({"op": "subscribe", "room": run.drill.private_room}), |_| {}).await;
     expect_denial(run, node, "an outsider follow a private room", subscribed);
     Ok(socket)
 }
@@ -56,7 +56,7 @@ async fn try_after_removal(
         }
     };
     let message = run.draft(&run.drill.guest, room, "drill removed".to_owned());
-    expect_denial(run, node, "a removed member send", socket.ask(send_request(&message, false), look).await);
+    expect_denial(run, node, "a removed member send", socket.request(send_request(&message, false), look).await);
     let until = Instant::now() + LISTEN_FOR;
     while let Some(frame) = socket.next(until).await? {
         look(&frame);

@@ -85,7 +85,7 @@ impl Socket {
     }
 
     /// Returns the `ok` of a request, and passes the frames before it to `on_frame`.
-    pub(super) async fn ask(
+    pub(super) async fn request(
         &mut self,
         request: Value,
         mut on_frame: impl FnMut(&Value),
@@ -107,6 +107,6 @@ impl Socket {
     /// Begins a session, and returns its token for `resume`.
     pub(super) async fn identify(&mut self, token: &str) -> Result<Value, CallError> {
         let identify = json!({"op": "identify", "token": token, "device": "hubbub drill"});
-        Ok(self.ask(identify, |_| {}).await?["session"].take())
+        Ok(self.request(identify, |_| {}).await?["session"].take())
     }
 }

@@ -123,7 +123,7 @@ impl<'a> Talker<'a> {
         inbox.is_replaying = self.session.is_some();
         if let Some(session) = &self.session {
             let resume = json!({"op": "resume", "token": token, "session": session, "cursors": inbox.cursors});
-            let resumed = socket.ask(resume, |frame| inbox.take(frame)).await?;
+            let resumed = socket.request(resume, |frame| inbox.take(frame)).await?;
             for room in self.run.drill.rooms {
                 inbox.follow(room, &resumed["rooms"][room.to_string()]);
             }
@@ -133,7 +133,7 @@ impl<'a> Talker<'a> {
             let session = socket.identify(token).await?;
             for (room, after) in inbox.cursors.clone() {
                 let subscribe = json!({"op": "subscribe", "room": room, "after": after});
-                let state = socket.ask(subscribe, |frame| inbox.take(frame)).await?;
+                let state = socket.request(subscribe, |frame| inbox.take(frame)).await?;
                 inbox.follow(room, &state);
             }
             self.session = Some(session);
@@ -155,7 +155,7 @@ impl<'a> Talker<'a> {
 
     async fn try_send(&mut self, message: &Message, retry: bool) -> Result<u64, CallError> {
         let mut socket = self.connection().await?;
-        let response = socket.ask(send_request(message, retry), |frame| self.inbox.take(frame)).await?;
+        let response = socket.request(send_request(message, retry), |frame| self.inbox.take(frame)).await?;
         self.socket = Some(socket);
         self.inbox.tally.retries += usize::from(retry);
         self.run.acknowledged(message, &response)

@@ -48,9 +48,9 @@ impl NodePaths<'_> {
             public
         };
         let mut line = format!("{} serve", self.hubbub());
-        for (flag, wanted, set) in [("--listen", public, set.public), ("--admin-listen", admin, set.admin)] {
-            if wanted != set {
-                line = format!("{line} {flag} {wanted}");
+        for (flag, requested, set) in [("--listen", public, set.public), ("--admin-listen", admin, set.admin)] {
+            if requested != set {
+                line = format!("{line} {flag} {requested}");
             }
         }
         line

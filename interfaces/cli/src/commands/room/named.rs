@@ -118,9 +118,12 @@ mod tests {
         assert_eq!(chosen(both.clone(), Some("club")), Ok(2));
         let id = CommunityId::from_raw(1).to_string();
         assert_eq!(chosen(both.clone(), Some(&id)), Ok(1));
-        let (exit, said) = chosen(both.clone(), None).expect_err("two");
+        let (exit, message) = chosen(both.clone(), None).expect_err("two");
         assert_eq!(exit, 2);
-        assert!(said.contains("`Lab`") && said.contains("`Club`") && said.contains("--community"), "{said}");
+        assert!(
+            message.contains("`Lab`") && message.contains("`Club`") && message.contains("--community"),
+            "{message}"
+        );
         assert_eq!(chosen(both, Some("Pub")), Err((5, "there is no room #general in `Pub`".to_owned())));
     }
 }

@@ -101,10 +101,10 @@ fn problem(member: Option<&MemberView>, silent: bool) -> Option<String> {
 impl Picture {
     /// The current picture, with rates since `before`.
     pub(super) fn of(before: Option<&Sample>, now: &Sample) -> Self {
-        let told = |look: &Sample| -> BTreeMap<NodeId, NodeStatus> {
+        let reported = |look: &Sample| -> BTreeMap<NodeId, NodeStatus> {
             look.nodes.items.iter().map(|node| (node.node, node.standing.clone())).collect()
         };
-        let (earlier, standings) = (before.map(told).unwrap_or_default(), told(now));
+        let (earlier, standings) = (before.map(reported).unwrap_or_default(), reported(now));
         let cluster = now.cluster.as_ref();
         let members: BTreeMap<NodeId, &MemberView> =
             cluster.iter().flat_map(|view| &view.members).map(|member| (member.node, member)).collect();

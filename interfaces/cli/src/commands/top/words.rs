@@ -66,8 +66,8 @@ pub(super) fn node(seen: &NodePicture) -> Vec<String> {
         _ => "",
     };
     let nothing = || "-".to_owned();
-    let said = |tell: fn(&hubbub_app::node_status::NodeStatus) -> u64| {
-        seen.standing.as_ref().map_or_else(nothing, |said| count(tell(said)))
+    let said = |describe: fn(&hubbub_app::node_status::NodeStatus) -> u64| {
+        seen.standing.as_ref().map_or_else(nothing, |said| count(describe(said)))
     };
     vec![
         seen.node.to_string(),
@@ -137,7 +137,7 @@ pub(super) fn problems(picture: &Picture) -> Vec<String> {
 
 /// The hot rooms as text.
 pub(super) fn rooms(hot: &HotRooms) -> String {
-    let rows: Vec<_> = hot.rooms.iter().map(|dear| room(dear, hot)).collect();
+    let rows: Vec<_> = hot.rooms.iter().map(|entry| room(entry, hot)).collect();
     let table = if rows.is_empty() { "no room activity".to_owned() } else { output::table(&ROOM_HEADS, &rows) };
     format!("{}\n{table}", about(hot))
 }

@@ -56,13 +56,13 @@ pub(super) fn client(headers: &HeaderMap, trusted: &Networks) -> (Forwarded, boo
     let (plain, standard) = (first_untrusted(plain, trusted), first_untrusted(standard, trusted));
     let scheme = headers.get(X_FORWARDED_PROTO).map_or("", text).split(',').next().unwrap_or_default();
     let encrypted = scheme.trim().eq_ignore_ascii_case("https") || standard.is_some_and(|step| step.encrypted);
-    let told = match (plain, standard) {
+    let declared = match (plain, standard) {
         (None, None) => Forwarded::Nothing,
         (Some(step), None) | (None, Some(step)) => Forwarded::Client(step.from),
         (Some(one), Some(other)) if one.from == other.from => Forwarded::Client(one.from),
         (Some(_), Some(_)) => Forwarded::Contradiction,
     };
-    (told, encrypted)
+    (declared, encrypted)
 }
 
 /// A value that is not text yields no address.

@@ -99,8 +99,8 @@ pub(super) async fn read(stream: &mut (impl AsyncRead + Unpin)) -> Result<Declar
     };
     match ProxyHeader::parse(&bytes, ParseConfig::default()) {
         Ok((header, length)) if length == bytes.len() => Ok(DeclaredClient {
-            client: header.proxied_address().map(|told| told.source),
-            encrypted: header.ssl().is_some_and(|told| told.client_ssl()),
+            client: header.proxied_address().map(|declared| declared.source),
+            encrypted: header.ssl().is_some_and(|declared| declared.client_ssl()),
         }),
         _ => Err("is malformed"),
     }

@@ -35,11 +35,11 @@ pub struct SharedAddress {
 pub(super) struct RecentRequests(VecDeque<(IpAddr, ClientSource)>);
 
 impl RecentRequests {
-    pub(super) fn record(&mut self, from: IpAddr, said: ClientSource) {
+    pub(super) fn record(&mut self, from: IpAddr, source: ClientSource) {
         if self.0.len() >= REMEMBERED {
             self.0.pop_front();
         }
-        self.0.push_back((from, said));
+        self.0.push_back((from, source));
     }
 
     /// The address that sends nine in ten requests, if its clients cannot be identified.
@@ -47,10 +47,10 @@ impl RecentRequests {
         // The list is short, so simply try every address.
         let of = |address: IpAddr| self.0.iter().filter(move |(from, _)| *from == address);
         let (address, _) = self.0.iter().find(|(from, _)| of(*from).count() * 10 >= self.0.len() * 9)?;
-        let count = |wanted: ClientSource| of(*address).filter(|(_, said)| *said == wanted).count();
-        let in_vain = count(ClientSource::Untrusted) >= UNTRUSTED_MIN;
+        let count = |target: ClientSource| of(*address).filter(|(_, source)| *source == target).count();
+        let untrusted = count(ClientSource::Untrusted) >= UNTRUSTED_MIN;
         let unnamed = count(ClientSource::Undeclared) >= UNDECLARED_MIN && count(ClientSource::Client) == 0;
-        (in_vain || unnamed).then_some(SharedAddress { address: *address, trusted: !in_vain })
+        (untrusted || unnamed).then_some(SharedAddress { address: *address, trusted: !untrusted })
     }
 }
 
@@ -62,8 +62,8 @@ mod tests {
 
     fn seen(requests: &[(IpAddr, ClientSource, usize)]) -> Option<SharedAddress> {
         let mut seen = RecentRequests::default();
-        for (from, said, times) in requests {
-            (0..*times).for_each(|_| seen.record(*from, *said));
+        for (from, source, times) in requests {
+            (0..*times).for_each(|_| seen.record(*from, *source));
         }
         seen.shared_address()
     }

@@ -19,7 +19,7 @@ use hubbub_search::query::{Filter, FilterKind};
 use serde::Deserialize;
 
 use super::Question;
-use crate::talk::{Happening, Talk, said};
+use crate::talk::{Happening, Talk, message_body};
 
 /// Events per append.
 const BATCH: usize = 2_000;
@@ -78,21 +78,21 @@ impl Archive {
     }
 
     /// Replays the archive like an import: a thread's first message goes to the room, and its replies to the thread.
-    pub(super) async fn tell(&self, talk: &mut Talk) -> LocalIds {
-        let (mut told, mut threads) = (LocalIds::default(), HashMap::new());
+    pub(super) async fn post_to(&self, talk: &mut Talk) -> LocalIds {
+        let (mut local_ids, mut threads) = (LocalIds::default(), HashMap::new());
         let (mut seqs, mut next): (HashMap<RoomId, Seq>, u64) = (HashMap::new(), 0);
         let mut happenings: Vec<Happening> = Vec::new();
         for line in &self.lines {
-            let home = match told.rooms.get(&line.room) {
+            let home = match local_ids.rooms.get(&line.room) {
                 Some(room) => *room,
                 None => {
                     next += 1;
                     let room = talk.room(next, &line.room, None).await;
-                    *told.rooms.entry(line.room.clone()).or_insert(room)
+                    *local_ids.rooms.entry(line.room.clone()).or_insert(room)
                 }
             };
-            let users = told.users.len() as u64 + 1;
-            let by = *told.users.entry(line.user.clone()).or_insert(UserId::from_raw(users));
+            let users = local_ids.users.len() as u64 + 1;
+            let by = *local_ids.users.entry(line.user.clone()).or_insert(UserId::from_raw(users));
             let thread = line.thread.as_ref().map(|thread| (home, thread.clone()));
             let known = thread.as_ref().and_then(|thread| threads.get(thread).copied());
             let room = known.unwrap_or(home);
@@ -103,8 +103,8 @@ impl Archive {
                 happenings.push((room, by, Some(ts), body));
                 *seq
             };
-            let seq = happen(room, said(&line.text, None));
-            told.ids.insert((room, seq), line.id.clone());
+            let seq = happen(room, message_body(&line.text, None));
+            local_ids.ids.insert((room, seq), line.id.clone());
             if let Some(thread) = thread.filter(|_| known.is_none()) {
                 next += 1;
                 let title = names::beginning_of(&line.text, "thread");
@@ -117,12 +117,12 @@ impl Archive {
             }
         }
         talk.happen_all(happenings).await;
-        told
+        local_ids
     }
 }
 
 #[derive(Deserialize)]
-struct Asked {
+struct QuestionRecord {
     qid: String,
     r#type: String,
     corpus: String,
@@ -133,7 +133,7 @@ struct Asked {
     filters: Filters,
 }
 
-fn asked(folder: &Path) -> Vec<Asked> {
+fn asked(folder: &Path) -> Vec<QuestionRecord> {
     let text = fs::read_to_string(folder.join("search/queries.dev.jsonl")).expect("queries");
     text.lines().map(|line| serde_json::from_str(line).expect("a query")).collect()
 }
@@ -154,7 +154,7 @@ pub(super) fn questions(folder: &Path, corpus: &str) -> Vec<Question> {
         grades.entry(query).or_default().insert(id, grade.expect("a grade"));
     }
     let asked = asked(folder).into_iter().filter(|asked| asked.corpus == corpus);
-    let question = |asked: Asked| Question {
+    let question = |asked: QuestionRecord| Question {
         set: format!("{corpus}.{}", asked.r#type),
         grades: grades.remove(&asked.qid).expect("a judged query"),
         text: asked.query,

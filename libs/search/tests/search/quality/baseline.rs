@@ -53,7 +53,7 @@ impl Baseline {
     }
 
     /// The top results, best first. Filters are not supported.
-    pub(super) fn ask(&self, question: &Question) -> Vec<String> {
+    pub(super) fn search(&self, question: &Question) -> Vec<String> {
         let (words, mut scores): (_, HashMap<usize, f64>) = (words(&question.text), HashMap::new());
         for found in words.iter().filter_map(|word| self.found.get(word)) {
             let rarity =

@@ -45,7 +45,7 @@ impl Postgres {
     }
 
     /// The top results, best first. Filters are not supported.
-    pub(super) async fn ask(&mut self, question: &Question) -> Vec<String> {
+    pub(super) async fn search(&mut self, question: &Question) -> Vec<String> {
         // `ts_rank_cd` rewards proximity, which does not help OR queries.
         let found = sqlx::query_scalar(
             "SELECT id FROM messages, websearch_to_tsquery($1::text::regconfig, $2) AS wanted \

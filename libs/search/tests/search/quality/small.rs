@@ -133,8 +133,8 @@ const QUESTIONS: [(&str, usize, &[usize], &[usize]); 14] = [
 pub(super) fn set() -> (Archive, Vec<Question>) {
     let id = |talk: usize, line: usize| format!("{talk}:{line}");
     let mut lines = Vec::new();
-    for (talk, (room, thread, said)) in TALKS.iter().enumerate() {
-        for (line, text) in said.iter().enumerate() {
+    for (talk, (room, thread, messages)) in TALKS.iter().enumerate() {
+        for (line, text) in messages.iter().enumerate() {
             lines.push(Line {
                 id: id(talk, line),
                 room: (*room).to_owned(),

@@ -201,10 +201,10 @@ fn next_frame(bytes: &mut Vec<u8>) -> Option<String> {
         126 => (4, usize::from(u16::from_be_bytes([*bytes.get(2)?, *bytes.get(3)?]))),
         short => (2, usize::from(short)),
     };
-    let said = bytes.get(header..header + length)?.split(|byte| *byte == b' ').next()?;
-    let said = String::from_utf8_lossy(said).into_owned();
+    let payload = bytes.get(header..header + length)?.split(|byte| *byte == b' ').next()?;
+    let payload = String::from_utf8_lossy(payload).into_owned();
     bytes.drain(..header + length);
-    Some(said)
+    Some(payload)
 }
 
 proptest! {

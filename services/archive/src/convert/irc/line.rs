@@ -46,7 +46,7 @@ const ACTION_COLOUR: &str = "06";
 
 /// The content of a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Said {
+pub(super) enum LineContent {
     /// A nick, the kind of its message, and the text.
     By(String, Option<&'static str>, String),
     /// `nick: text`, which is a message only in a log that has no `<nick>`.
@@ -70,7 +70,7 @@ pub(super) struct LogLine {
     pub(super) time: Option<Time>,
     /// The offset from UTC.
     pub(super) zone: Duration,
-    pub(super) said: Said,
+    pub(super) content: LineContent,
 }
 
 /// The date that a text begins with: `2024-03-30`, `2024/03/30` or `20240330`.
@@ -167,7 +167,7 @@ fn is_nick(word: &str) -> bool {
 }
 
 /// A join, a part or another event. Host names are dropped.
-fn event(text: &str, may_be_action: bool) -> Said {
+fn event(text: &str, may_be_action: bool) -> LineContent {
     let text = text.trim();
     let (nick, rest) = text.split_once(' ').unwrap_or((text, ""));
     let (second, after) = rest.trim_start().split_once(' ').unwrap_or((rest, ""));
@@ -189,17 +189,17 @@ fn event(text: &str, may_be_action: bool) -> Said {
             && !MODES.iter().any(|mode| rest.starts_with(mode)) =>
         {
             if CLIENT_WORDS.contains(&nick) {
-                return Said::Doubtful(nick.to_owned(), rest.to_owned());
+                return LineContent::Doubtful(nick.to_owned(), rest.to_owned());
             }
             (nick, "action", rest)
         }
-        _ => return Said::Other,
+        _ => return LineContent::Other,
     };
-    Said::By(nick_of(nick), Some(kind), text.to_owned())
+    LineContent::By(nick_of(nick), Some(kind), text.to_owned())
 }
 
-fn said(rest: &str) -> Said {
-    let message = |nick: &str, text: &str| Said::By(nick_of(nick), None, text.to_owned());
+fn content(rest: &str) -> LineContent {
+    let message = |nick: &str, text: &str| LineContent::By(nick_of(nick), None, text.to_owned());
     let text = rest.trim_start();
     if let Some((nick, text)) = text
         .strip_prefix('<')
@@ -208,7 +208,7 @@ fn said(rest: &str) -> Said {
     {
         // ZNC's own nicks begin with a star.
         return if nick.starts_with('*') {
-            Said::Other
+            LineContent::Other
         } else {
             message(nick, text.strip_prefix([' ', '\t']).unwrap_or(text))
         };
@@ -216,7 +216,7 @@ fn said(rest: &str) -> Said {
     match text.split_once([' ', '\t']) {
         Some(("*" | "===", text)) => event(text, true),
         Some(("***" | "-!-" | "-->" | "<--" | "--", text)) => event(text, false),
-        Some(("|", text)) => Said::More(text.to_owned()),
+        Some(("|", text)) => LineContent::More(text.to_owned()),
         // WeeChat has the nick in a column of its own.
         Some((nick, text))
             if rest.starts_with('\t') && rest[1..].starts_with(&format!("{nick}\t")) && nick != "=!=" =>
@@ -225,11 +225,11 @@ fn said(rest: &str) -> Said {
         }
         Some((first, text)) => match first.strip_suffix(':').map(nick_of) {
             Some(nick) if is_nick(&nick) && !LEVELS.contains(&nick.to_lowercase().as_str()) => {
-                Said::Colon(nick, text.to_owned())
+                LineContent::Colon(nick, text.to_owned())
             }
-            _ => Said::Other,
+            _ => LineContent::Other,
         },
-        None => Said::Other,
+        None => LineContent::Other,
     }
 }
 
@@ -239,12 +239,12 @@ pub(super) fn parse(line: &str) -> Option<LogLine> {
     let coloured = line.strip_prefix('\u{3}').unwrap_or(line).split_at_checked(2);
     let coloured = coloured.filter(|(colour, rest)| colour.parse::<u8>().is_ok() && rest.starts_with('['));
     let (colour, line) = coloured.map_or((None, plain(line)), |(colour, rest)| (Some(colour), plain(rest)));
-    let untimed = |said| LogLine { date: None, day: None, time: None, zone: Duration::ZERO, said };
+    let untimed = |content| LogLine { date: None, day: None, time: None, zone: Duration::ZERO, content };
     if ["--- ", "**** ", "Session "].iter().any(|start| line.starts_with(start)) {
-        return Some(untimed(date_in_words(&line).map_or(Said::Other, Said::Day)));
+        return Some(untimed(date_in_words(&line).map_or(LineContent::Other, LineContent::Day)));
     }
     if line.starts_with("=== ") {
-        return Some(untimed(said(&line)));
+        return Some(untimed(content(&line)));
     }
     let text = line.strip_prefix('[').unwrap_or(&line);
     // ii writes seconds since 1970.
@@ -253,16 +253,16 @@ pub(super) fn parse(line: &str) -> Option<LogLine> {
         .and_then(|(first, rest)| Some((first.parse().ok().filter(|_| first.len() == 10)?, rest)))
     {
         let at = OffsetDateTime::from_unix_timestamp(seconds).ok()?;
-        return Some(LogLine { date: Some(at.date()), time: Some(at.time()), ..untimed(said(rest)) });
+        return Some(LogLine { date: Some(at.date()), time: Some(at.time()), ..untimed(content(rest)) });
     }
     let date = date_at(text).filter(|_| text.get(10..).is_some_and(|rest| rest.starts_with([' ', 'T'])));
     let (day, text) = day_at(text).map_or((None, text), |(day, rest)| (Some(day), rest));
     let (time, zone, rest) = time_at(if date.is_some() { text.get(11..)? } else { text })?;
-    let said = match said(rest) {
-        Said::By(nick, Some("action"), text) if colour.is_some_and(|colour| colour != ACTION_COLOUR) => {
-            Said::Doubtful(nick, text)
+    let content = match content(rest) {
+        LineContent::By(nick, Some("action"), text) if colour.is_some_and(|colour| colour != ACTION_COLOUR) => {
+            LineContent::Doubtful(nick, text)
         }
-        said => said,
+        content => content,
     };
-    Some(LogLine { date, day, time: Some(time), zone, said })
+    Some(LogLine { date, day, time: Some(time), zone, content })
 }

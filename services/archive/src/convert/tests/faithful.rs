@@ -53,15 +53,15 @@ fn discord_keeps_message_details_and_reports_truncated_topic() {
 #[test]
 fn matrix_keeps_addresses_links_spoilers_and_stickers() {
     let event = |kind: &str, content: Value| json!({"type": kind, "event_id": content["body"], "sender": "@a:b", "origin_server_ts": 1, "content": content});
-    let said = |body: &str, html: &str| event("m.room.message", json!({"body": body, "formatted_body": html}));
+    let message = |body: &str, html: &str| event("m.room.message", json!({"body": body, "formatted_body": html}));
     let mut history = event("m.room.history_visibility", json!({"history_visibility": "joined"}));
     history["state_key"] = json!("");
     let events = [
         history,
-        said("@room: a@room.example @roomy", ""),
-        said("issue 5", "<b>issue</b> <a href=\"https://a.example/5\">5</a>"),
-        said("he dies", "he <span data-mx-spoiler>dies</span>"),
-        said("Also Al", "Also <a href=\"https://matrix.to/#/@al:b\">Al</a>"),
+        message("@room: a@room.example @roomy", ""),
+        message("issue 5", "<b>issue</b> <a href=\"https://a.example/5\">5</a>"),
+        message("he dies", "he <span data-mx-spoiler>dies</span>"),
+        message("Also Al", "Also <a href=\"https://matrix.to/#/@al:b\">Al</a>"),
         event("m.sticker", json!({"body": "cat"})),
     ];
     let export = format!(r#"{{"room_name": "Tea", "messages": {}}}"#, json!(events));

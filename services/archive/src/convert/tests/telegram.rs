@@ -40,7 +40,7 @@ fn group_converts_topics_replies_reactions_pins_and_files() {
 
 #[test]
 fn account_export_opens_only_public_groups_and_channels() {
-    let said = [message(1, json!({"text": "hi"}))];
+    let messages = [message(1, json!({"text": "hi"}))];
     let kinds = [
         "public_channel",
         "private_supergroup",
@@ -49,10 +49,10 @@ fn account_export_opens_only_public_groups_and_channels() {
         "personal_chat",
         "saved_messages",
     ];
-    let mut chats: Vec<Value> = (2..).zip(kinds).map(|(id, kind)| chat(id, kind, &said)).collect();
-    chats.push(chat(777_000, "personal_chat", &said));
+    let mut chats: Vec<Value> = (2..).zip(kinds).map(|(id, kind)| chat(id, kind, &messages)).collect();
+    chats.push(chat(777_000, "personal_chat", &messages));
     let account = export(
-        &json!({"about": "", "chats": {"list": chats}, "left_chats": {"list": [chat(20, "private_group", &said)]}}),
+        &json!({"about": "", "chats": {"list": chats}, "left_chats": {"list": [chat(20, "private_group", &messages)]}}),
     );
     let open: Vec<&str> =
         account.0.rooms.iter().filter(|room| !room.private).map(|room| room.name.as_str()).collect();

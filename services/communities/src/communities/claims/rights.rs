@@ -3,7 +3,7 @@
 use hubbub_protocol::{error::Refusal, ids::UserId, permissions::Permissions, roles::Overwrite};
 use hubbub_storage::{
     Effect, ModerationEffect,
-    claims::{Claim, Rights},
+    claims::{Claim, Grants},
     metadata::Member,
 };
 
@@ -24,8 +24,8 @@ fn move_overwrite(list: &mut [Overwrite], from: UserId, to: UserId) -> bool {
 fn move_overwrites(
     state: &State,
     (from, to): (UserId, UserId),
-    within: Option<&Rights>,
-    moved: &mut Rights,
+    within: Option<&Grants>,
+    moved: &mut Grants,
 ) -> Result<Vec<Effect>, Refusal> {
     let mut effects = Vec::new();
     for room in state.rooms.iter().filter(|room| within.is_none_or(|within| within.rooms.contains(&room.id))) {
@@ -53,13 +53,13 @@ pub(super) fn hand_over(
     state: &State,
     person: &Member,
     claimant: &Member,
-) -> Result<(Rights, Vec<Effect>), Refusal> {
+) -> Result<(Grants, Vec<Effect>), Refusal> {
     let user = claimant.user;
     let gained = person.roles.iter().filter(|role| !claimant.roles.contains(role));
-    let mut rights = Rights {
+    let mut rights = Grants {
         roles: gained.copied().collect(),
         permissions: person.extra_permissions.without(claimant.extra_permissions),
-        ..Rights::default()
+        ..Grants::default()
     };
     let mut effects = move_overwrites(state, (person.user, user), None, &mut rights)?;
     effects.extend(rights.roles.iter().map(|role| ModerationEffect::AddRole(user, *role).of(state.id())));
@@ -74,7 +74,7 @@ pub(super) fn hand_over(
 }
 
 /// Transfers to the claimant's `others` the grants that they also cover; returns the rest.
-pub(super) fn lost(claim: &Claim, others: &mut [Claim]) -> Rights {
+pub(super) fn lost(claim: &Claim, others: &mut [Claim]) -> Grants {
     let mut lost = claim.rights.clone();
     for Claim { person, rights, .. } in others {
         rights.roles.extend(lost.roles.iter().filter(|role| person.roles.contains(role)));
@@ -89,11 +89,11 @@ pub(super) fn lost(claim: &Claim, others: &mut [Claim]) -> Rights {
 pub(super) fn take_back(
     state: &State,
     claim: &Claim,
-    lost: &Rights,
+    lost: &Grants,
     claimant: Option<&Member>,
 ) -> Result<Vec<Effect>, Refusal> {
     let user = claim.user;
-    let mut effects = move_overwrites(state, (user, claim.person.user), Some(lost), &mut Rights::default())?;
+    let mut effects = move_overwrites(state, (user, claim.person.user), Some(lost), &mut Grants::default())?;
     effects.extend(lost.roles.iter().map(|role| ModerationEffect::RemoveRole(user, *role).of(state.id())));
     if claimant.is_some_and(|claimant| claimant.nickname.is_some() && claimant.nickname == claim.person.nickname) {
         effects.push(ModerationEffect::PutNickname(user, None).of(state.id()));

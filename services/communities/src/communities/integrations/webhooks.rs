@@ -79,8 +79,8 @@ fn admission(
     if !permissions.has(Permissions::SEND) {
         return Err(Refusal::forbidden("send here, and so neither may your webhook"));
     }
-    let shared = |wanted: &[Permissions]| {
-        wanted.iter().filter(|one| permissions.has(**one)).fold(Permissions::NONE, |all, one| all | *one)
+    let shared = |required: &[Permissions]| {
+        required.iter().filter(|one| permissions.has(**one)).fold(Permissions::NONE, |all, one| all | *one)
     };
     let member = membership(
         one,

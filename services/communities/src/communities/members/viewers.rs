@@ -98,17 +98,17 @@ impl Members {
     ) -> Result<MentionSuggestions, Refusal> {
         let (room, permissions) = self.shared.room_metadata(caller, room).await?;
         let room = self.shared.metadata_cache.above(&room).await?;
-        let wanted = prefix.to_lowercase();
-        let matches = |name: &str| name.to_lowercase().starts_with(&wanted);
+        let needle = prefix.to_lowercase();
+        let matches = |name: &str| name.to_lowercase().starts_with(&needle);
         let mut users = Vec::new();
-        for user in self.named_viewers(caller.user, &room, &wanted).await? {
+        for user in self.named_viewers(caller.user, &room, &needle).await? {
             users.push(self.shared.metadata_cache.user_brief(caller.user, &user).await?);
         }
         let shown = |user: &rest::User| {
             room.community.and_then(|id| user.nicknames.get(&id)).unwrap_or(&user.display).to_lowercase()
         };
         users.retain(|user| matches(&user.name) || matches(&user.display) || matches(&shown(user)));
-        users.sort_by_cached_key(|user| (user.name != wanted, shown(user), user.id));
+        users.sort_by_cached_key(|user| (user.name != needle, shown(user), user.id));
         users.dedup_by_key(|user| user.id);
         users.truncate(SUGGESTIONS_MAX);
         let mut roles: Vec<Role> = match room.community {

@@ -59,10 +59,10 @@ impl RoomManager {
     ) -> Result<Category, Refusal> {
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROOM, "manage rooms")?;
-            let wanted = names::folded(&names::checked("name", name.clone())?);
+            let needle = names::folded(&names::checked("name", name.clone())?);
             let stored = state.policy().categories.iter().map(|category| &category.name);
             let mut taken = stored.chain(state.rooms.iter().filter_map(|room| room.category.as_ref()));
-            if taken.any(|other| names::folded(other) == wanted) {
+            if taken.any(|other| names::folded(other) == needle) {
                 let message = "a category of this community has that name, or one that reads the same";
                 return Err(Refusal {
                     field: Some("name".to_owned()),

@@ -82,8 +82,8 @@ pub(super) fn existing_category(name: &str, rooms: &[Room], policy: &Policy) -> 
     let stored = policy.categories.iter().map(|category| &category.name);
     let all: Vec<&String> = stored.chain(rooms.iter().filter_map(|room| room.category.as_ref())).collect();
     let same = all.iter().find(|known| **known == name);
-    let wanted = names::folded(name);
-    same.or_else(|| all.iter().find(|known| names::folded(known) == wanted))
+    let needle = names::folded(name);
+    same.or_else(|| all.iter().find(|known| names::folded(known) == needle))
         .map_or(name, |known| known.as_str())
         .to_owned()
 }

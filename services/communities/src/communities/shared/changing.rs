@@ -123,8 +123,8 @@ impl Shared {
 
 /// Checks that no other of `rooms` has a name that reads the same.
 pub(crate) fn check_name_is_free(rooms: &[metadata::Room], room: RoomId, name: &str) -> Result<(), Refusal> {
-    let wanted = names::folded(name);
-    if rooms.iter().any(|other| other.id != room && names::folded(&other.name) == wanted) {
+    let needle = names::folded(name);
+    if rooms.iter().any(|other| other.id != room && names::folded(&other.name) == needle) {
         let message = "a room of this community has that name, or one that reads the same";
         return Err(Refusal { field: Some("name".to_owned()), ..Refusal::new(ErrorCode::Conflict, message) });
     }

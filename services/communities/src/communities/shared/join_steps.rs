@@ -55,7 +55,7 @@ impl JoinSteps {
                 let found = env.store.invites_by_code(&codes).await?;
                 Ok(found.into_iter().map(|invite| (invite.code.clone(), invite)).collect())
             }),
-            uses: step(env.clone(), |env, wanted| use_invites(env, wanted).map(Ok)),
+            uses: step(env.clone(), |env, requests| use_invites(env, requests).map(Ok)),
             standings: step(env.store.clone(), standings),
             announcements: step(invalidator, |invalidator, joined: Vec<(CommunityId, UserId)>| async move {
                 let metadata = joined
@@ -126,9 +126,9 @@ async fn standings(
     Ok(applicants.iter().map(|applicant| (applicant.clone(), standing(applicant))).collect())
 }
 
-async fn use_invites(env: Arc<Env>, wanted: Vec<(String, UserId)>) -> Vec<((String, UserId), Use)> {
+async fn use_invites(env: Arc<Env>, requests: Vec<(String, UserId)>) -> Vec<((String, UserId), Use)> {
     let mut of_code: BTreeMap<String, Vec<UserId>> = BTreeMap::new();
-    wanted.into_iter().for_each(|(code, user)| of_code.entry(code).or_default().push(user));
+    requests.into_iter().for_each(|(code, user)| of_code.entry(code).or_default().push(user));
     let used: Vec<_> = of_code.into_iter().map(|(code, users)| use_invite(env.clone(), code, users)).collect();
     stream::iter(used).buffer_unordered(INVITES_AT_ONCE).concat().await
 }

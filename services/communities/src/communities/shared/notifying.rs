@@ -29,8 +29,8 @@ impl Shared {
             return;
         };
         changed.remove("id");
-        let told = Push::Community { community: community.id, removed: false, changed };
-        self.notifier.push(&[user], &told, None);
+        let push = Push::Community { community: community.id, removed: false, changed };
+        self.notifier.push(&[user], &push, None);
     }
 
     /// Pushes all of a user's nicknames to their devices. If they cannot be read now, the next `sync` has them.
@@ -65,14 +65,14 @@ impl Shared {
             let changed = Map::from_iter([("rooms".to_owned(), rooms.into())]);
             self.push_without_sync(community, Who::Members, changed).await;
         }
-        let mut told: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
+        let mut push: BTreeMap<(CommunityId, RoomId), BTreeSet<UserId>> = BTreeMap::new();
         let listed = listed.into_iter().map(|(place, users)| (place, Who::Users(users.into_iter().collect())));
         let audiences: Vec<_> =
             listed.chain(restricted.into_iter().map(|place| (place, Who::Viewers(place.1)))).collect();
         for (place, who) in audiences {
-            told.entry(place).or_default().extend(self.without_sync(place.0, who).await);
+            push.entry(place).or_default().extend(self.without_sync(place.0, who).await);
         }
-        for ((community, room), users) in told {
+        for ((community, room), users) in push {
             self.push_changed(&Vec::from_iter(users), community, about_room(room, None));
         }
     }

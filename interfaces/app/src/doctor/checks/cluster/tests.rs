@@ -22,8 +22,8 @@ fn own_membership_state_is_reported() {
     only(&with(|facts| facts.members.retain(|member| member.node != facts.me)), "membership", State::Warning);
     let in_state = |state| with(|facts| facts.members[0].state = state);
     only(&in_state(MemberState::Joining), "membership", State::Warning);
-    let said = only(&in_state(MemberState::Draining), "membership", State::Warning);
-    assert!(said.contains("see `store`") && !said.contains("undrain"), "nobody drained it: {said}");
+    let message = only(&in_state(MemberState::Draining), "membership", State::Warning);
+    assert!(message.contains("see `store`") && !message.contains("undrain"), "nobody drained it: {message}");
     let drained = with(|facts| {
         facts.members[0].state = MemberState::Draining;
         facts.members[0].leaving = true;
@@ -41,8 +41,11 @@ fn removed_node_gets_single_finding() {
         facts.members.iter_mut().for_each(|member| member.linked = false);
     });
     assert_eq!(findings.len(), 1, "nothing is wrong with the others: {findings:#?}");
-    let said = only(&findings, "membership", State::Fault);
-    assert!(said.contains("was removed") && said.contains("token create") && !said.contains("network"), "{said}");
+    let message = only(&findings, "membership", State::Fault);
+    assert!(
+        message.contains("was removed") && message.contains("token create") && !message.contains("network"),
+        "{message}"
+    );
 }
 
 #[test]
@@ -53,8 +56,8 @@ fn blocked_start_names_awaited_nodes() {
         facts.leader = None;
         facts.problem = Some("a majority is missing: start node 2".to_owned());
     });
-    let said = only(&findings, "leader", State::Fault);
-    assert!(said.contains("is not serving yet") && said.contains("start node 2"), "{said}");
+    let message = only(&findings, "leader", State::Fault);
+    assert!(message.contains("is not serving yet") && message.contains("start node 2"), "{message}");
 }
 
 #[test]
@@ -68,15 +71,15 @@ fn lost_leader_contact_is_reported() {
 #[test]
 fn voter_fault_tolerance_is_reported() {
     assert!(only(&with(|_| {}), "voters", State::Ok).contains("1 can fail"));
-    let said = only(&with(|facts| facts.members[1].linked = false), "voters", State::Warning);
-    assert!(said.contains("no failure can be tolerated") && said.contains("node 2 `chat-2`"), "{said}");
+    let message = only(&with(|facts| facts.members[1].linked = false), "voters", State::Warning);
+    assert!(message.contains("no failure can be tolerated") && message.contains("node 2 `chat-2`"), "{message}");
     let lost = with(|facts| {
         facts.members[1].linked = false;
         facts.members[2].state = MemberState::Down;
     });
-    let said = only(&lost, "voters", State::Fault);
-    assert!(said.contains("1 of 3 voters") && said.contains("2 are needed"), "{said}");
-    assert!(said.contains("--instead-of") && !said.contains("docs/"), "packages have no docs: {said}");
+    let message = only(&lost, "voters", State::Fault);
+    assert!(message.contains("1 of 3 voters") && message.contains("2 are needed"), "{message}");
+    assert!(message.contains("--instead-of") && !message.contains("docs/"), "packages have no docs: {message}");
 }
 
 #[test]
@@ -95,8 +98,11 @@ fn few_even_changing_or_unknown_voters_warn() {
     });
     assert!(only(&workers, "voters", State::Warning).contains("--role voter"));
     assert!(only(&voters(1), "voters", State::Warning).contains("no failure can be tolerated"));
-    let said = only(&voters(2), "voters", State::Warning);
-    assert!(said.contains("about to become voters: node 3 `chat-3`") && said.contains("check again"), "{said}");
+    let message = only(&voters(2), "voters", State::Warning);
+    assert!(
+        message.contains("about to become voters: node 3 `chat-3`") && message.contains("check again"),
+        "{message}"
+    );
     assert!(only(&voters(4), "voters", State::Warning).contains("1 can fail"));
     only(&voters(0), "voters", State::Warning);
     only(&with(|facts| facts.voters_changing = true), "voters", State::Warning);
@@ -108,8 +114,8 @@ fn only_eligible_nodes_are_promised_votes() {
         facts.members.truncate(2);
         facts.members[1].votes = false;
     });
-    let said = only(&two, "voters", State::Warning);
-    assert!(said.contains("only one is a voter") && !said.contains("check again"), "{said}");
+    let message = only(&two, "voters", State::Warning);
+    assert!(message.contains("only one is a voter") && !message.contains("check again"), "{message}");
     only(&with(|facts| facts.members[3].may_vote = true), "voters", State::Ok);
     let five = with(|facts| {
         facts.members[3].may_vote = true;
@@ -120,10 +126,13 @@ fn only_eligible_nodes_are_promised_votes() {
 
 #[test]
 fn absent_members_are_listed_up_to_limit() {
-    let said = only(&with(|facts| facts.members[3].state = MemberState::Down), "members", State::Warning);
-    assert!(said.contains("node 4 `chat-4` is down") && said.contains("node remove"), "{said}");
-    let said = only(&with(|facts| facts.members[3].state = MemberState::Joining), "members", State::Warning);
-    assert!(said.contains("hubbub serve") && !said.contains("remove"), "a new member is not removed: {said}");
+    let message = only(&with(|facts| facts.members[3].state = MemberState::Down), "members", State::Warning);
+    assert!(message.contains("node 4 `chat-4` is down") && message.contains("node remove"), "{message}");
+    let message = only(&with(|facts| facts.members[3].state = MemberState::Joining), "members", State::Warning);
+    assert!(
+        message.contains("hubbub serve") && !message.contains("remove"),
+        "a new member is not removed: {message}"
+    );
     let many = with(|facts| {
         let down = MemberFacts { state: MemberState::Down, ..facts.members[3].clone() };
         facts.members.extend(std::iter::repeat_n(down, 100));
@@ -137,8 +146,8 @@ fn missing_link_is_reported_and_isolation_is_fault() {
         facts.members[3].linked = false;
         facts.members[3].fault = Some("nothing answers at 192.0.2.4:7400".to_owned());
     });
-    let said = only(&one, "links", State::Warning);
-    assert!(said.contains("1 of 3") && said.contains("nothing answers at 192.0.2.4:7400"), "{said}");
+    let message = only(&one, "links", State::Warning);
+    assert!(message.contains("1 of 3") && message.contains("nothing answers at 192.0.2.4:7400"), "{message}");
     let none = with(|facts| facts.members.iter_mut().for_each(|member| member.linked = false));
     only(&none, "links", State::Fault);
     for state in [MemberState::Down, MemberState::Joining] {
@@ -153,10 +162,10 @@ fn missing_link_is_reported_and_isolation_is_fault() {
 
 #[test]
 fn loopback_address_is_reported_in_multi_host_cluster() {
-    let said =
+    let message =
         only(&with(|facts| facts.members[0].address = "127.0.0.1:7400".to_owned()), "addresses", State::Warning);
-    assert!(said.contains("node 1 `chat-1` advertises 127.0.0.1:7400"), "{said}");
-    assert!(said.contains("cluster.advertise"), "{said}");
+    assert!(message.contains("node 1 `chat-1` advertises 127.0.0.1:7400"), "{message}");
+    assert!(message.contains("cluster.advertise"), "{message}");
     let one_machine = with(|facts| {
         facts.members.iter_mut().for_each(|member| member.address = "127.0.0.1:7400".to_owned());
     });
@@ -166,11 +175,11 @@ fn loopback_address_is_reported_in_multi_host_cluster() {
 #[test]
 fn unwritable_member_store_is_fault() {
     only(&with(|facts| facts.members[2].storage_ok = Some(true)), "member_stores", State::Ok);
-    let said = only(&with(|facts| facts.members[2].storage_ok = Some(false)), "member_stores", State::Fault);
-    assert!(said.contains("node 3") && said.contains("doctor` on that node"), "{said}");
+    let message = only(&with(|facts| facts.members[2].storage_ok = Some(false)), "member_stores", State::Fault);
+    assert!(message.contains("node 3") && message.contains("doctor` on that node"), "{message}");
     let all = with(|facts| facts.members.iter_mut().for_each(|member| member.storage_ok = Some(false)));
-    let said = only(&all, "member_stores", State::Fault);
-    assert!(said.contains("one database") && !said.contains("on that node"), "{said}");
+    let message = only(&all, "member_stores", State::Fault);
+    assert!(message.contains("one database") && !message.contains("on that node"), "{message}");
 }
 
 #[test]

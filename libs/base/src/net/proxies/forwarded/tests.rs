@@ -11,7 +11,7 @@ fn trusted() -> Networks {
 }
 
 /// Who the client of a request with these headers is, when a trusted proxy has sent it.
-fn told(lines: &[(&'static str, &str)]) -> Forwarded {
+fn parse_headers(lines: &[(&'static str, &str)]) -> Forwarded {
     let mut headers = HeaderMap::new();
     for (name, value) in lines {
         headers.append(*name, HeaderValue::from_str(value).expect("a value"));
@@ -33,26 +33,30 @@ fn client_is_last_untrusted_address() {
         ("::ffff:192.0.2.7 , ::ffff:10.0.0.2", at("192.0.2.7")),
         ("2001:db8:2::7, 2001:db8:1::2", at("2001:db8:2::7")),
     ] {
-        assert_eq!(told(&[("x-forwarded-for", way)]), client, "{way}");
+        assert_eq!(parse_headers(&[("x-forwarded-for", way)]), client, "{way}");
     }
     let two_lines =
         [("x-forwarded-for", "6.6.6.6"), ("x-forwarded-for", "192.0.2.7"), ("x-forwarded-for", "10.0.0.2")];
-    assert_eq!(told(&two_lines), at("192.0.2.7"));
-    assert_eq!(told(&[]), Forwarded::Nothing);
+    assert_eq!(parse_headers(&two_lines), at("192.0.2.7"));
+    assert_eq!(parse_headers(&[]), Forwarded::Nothing);
 }
 
 #[test]
 fn only_valid_address_forms_are_parsed() {
     for form in ["192.0.2.7:4711", "192.0.2.7:_port", " 192.0.2.7 ", "[::ffff:192.0.2.7]", "[::ffff:192.0.2.7]:80"]
     {
-        assert_eq!(told(&[("x-forwarded-for", form)]), at("192.0.2.7"), "{form}");
+        assert_eq!(parse_headers(&[("x-forwarded-for", form)]), at("192.0.2.7"), "{form}");
     }
     for hidden in
         ["unknown", "_hidden", "", " ", "chat.example", "192.0.2", "192.0.2.7:99999", "[192.0.2.7]", "fe80::1%eth0"]
     {
-        assert_eq!(told(&[("x-forwarded-for", hidden)]), Forwarded::Client(None), "{hidden}");
+        assert_eq!(parse_headers(&[("x-forwarded-for", hidden)]), Forwarded::Client(None), "{hidden}");
         let behind = format!("6.6.6.6, {hidden}, 10.0.0.2");
-        assert_eq!(told(&[("x-forwarded-for", &behind)]), at("10.0.0.2"), "{hidden}: nothing before it counts");
+        assert_eq!(
+            parse_headers(&[("x-forwarded-for", &behind)]),
+            at("10.0.0.2"),
+            "{hidden}: nothing before it counts"
+        );
     }
 }
 
@@ -68,7 +72,7 @@ fn standard_forwarded_header_is_parsed() {
         ("for=192.0.2.7;for=6.6.6.6", Forwarded::Client(None)),
         ("192.0.2.7", Forwarded::Client(None)),
     ] {
-        assert_eq!(told(&[("forwarded", way)]), client, "{way}");
+        assert_eq!(parse_headers(&[("forwarded", way)]), client, "{way}");
     }
 }
 
@@ -77,9 +81,9 @@ fn unclosed_quote_cannot_hide_proxy_entry() {
     for begun in ["for=6.6.6.6;x=\"", "for=\"6.6.6.6", "for=6.6.6.6;x=\"\\", "\"", "for=6.6.6.6;x=\\"] {
         for written in ["for=192.0.2.7", "for=\"[2001:db8:2::7]:80\"", "for=192.0.2.7;host=\"chat.example\""] {
             let way = format!("{begun}, {written}");
-            assert_eq!(told(&[("forwarded", &way)]), Forwarded::Client(None), "{way}");
+            assert_eq!(parse_headers(&[("forwarded", &way)]), Forwarded::Client(None), "{way}");
             assert_ne!(
-                told(&[("forwarded", begun), ("forwarded", written)]),
+                parse_headers(&[("forwarded", begun), ("forwarded", written)]),
                 Forwarded::Client(None),
                 "lines of their own"
             );
@@ -90,11 +94,20 @@ fn unclosed_quote_cannot_hide_proxy_entry() {
 /// A proxy that writes one header passes on the other as its client wrote it.
 #[test]
 fn conflicting_headers_yield_no_client() {
-    assert_eq!(told(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "for=6.6.6.6")]), Forwarded::Contradiction);
-    assert_eq!(told(&[("x-forwarded-for", "6.6.6.6"), ("forwarded", "for=192.0.2.7")]), Forwarded::Contradiction);
-    assert_eq!(told(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "nonsense")]), Forwarded::Contradiction);
     assert_eq!(
-        told(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "for=192.0.2.7;proto=http")]),
+        parse_headers(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "for=6.6.6.6")]),
+        Forwarded::Contradiction
+    );
+    assert_eq!(
+        parse_headers(&[("x-forwarded-for", "6.6.6.6"), ("forwarded", "for=192.0.2.7")]),
+        Forwarded::Contradiction
+    );
+    assert_eq!(
+        parse_headers(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "nonsense")]),
+        Forwarded::Contradiction
+    );
+    assert_eq!(
+        parse_headers(&[("x-forwarded-for", "192.0.2.7"), ("forwarded", "for=192.0.2.7;proto=http")]),
         at("192.0.2.7")
     );
 }
@@ -102,9 +115,13 @@ fn conflicting_headers_yield_no_client() {
 #[test]
 fn long_chain_is_read_only_while_trusted() {
     let strangers = "6.6.6.6, ".repeat(100);
-    assert_eq!(told(&[("x-forwarded-for", &format!("{strangers}192.0.2.7, 10.0.0.2"))]), at("192.0.2.7"));
+    assert_eq!(parse_headers(&[("x-forwarded-for", &format!("{strangers}192.0.2.7, 10.0.0.2"))]), at("192.0.2.7"));
     let friends = "10.0.0.2, ".repeat(100);
-    assert_eq!(told(&[("x-forwarded-for", &format!("6.6.6.6, {friends}10.0.0.2"))]), at("10.0.0.2"), "a bound");
+    assert_eq!(
+        parse_headers(&[("x-forwarded-for", &format!("6.6.6.6, {friends}10.0.0.2"))]),
+        at("10.0.0.2"),
+        "a bound"
+    );
 }
 
 #[test]
@@ -134,10 +151,13 @@ proptest! {
         let written = if quoted { "for=\"192.0.2.7:80\";proto=http" } else { "for=192.0.2.7" };
         for lie in [forged, near] {
             let plain = format!("{lie}, 192.0.2.7");
-            prop_assert_eq!(told(&[("x-forwarded-for", &plain)]), at("192.0.2.7"));
+            prop_assert_eq!(parse_headers(&[("x-forwarded-for", &plain)]), at("192.0.2.7"));
             let standard = format!("{lie}, {written}");
-            let told = told(&[("forwarded", &standard)]);
-            prop_assert!(told == at("192.0.2.7") || told == Forwarded::Client(None), "{standard}: {told:?}");
+            let declared = parse_headers(&[("forwarded", &standard)]);
+            prop_assert!(
+                declared == at("192.0.2.7") || declared == Forwarded::Client(None),
+                "{standard}: {declared:?}"
+            );
         }
     }
 }

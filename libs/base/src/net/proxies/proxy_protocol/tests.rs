@@ -11,17 +11,17 @@ fn address(text: &str) -> SocketAddr {
 
 fn header(source: &str, tls: bool) -> Vec<u8> {
     let to = if source.starts_with('[') { "[2001:db8::1]:443" } else { "10.0.0.1:443" };
-    let told = ProxiedAddress::stream(address(source), address(to));
+    let declared = ProxiedAddress::stream(address(source), address(to));
     let more = [Tlv::Ssl(SslInfo::new(tls, false, false, 0)), Tlv::Authority("chat.example".into())];
     let mut bytes = Vec::new();
-    ProxyHeader::with_tlvs(Some(told), more).encode_v2(&mut bytes).expect("it fits");
+    ProxyHeader::with_tlvs(Some(declared), more).encode_v2(&mut bytes).expect("it fits");
     bytes
 }
 
 async fn read_all(bytes: &[u8]) -> (Result<DeclaredClient, &'static str>, usize) {
     let mut left = bytes;
-    let told = read(&mut left).await;
-    (told, left.len())
+    let declared = read(&mut left).await;
+    (declared, left.len())
 }
 
 #[tokio::test]
@@ -29,14 +29,14 @@ async fn both_versions_yield_client_without_consuming_payload() {
     for source in ["192.0.2.7:4711", "[2001:db8:2::7]:4711"] {
         for encrypted in [true, false] {
             let bytes = [header(source, encrypted), b"GET / HTTP/1.1".to_vec()].concat();
-            let told = DeclaredClient { client: Some(address(source)), encrypted };
-            assert_eq!(read_all(&bytes).await, (Ok(told), 14));
+            let declared = DeclaredClient { client: Some(address(source)), encrypted };
+            assert_eq!(read_all(&bytes).await, (Ok(declared), 14));
         }
     }
     let itself = DeclaredClient { client: None, encrypted: false };
-    let told = DeclaredClient { client: Some(address("192.0.2.7:4711")), encrypted: false };
+    let declared = DeclaredClient { client: Some(address("192.0.2.7:4711")), encrypted: false };
     for (bytes, introduced) in [
-        (&b"PROXY TCP4 192.0.2.7 10.0.0.1 4711 80\r\nrest"[..], told),
+        (&b"PROXY TCP4 192.0.2.7 10.0.0.1 4711 80\r\nrest"[..], declared),
         (b"PROXY UNKNOWN\r\nrest", itself),
         (b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0rest", itself),
         (b"\r\n\r\n\0\r\nQUIT\n\x20\x11\0\x0c\x01\x02\x03\x04\x01\x02\x03\x04\0\x01\0\x02rest", itself),
