@@ -141,7 +141,7 @@ fn serve_logs_upgrade_and_keeps_copy_of_embedded_store() {
     let old = store.schema();
     let name = format!("hubbub-schema-{old}.sqlite");
     let mut node = Node::over(store.folder.path(), free_port(), &[]);
-    let said = node.said().join("\n");
+    let said = node.startup_log().join("\n");
     assert!(said.contains("upgrading the store") && said.contains(&name), "{said}");
     assert_eq!(node.stop(), Some(0));
     assert!(store.schema() > old);
