@@ -116,7 +116,7 @@ mod tests {
         assert_eq!(levels("info"), "warn,openraft=off,hubbub=info");
         assert_eq!(levels("error"), "error,openraft=off,hubbub=error");
         assert_eq!(levels("trace,openraft=debug"), "warn,openraft=off,hubbub=trace,openraft=debug");
-        assert_eq!(levels("hubbub_actors=debug"), "hubbub_actors=debug");
+        assert_eq!(levels("hubbub_storage=debug"), "hubbub_storage=debug");
     }
 
     #[test]

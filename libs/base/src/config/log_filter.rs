@@ -24,6 +24,15 @@ const MOVED: [(&str, &str); 7] = [
     ("hubbub_pages", "web"),
 ];
 
+/// `(old crate, its module, the new path)` for modules that have changed crates.
+const SPLIT_OFF: [(&str, &str, &str); 5] = [
+    ("hubbub_actors", "communities", "hubbub_communities::communities"),
+    ("hubbub_actors", "notifications", "hubbub_communities::notifications"),
+    ("hubbub_actors", "personal", "hubbub_communities::personal"),
+    ("hubbub_operations", "backup", "hubbub_backup"),
+    ("hubbub_operations", "imports", "hubbub_app::import_upload"),
+];
+
 /// Why the log levels could not be changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LevelsError {
@@ -71,7 +80,8 @@ pub fn filter(text: &str) -> Result<EnvFilter, LevelsError> {
 /// library in the filter overrides this.
 pub(crate) fn with_quiet_libraries(parts: &[&str]) -> String {
     let (general, named): (Vec<&str>, Vec<&str>) = parts.iter().partition(|part| !part.contains('='));
-    let named: Vec<String> = named.into_iter().map(|part| moved(part).unwrap_or_else(|| part.to_owned())).collect();
+    let translated = named.iter().map(|part| moved(part).unwrap_or_else(|| (*part).to_owned()));
+    let named: Vec<String> = translated.chain(split_off(&named)).collect();
     let Some(level) = general.last() else { return named.join(",") };
     let rank = |level: &str| LEVELS.iter().position(|known| level.eq_ignore_ascii_case(known));
     let libraries = if rank(level) < rank(LIBRARIES) { level } else { LIBRARIES };
@@ -96,9 +106,37 @@ fn moved(directive: &str) -> Option<String> {
     }
 }
 
+/// Repeats directives for the modules that they covered in an earlier release, unless the filter names the new crate.
+fn split_off(directives: &[&str]) -> Vec<String> {
+    let mut added = Vec::new();
+    for (old_crate, module, new_path) in SPLIT_OFF {
+        let new_crate = new_path.split("::").next().unwrap_or(new_path);
+        if directives.iter().any(|directive| directive.starts_with(new_crate)) {
+            continue;
+        }
+        let rests = || directives.iter().filter_map(|directive| directive.strip_prefix(old_crate));
+        let for_crate = rests().filter(|rest| rest.starts_with(['=', '[']));
+        let for_module = rests().filter_map(|rest| rest.strip_prefix("::")?.strip_prefix(module));
+        // The last directive for a path wins.
+        added.extend(for_crate.chain(for_module).map(|rest| format!("{new_path}{rest}")));
+    }
+    added
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn filter_follows_modules_into_new_crates() {
+        assert_eq!(
+            split_off(&["hubbub_operations=debug"]),
+            ["hubbub_backup=debug", "hubbub_app::import_upload=debug"]
+        );
+        assert_eq!(split_off(&["hubbub_actors::personal::saved=off"]), ["hubbub_communities::personal::saved=off"]);
+        assert!(split_off(&["hubbub_actors::room=debug"]).is_empty());
+        assert!(split_off(&["hubbub_actors=debug", "hubbub_communities=warn"]).is_empty());
+    }
 
     #[test]
     fn legacy_filter_selects_same_modules() {
