@@ -9,6 +9,7 @@ mod placing;
 
 use std::{sync::Arc, time::Duration};
 
+use futures_util::future::BoxFuture;
 use hubbub_jobs::Jobs;
 use hubbub_protocol::{
     ids::{RoomId, UserId},
@@ -93,33 +94,39 @@ impl Hub {
     ///
     /// # Errors
     /// [`StoreError`] when old resume states cannot be swept, which indicates that the store is unusable.
-    pub async fn start(store: Arc<dyn Store>, ports: Ports, config: HubConfig) -> Result<Self, StoreError> {
-        let now = ports.clock.now();
-        store.prune_resume_states(now.plus_ms(-KEEP_MS)).await?;
-        let parts = parts::start(store, ports, config);
-        let shards = Arc::new(parts::shards(&parts));
-        let mut supervisors = Vec::new();
-        for _ in 0..parts.env.ports.placement.shard_bits().count() {
-            let (actor, _) = Actor::spawn(None, ShardActor, shards.clone()).await.map_err(cannot_start)?;
-            supervisors.push(actor.get_cell());
-        }
-        let (users, sessions) = (parts.users.registry().clone(), parts.sessions.clone());
-        let people = PeopleState::new(parts.env.clone(), users, sessions);
-        let (people, _) = Actor::spawn(None, PeopleActor, people).await.map_err(cannot_start)?;
-        parts.supervisors.set(supervisors, people.get_cell());
-        parts.users.start();
-        let tasks = vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
-        let sessions = parts::sessions(&parts);
-        let more = [
-            tokio::spawn(parts.invalidator.clone().run()),
-            tokio::spawn(parts.metadata_cache.heads.clone().run()),
-            tokio::spawn(parts.relays.clone().watch_lag()),
-            tokio::spawn(parts.syncer.clone().run()),
-            tokio::spawn(put_hints(parts.clone())),
-            tokio::spawn(parts.member_lists.clone().run()),
-        ];
-        let tasks: Vec<_> = tasks.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
-        Ok(Self { parts, sessions, tasks: Arc::new(Mutex::new(tasks)) })
+    pub fn start(
+        store: Arc<dyn Store>,
+        ports: Ports,
+        config: HubConfig,
+    ) -> BoxFuture<'static, Result<Self, StoreError>> {
+        Box::pin(async move {
+            let now = ports.clock.now();
+            store.prune_resume_states(now.plus_ms(-KEEP_MS)).await?;
+            let parts = parts::start(store, ports, config);
+            let shards = Arc::new(parts::shards(&parts));
+            let mut supervisors = Vec::new();
+            for _ in 0..parts.env.ports.placement.shard_bits().count() {
+                let (actor, _) = Actor::spawn(None, ShardActor, shards.clone()).await.map_err(cannot_start)?;
+                supervisors.push(actor.get_cell());
+            }
+            let (users, sessions) = (parts.users.registry().clone(), parts.sessions.clone());
+            let people = PeopleState::new(parts.env.clone(), users, sessions);
+            let (people, _) = Actor::spawn(None, PeopleActor, people).await.map_err(cannot_start)?;
+            parts.supervisors.set(supervisors, people.get_cell());
+            parts.users.start();
+            let tasks = vec![tokio::spawn(write_behind(parts.clone())), tokio::spawn(parts::budget(&parts).run())];
+            let sessions = parts::sessions(&parts);
+            let more = [
+                tokio::spawn(parts.invalidator.clone().run()),
+                tokio::spawn(parts.metadata_cache.heads.clone().run()),
+                tokio::spawn(parts.relays.clone().watch_lag()),
+                tokio::spawn(parts.syncer.clone().run()),
+                tokio::spawn(put_hints(parts.clone())),
+                tokio::spawn(parts.member_lists.clone().run()),
+            ];
+            let tasks: Vec<_> = tasks.into_iter().chain(more).chain(old_titles::start(&parts).await).collect();
+            Ok(Self { parts, sessions, tasks: Arc::new(Mutex::new(tasks)) })
+        })
     }
 
     #[must_use]

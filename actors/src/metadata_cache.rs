@@ -13,6 +13,7 @@ mod access;
 mod batch_reads;
 mod counted_cache;
 mod forgetting;
+mod loading;
 mod members;
 mod memberships;
 mod names;
@@ -31,16 +32,12 @@ use hubbub_protocol::{
     room::RoomKind,
 };
 use hubbub_storage::{
-    BatchLoadError, NewestMessage, Store,
+    NewestMessage, Store,
     metadata::{Community, Member, Room, User},
 };
 
-use self::{
-    batch_reads::BatchReads,
-    counted_cache::{CountedCache, Key},
-    memberships::Memberships,
-};
-use crate::{answer::OrUnavailable as _, automod::CompiledPolicy, bounded_cache::BoundedCache, heads::Heads};
+use self::{batch_reads::BatchReads, counted_cache::CountedCache, memberships::Memberships};
+use crate::{automod::CompiledPolicy, bounded_cache::BoundedCache, heads::Heads};
 
 pub use self::{
     access::Access,
@@ -104,36 +101,12 @@ impl MetadataCache {
         }
     }
 
-    async fn cached<K, V, F, E>(
-        &self,
-        cache: &CountedCache<K, V>,
-        key: K,
-        read: impl Fn() -> F + Send,
-    ) -> Result<V, Refusal>
-    where
-        F: Future<Output = Result<V, E>> + Send,
-        E: std::error::Error + 'static,
-        K: Key,
-        V: Clone + Send + Sync + 'static,
-    {
-        if let Some(known) = cache.find(&key) {
-            return Ok(known);
-        }
-        loop {
-            let stamp = cache.stamp(key);
-            let value = read().await.or_unavailable()?;
-            if cache.fill(key, stamp, value.clone()) {
-                return Ok(value);
-            }
-        }
-    }
-
     /// A room.
     ///
     /// # Errors
     /// `unavailable`, like every method here.
     pub async fn room(&self, id: RoomId) -> Result<Option<Arc<Room>>, Refusal> {
-        self.cached(&self.rooms, id, || self.reads.rooms.get(id)).await
+        self.cached(&self.rooms, id, Self::load_room).await
     }
 
     /// Whether a room accepts no more messages because it or its parent is archived.
@@ -159,7 +132,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn community(&self, id: CommunityId) -> Result<Option<Arc<Community>>, Refusal> {
-        self.cached(&self.communities, id, || self.reads.communities.get(id)).await
+        self.cached(&self.communities, id, Self::load_community).await
     }
 
     /// A community's roles and rules.
@@ -167,9 +140,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn policy(&self, id: CommunityId) -> Result<Arc<CompiledPolicy>, Refusal> {
-        let read =
-            || async move { Ok::<_, BatchLoadError>(self.reads.policies.get(id).await?.unwrap_or_default()) };
-        self.cached(&self.policies, id, read).await
+        self.cached(&self.policies, id, Self::load_policy).await
     }
 
     /// Whether a room is a direct conversation in which one participant has blocked the other.
@@ -177,8 +148,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn is_blocked(&self, room: &Room) -> Result<bool, Refusal> {
-        Ok(room.kind == RoomKind::Dm
-            && self.cached(&self.blocks, room.id, || self.store.has_block(room.id)).await?)
+        Ok(room.kind == RoomKind::Dm && self.cached(&self.blocks, room.id, Self::load_block).await?)
     }
 
     /// A user.
@@ -186,14 +156,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn user(&self, id: UserId) -> Result<Option<Arc<User>>, Refusal> {
-        let read = || async move {
-            // Opening the page needs the memberships next, and the same read has them.
-            let stamp = self.memberships.stamp(id);
-            let (account, memberships) = self.reads.persons.get(id).await?.unwrap_or_default();
-            self.memberships.fill(id, stamp, memberships);
-            Ok::<_, BatchLoadError>(account)
-        };
-        self.cached(&self.users, id, read).await
+        self.cached(&self.users, id, Self::load_user).await
     }
 
     /// Whether the cached account of a user says that they are invisible.
@@ -206,8 +169,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn rooms_of(&self, id: CommunityId) -> Result<Arc<Vec<Arc<Room>>>, Refusal> {
-        let read = || async move { Ok::<_, BatchLoadError>(self.reads.lists.get(id).await?.unwrap_or_default()) };
-        self.cached(&self.lists, id, read).await
+        self.cached(&self.lists, id, Self::load_room_list).await
     }
 
     /// A membership.

@@ -6,6 +6,7 @@ mod sign_out;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{Hub, HubConfig, Ports};
 use hubbub_app::{
     avatars::AvatarFiles,
@@ -94,109 +95,128 @@ impl Node {
     ///
     /// # Errors
     /// A sentence with the remedy.
-    pub async fn start(startup: &Startup, data: DataDir, levels: Arc<Levels>) -> Result<Self, Failure> {
-        let config = &startup.config;
-        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
+    pub fn start(startup: &Startup, data: DataDir, levels: Arc<Levels>) -> BoxFuture<'_, Result<Self, Failure>> {
+        Box::pin(async move {
+            let config = &startup.config;
+            let clock: Arc<dyn Clock> = Arc::new(SystemClock);
 
-        let membership = Membership::load(&data)?;
-        if membership.is_some() {
-            membership::needs_database(data.path(), &config.store, "be a member of a cluster")?;
-        }
-        let store = store::open(&data, &config.store).await?;
-        store_cluster::check(&*store, &config.store.url, membership.as_ref()).await?;
-        let is_alone = membership.as_ref().is_none_or(|membership| membership.founding.is_some());
-        let continuity = Arc::new(Continuity::begin(store.clone(), data.path(), is_alone).await?);
+            let membership = Membership::load(&data)?;
+            if membership.is_some() {
+                membership::needs_database(data.path(), &config.store, "be a member of a cluster")?;
+            }
+            let store = store::open(&data, &config.store).await?;
+            store_cluster::check(&*store, &config.store.url, membership.as_ref()).await?;
+            let is_alone = membership.as_ref().is_none_or(|membership| membership.founding.is_some());
+            let continuity = Arc::new(Continuity::begin(store.clone(), data.path(), is_alone).await?);
 
-        let member = match membership {
-            Some(membership) => Some(join_cluster(startup, membership, &data).await?),
-            None => None,
-        };
-        let ClusterPorts { placement, bus, id_slot } = member
-            .as_ref()
-            .map_or_else(|| ClusterPorts::of_single_node(&config.store), |member| ClusterPorts::of_member(member));
+            let member = match membership {
+                Some(membership) => Some(join_cluster(startup, membership, &data).await?),
+                None => None,
+            };
+            let ClusterPorts { placement, bus, id_slot } = member.as_ref().map_or_else(
+                || ClusterPorts::of_single_node(&config.store),
+                |member| ClusterPorts::of_member(member),
+            );
 
-        let ids = Arc::new(TsidGenerator::new(id_slot));
-        let sign_out = Arc::new(HubSignOut::default());
-        let auth = Auth::open(
-            store.clone(),
-            clock.clone(),
-            ids.clone(),
-            auth_config(config, data.path()),
-            sign_out.clone(),
-        )
-        .await?;
-        let tokens = Arc::new(ResumeTokens::load(&*store).await?);
-        let cache =
-            cache::open(&config.redis.url, member.as_ref().map(|member| &member.membership), &*store).await?;
-        let ports = Ports {
-            clock: clock.clone(),
-            placement: placement.clone(),
-            bus: bus.clone(),
-            tokens,
-            ids: ids.clone(),
-            cache: cache.clone(),
-        };
-        let hub = Hub::start(store.clone(), ports, hub_config(config)).await?;
-        sign_out.connect(&hub, &auth);
-        let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
-        let search =
-            SearchService::new(&hub, &communities, placement.clone(), bus, config.edge.rate_limits, &config.search);
+            let ids = Arc::new(TsidGenerator::new(id_slot));
+            let sign_out = Arc::new(HubSignOut::default());
+            let auth = Auth::open(
+                store.clone(),
+                clock.clone(),
+                ids.clone(),
+                auth_config(config, data.path()),
+                sign_out.clone(),
+            )
+            .await?;
+            let tokens = Arc::new(ResumeTokens::load(&*store).await?);
+            let cache =
+                cache::open(&config.redis.url, member.as_ref().map(|member| &member.membership), &*store).await?;
+            let ports = Ports {
+                clock: clock.clone(),
+                placement: placement.clone(),
+                bus: bus.clone(),
+                tokens,
+                ids: ids.clone(),
+                cache: cache.clone(),
+            };
+            let hub = Hub::start(store.clone(), ports, hub_config(config)).await?;
+            sign_out.connect(&hub, &auth);
+            let (communities, notifications) = (Communities::new(hub.handles()), Notifications::new(hub.handles()));
+            let search = SearchService::new(
+                &hub,
+                &communities,
+                placement.clone(),
+                bus,
+                config.edge.rate_limits,
+                &config.search,
+            );
 
-        let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
-        let files = Files::open(
-            hub.clone(),
-            communities.clone(),
-            placement.clone(),
-            data.path(),
-            config.files.clone(),
-            config.store.space_min.0,
-            decoder,
-        )?;
-        let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
-        let mail =
-            Mailer::new(&config.for_mail(), auth.clone(), hub.clone(), communities.clone(), notifications.clone())?;
-        let app = App::new(AppState {
-            oidc: Oidc::new(
-                &config.for_oidc(),
+            let decoder = Decoder::of_this_program(usize::from(config.files.decoders));
+            let files = Files::open(
+                hub.clone(),
+                communities.clone(),
+                placement.clone(),
+                data.path(),
+                config.files.clone(),
+                config.store.space_min.0,
+                decoder,
+            )?;
+            let outgoing = || OutgoingClient::new(config.outgoing.allowed_networks.clone());
+            let mail = Mailer::new(
+                &config.for_mail(),
                 auth.clone(),
                 hub.clone(),
                 communities.clone(),
-                mail.clone(),
-                Arc::new(AvatarFiles(files.clone())),
-            )?,
-            mail,
-            link_previews: LinkPreviews::new(hub.clone(), files.clone(), &config.outgoing, config.edge.rate_limits),
-            url: config.listen.public_url(),
-            webhooks: Webhooks::new(hub.clone(), communities.integrations(), placement.clone(), outgoing()),
-            uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
-            personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
-            files,
-            store,
-            clock,
-            ids,
-            limits: Limits::shared(config.edge.rate_limits, cache, placement.clone()),
-            placement,
-            auth,
-            levels,
-            routes: Routes::of(hubbub_api::operations(), hub.meters().clone()),
-            settings: Settings::of(config),
-            drills: DrillState::of(config),
-            doctor_settings: DoctorSettings::of(data.path(), config),
-            started: SystemClock.now(),
-            backups: Backups::of(config, data.path(), SystemClock.now()),
-            importing: Arc::default(),
-            rollback: continuity.rollback,
-            region: Arc::default(),
-            proxies: startup.proxies.clone(),
-            member: member.map(Into::into).unwrap_or_default(),
-            search,
-            push: WebPush::new(hub.clone(), notifications.clone(), outgoing()),
-            personal: Personal::new(hub.handles()),
-            communities,
-            notifications,
-            hub,
-        });
-        Ok(Self { app, continuity, data })
+                notifications.clone(),
+            )?;
+            let app = App::new(AppState {
+                oidc: Oidc::new(
+                    &config.for_oidc(),
+                    auth.clone(),
+                    hub.clone(),
+                    communities.clone(),
+                    mail.clone(),
+                    Arc::new(AvatarFiles(files.clone())),
+                )?,
+                mail,
+                link_previews: LinkPreviews::new(
+                    hub.clone(),
+                    files.clone(),
+                    &config.outgoing,
+                    config.edge.rate_limits,
+                ),
+                url: config.listen.public_url(),
+                webhooks: Webhooks::new(hub.clone(), communities.integrations(), placement.clone(), outgoing()),
+                uploaded_export: UploadedExport::new(data.path(), config.store.space_min.0),
+                personal_data: Arc::new(Semaphore::new(PERSONAL_DATA_MAX)),
+                files,
+                store,
+                clock,
+                ids,
+                limits: Limits::shared(config.edge.rate_limits, cache, placement.clone()),
+                placement,
+                auth,
+                levels,
+                routes: Routes::of(hubbub_api::operations(), hub.meters().clone()),
+                settings: Settings::of(config),
+                drills: DrillState::of(config),
+                doctor_settings: DoctorSettings::of(data.path(), config),
+                started: SystemClock.now(),
+                backups: Backups::of(config, data.path(), SystemClock.now()),
+                importing: Arc::default(),
+                rollback: continuity.rollback,
+                region: Arc::default(),
+                proxies: startup.proxies.clone(),
+                member: member.map(Into::into).unwrap_or_default(),
+                search,
+                push: WebPush::new(hub.clone(), notifications.clone(), outgoing()),
+                personal: Personal::new(hub.handles()),
+                communities,
+                notifications,
+                hub,
+            });
+            Ok(Self { app, continuity, data })
+        })
     }
 
     /// Starts accepting shards and messages from the cluster, if the node is in one.

@@ -52,8 +52,7 @@ impl MetadataCache {
     /// # Errors
     /// `unavailable`.
     pub async fn participants(&self, room: RoomId) -> Result<Arc<[UserId]>, Refusal> {
-        let read = || async move { self.reads.participants.get(room).await.map(Option::unwrap_or_default) };
-        self.cached(&self.participants, room, read).await
+        self.cached(&self.participants, room, Self::load_participants).await
     }
 
     /// The same for several conversations, in the order given.

@@ -8,18 +8,13 @@ use hubbub_protocol::{
     ids::{RoomId, UserId},
     permissions::Permissions,
 };
-use hubbub_storage::{
-    BatchLoadError,
-    metadata::{Community, Room},
-};
+use hubbub_storage::metadata::{Community, Room};
 
 use super::{MetadataCache, memberships::Memberships};
 
 impl MetadataCache {
     pub(super) async fn memberships(&self, user: UserId) -> Result<Arc<Memberships>, Refusal> {
-        let read =
-            || async move { Ok::<_, BatchLoadError>(self.reads.persons.get(user).await?.unwrap_or_default().1) };
-        self.cached(&self.memberships, user, read).await
+        self.cached(&self.memberships, user, Self::load_memberships).await
     }
 
     /// Prefetches the memberships of many users, so that looking each one up needs no query. If the read fails, the

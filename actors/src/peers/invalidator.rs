@@ -15,6 +15,7 @@ use std::{
     time::Duration,
 };
 
+use futures_util::future::BoxFuture;
 use hubbub_protocol::{
     error::ErrorCode,
     ids::{NodeId, RoomId, Seq, UserId},
@@ -83,9 +84,11 @@ impl Default for Checks {
 
 impl Invalidator {
     /// Invalidates changed metadata on every node; returns once the old values are no longer used.
-    pub async fn metadata_changed(&self, metadata: Vec<MetadataChange>) {
-        self.forget(&metadata);
-        self.peers.request_all::<Ack>(&MetadataChanged { metadata }).await;
+    pub fn metadata_changed(&self, metadata: Vec<MetadataChange>) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.forget(&metadata);
+            self.peers.request_all::<Ack>(&MetadataChanged { metadata }).await;
+        })
     }
 
     /// Invalidates metadata on this node.

@@ -7,6 +7,7 @@ mod threads;
 use std::collections::HashSet;
 
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use hubbub_protocol::{
     emoji::Emoji,
     error::Refusal,
@@ -43,28 +44,30 @@ impl Rooms {
     ///
     /// # Errors
     /// The refusals of `history`.
-    pub async fn history(
+    pub fn history(
         &self,
         caller: Caller,
         room: RoomId,
         page: Page,
         limit: usize,
-    ) -> Result<History, Refusal> {
-        self.may_read(caller, room).await?;
-        let window = match page {
-            Page::Newest => Window::Newest,
-            Page::Before(seq) => Window::Before(seq),
-            Page::After(seq) => Window::After(seq),
-            Page::Around(seq) => Window::Around(seq),
-        };
-        let hot = if window == Window::Newest { self.newest_from_tail(room, limit).await } else { None };
-        let (head, page) = match hot {
-            Some(page) => page,
-            None => self.page_at_a_head(room, window, limit).await?,
-        };
-        let messages = self.seen_by(caller.user, page.messages).await?;
-        let users = self.people_of(caller.user, &messages).await;
-        Ok(History { messages, more_before: page.more_before, more_after: page.more_after, head, users })
+    ) -> BoxFuture<'_, Result<History, Refusal>> {
+        Box::pin(async move {
+            self.may_read(caller, room).await?;
+            let window = match page {
+                Page::Newest => Window::Newest,
+                Page::Before(seq) => Window::Before(seq),
+                Page::After(seq) => Window::After(seq),
+                Page::Around(seq) => Window::Around(seq),
+            };
+            let hot = if window == Window::Newest { self.newest_from_tail(room, limit).await } else { None };
+            let (head, page) = match hot {
+                Some(page) => page,
+                None => self.page_at_a_head(room, window, limit).await?,
+            };
+            let messages = self.seen_by(caller.user, page.messages).await?;
+            let users = self.people_of(caller.user, &messages).await;
+            Ok(History { messages, more_before: page.more_before, more_after: page.more_after, head, users })
+        })
     }
 
     /// The authors of these messages, then the mentioned users. Accounts that cannot be read are skipped.
@@ -108,9 +111,11 @@ impl Rooms {
     ///
     /// # Errors
     /// The refusals of `history`; `not_found`.
-    pub async fn message(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Message, Refusal> {
-        let state = self.state(caller, room, seq).await?;
-        self.seen_by(caller.user, vec![state]).await?.pop().ok_or_else(|| Refusal::not_found("message"))
+    pub fn message(&self, caller: Caller, room: RoomId, seq: Seq) -> BoxFuture<'_, Result<Message, Refusal>> {
+        Box::pin(async move {
+            let state = self.state(caller, room, seq).await?;
+            self.seen_by(caller.user, vec![state]).await?.pop().ok_or_else(|| Refusal::not_found("message"))
+        })
     }
 
     async fn state(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<MessageState, Refusal> {

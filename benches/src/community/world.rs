@@ -114,7 +114,7 @@ impl World {
 
     pub(crate) async fn with(members: usize) -> Result<Self> {
         let folder = tempfile::tempdir()?;
-        let store = Arc::new(SqliteStore::open(&folder.path().join("store.sqlite")).await?);
+        let store = SqliteStore::open(&folder.path().join("store.sqlite")).await?.shared();
         let ports = Ports { clock: Arc::new(SystemClock), ..testing::ports(Arc::default()) };
         let hub =
             Hub::start(store, ports, HubConfig { actors_max: usize::MAX / 100, ..HubConfig::default() }).await?;

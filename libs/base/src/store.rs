@@ -7,9 +7,8 @@ pub mod schemas;
 
 use std::{path::Path, sync::Arc};
 
-use hubbub_storage::{
-    LogStore as _, PostgresConfig, PostgresStore, SqliteStore, Store, transfer::backup::unfinished,
-};
+use futures_util::future::BoxFuture;
+use hubbub_storage::{PostgresConfig, PostgresStore, SqliteStore, Store, transfer::backup::unfinished};
 
 pub use self::location::database_url;
 use self::schemas::Schemas;
@@ -39,22 +38,26 @@ pub fn check_restored(file: &Path) -> Result<(), Failure> {
 /// # Errors
 /// A sentence with the remedy. A store of an earlier release is refused, see `store_upgrade`; so is one that the node has
 /// moved away from, see [`location`].
-pub async fn open(data: &DataDir, config: &StoreConfig) -> Result<Arc<dyn Store>, Failure> {
-    location::check(data.path(), config).await?;
-    if config.url == EMBEDDED {
-        let file = data.store();
-        check_restored(&file)?;
-        Schemas::of(data.path(), config).await?.ensure_not_older(&file.display().to_string())?;
-        return Ok(Arc::new(SqliteStore::open(&file).await?) as Arc<dyn Store>);
-    }
-    let url = database_url(config)?;
-    let store = PostgresStore::open_without_upgrade(&url, connections(config)).await?;
-    let info = store.info().await?;
-    if let Err(older) = (Schemas { from: info.schema, to: info.schema_known }).ensure_not_older(&url.to_string()) {
-        store.close().await;
-        return Err(older);
-    }
-    Ok(Arc::new(store))
+pub fn open<'a>(data: &'a DataDir, config: &'a StoreConfig) -> BoxFuture<'a, Result<Arc<dyn Store>, Failure>> {
+    Box::pin(async move {
+        location::check(data.path(), config).await?;
+        if config.url == EMBEDDED {
+            let file = data.store();
+            check_restored(&file)?;
+            Schemas::of(data.path(), config).await?.ensure_not_older(&file.display().to_string())?;
+            return Ok(SqliteStore::open(&file).await?.shared());
+        }
+        let url = database_url(config)?;
+        let store = PostgresStore::open_without_upgrade(&url, connections(config)).await?.shared();
+        let info = store.info().await?;
+        if let Err(older) =
+            (Schemas { from: info.schema, to: info.schema_known }).ensure_not_older(&url.to_string())
+        {
+            store.close().await;
+            return Err(older);
+        }
+        Ok(store)
+    })
 }
 
 /// The number of concurrent appenders.

@@ -36,6 +36,7 @@ mod welcome;
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{
     Caller, Handles,
     answer::OrUnavailable as _,
@@ -85,50 +86,58 @@ impl Communities {
 
     /// Call after changing rooms or their members directly in the store. Invalidates the metadata on every node, and
     /// notifies users of rooms that are new to them.
-    pub async fn changed(&self, metadata: Vec<MetadataChange>) {
-        self.shared.invalidator.metadata_changed(metadata.clone()).await;
-        self.shared.push_rooms_of(&metadata).await;
+    pub fn changed(&self, metadata: Vec<MetadataChange>) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.shared.invalidator.metadata_changed(metadata.clone()).await;
+            self.shared.push_rooms_of(&metadata).await;
+        })
     }
 
     /// Creates a community owned by the caller, with a text room `general`.
     ///
     /// # Errors
     /// `bad_request`, `unavailable`.
-    pub async fn create(&self, caller: Caller, request: rest::CreateCommunity) -> Result<rest::Community, Refusal> {
-        let name = names::checked("name", request.name)?;
-        let description = optional_line("description", request.description, TOPIC_CHARS_MAX)?;
-        let now = self.shared.env.now();
-        let community = metadata::Community {
-            description,
-            public: request.public,
-            ..metadata::Community::new(CommunityId::from_raw(self.shared.env.next_id()), name, caller.user, now)
-        };
-        let general = new_room(&self.shared.env, community.id, "general".to_owned(), RoomKind::Text);
-        let log = metadata::Room {
-            id: community.id.log(),
-            kind: RoomKind::Community,
-            name: String::new(),
-            ..general.clone()
-        };
-        let member = metadata::Member::new(community.id, caller.user, now);
-        let effects = vec![
-            Effect::PutCommunity(Box::new(community.clone())),
-            Effect::PutRoom(Box::new(log)),
-            Effect::PutRoom(Box::new(general.clone())),
-            Effect::PutMember(member),
-        ];
-        let joined = EventBody::MemberJoined { user: caller.user };
-        self.shared.rooms.record(community.id.log(), caller.user, joined, effects).await?;
-        let made = EventBody::RoomCreated { room: general.id, name: general.name.clone(), kind: general.kind };
-        let metadata = vec![
-            MetadataChange::Room { room: community.id.log(), community: Some(community.id) },
-            MetadataChange::Community(community.id),
-            MetadataChange::Member { community: community.id, user: caller.user },
-        ];
-        self.shared.invalidator.metadata_changed(metadata).await;
-        self.shared.record_or_warn(community.id.log(), caller.user, made).await;
-        self.shared.push_community(caller.user, &community, Permissions::ALL);
-        Ok(rest::Community { permissions: Some(Permissions::ALL), ..rest_community_with(&community, 1) })
+    pub fn create(
+        &self,
+        caller: Caller,
+        request: rest::CreateCommunity,
+    ) -> BoxFuture<'_, Result<rest::Community, Refusal>> {
+        Box::pin(async move {
+            let name = names::checked("name", request.name)?;
+            let description = optional_line("description", request.description, TOPIC_CHARS_MAX)?;
+            let now = self.shared.env.now();
+            let community = metadata::Community {
+                description,
+                public: request.public,
+                ..metadata::Community::new(CommunityId::from_raw(self.shared.env.next_id()), name, caller.user, now)
+            };
+            let general = new_room(&self.shared.env, community.id, "general".to_owned(), RoomKind::Text);
+            let log = metadata::Room {
+                id: community.id.log(),
+                kind: RoomKind::Community,
+                name: String::new(),
+                ..general.clone()
+            };
+            let member = metadata::Member::new(community.id, caller.user, now);
+            let effects = vec![
+                Effect::PutCommunity(Box::new(community.clone())),
+                Effect::PutRoom(Box::new(log)),
+                Effect::PutRoom(Box::new(general.clone())),
+                Effect::PutMember(member),
+            ];
+            let joined = EventBody::MemberJoined { user: caller.user };
+            self.shared.rooms.record(community.id.log(), caller.user, joined, effects).await?;
+            let made = EventBody::RoomCreated { room: general.id, name: general.name.clone(), kind: general.kind };
+            let metadata = vec![
+                MetadataChange::Room { room: community.id.log(), community: Some(community.id) },
+                MetadataChange::Community(community.id),
+                MetadataChange::Member { community: community.id, user: caller.user },
+            ];
+            self.shared.invalidator.metadata_changed(metadata).await;
+            self.shared.record_or_warn(community.id.log(), caller.user, made).await;
+            self.shared.push_community(caller.user, &community, Permissions::ALL);
+            Ok(rest::Community { permissions: Some(Permissions::ALL), ..rest_community_with(&community, 1) })
+        })
     }
 
     /// A community the caller is a member of, or a public one.
@@ -159,60 +168,63 @@ impl Communities {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn update(
+    pub fn update(
         &self,
         caller: Caller,
         id: CommunityId,
         change: rest::UpdateCommunity,
-    ) -> Result<rest::Community, Refusal> {
-        let context =
-            self.shared.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
-        let permissions = Some(context.in_community());
-        let rest::UpdateCommunity { name, description, public, avatar, retention_days } = change;
-        rest::checked_retention("retention_days", retention_days.flatten())?;
-        let name = name.map(|name| names::checked("name", name)).transpose()?;
-        let description =
-            description.map(|text| optional_line("description", text, TOPIC_CHARS_MAX)).transpose()?;
-        let members = self.shared.metadata_cache.community_member_count(id).await?;
-        let (community, changed) = self
-            .shared
-            .change_community(caller.user, id, |before| {
-                let (mut after, mut changed) = (before.clone(), Map::new());
-                if let Some(name) = &name {
-                    after.name.clone_from(name);
-                    changed.insert("name".into(), name.clone().into());
-                }
-                if let Some(description) = &description {
-                    after.description.clone_from(description);
-                    changed.insert("description".into(), description.clone().into());
-                }
-                if let Some(avatar) = &avatar {
-                    after.avatar = Some(avatar.clone()).filter(|avatar| !avatar.is_empty());
-                    changed.insert("avatar".into(), after.avatar.clone().into());
-                }
-                if let Some(public) = public {
-                    after.public = public;
-                    changed.insert("public".into(), public.into());
-                }
-                if let Some(days) = retention_days {
-                    after.retention_days = days.filter(|days| *days > 0);
-                    changed.insert("retention_days".into(), after.retention_days.into());
-                }
-                let event = (!changed.is_empty()).then(|| EventBody::CommunityUpdated { changed: changed.clone() });
-                Ok((event, after, changed))
-            })
-            .await?;
-        if !changed.is_empty() {
-            self.shared.invalidator.metadata_changed(vec![MetadataChange::Community(id)]).await;
-            self.shared.push_without_sync(id, Who::Members, changed).await;
-        }
-        if retention_days.is_some() {
-            Retention::new(&self.shared).apply_soon(id).await;
-        }
-        if public == Some(false) {
-            RoomManager::new(&self.shared).unpublish_rooms(caller, id).await;
-        }
-        Ok(rest::Community { permissions, ..rest_community_with(&community, members) })
+    ) -> BoxFuture<'_, Result<rest::Community, Refusal>> {
+        Box::pin(async move {
+            let context =
+                self.shared.require(caller, id, Permissions::MANAGE_COMMUNITY, "change the community").await?;
+            let permissions = Some(context.in_community());
+            let rest::UpdateCommunity { name, description, public, avatar, retention_days } = change;
+            rest::checked_retention("retention_days", retention_days.flatten())?;
+            let name = name.map(|name| names::checked("name", name)).transpose()?;
+            let description =
+                description.map(|text| optional_line("description", text, TOPIC_CHARS_MAX)).transpose()?;
+            let members = self.shared.metadata_cache.community_member_count(id).await?;
+            let (community, changed) = self
+                .shared
+                .change_community(caller.user, id, |before| {
+                    let (mut after, mut changed) = (before.clone(), Map::new());
+                    if let Some(name) = &name {
+                        after.name.clone_from(name);
+                        changed.insert("name".into(), name.clone().into());
+                    }
+                    if let Some(description) = &description {
+                        after.description.clone_from(description);
+                        changed.insert("description".into(), description.clone().into());
+                    }
+                    if let Some(avatar) = &avatar {
+                        after.avatar = Some(avatar.clone()).filter(|avatar| !avatar.is_empty());
+                        changed.insert("avatar".into(), after.avatar.clone().into());
+                    }
+                    if let Some(public) = public {
+                        after.public = public;
+                        changed.insert("public".into(), public.into());
+                    }
+                    if let Some(days) = retention_days {
+                        after.retention_days = days.filter(|days| *days > 0);
+                        changed.insert("retention_days".into(), after.retention_days.into());
+                    }
+                    let event =
+                        (!changed.is_empty()).then(|| EventBody::CommunityUpdated { changed: changed.clone() });
+                    Ok((event, after, changed))
+                })
+                .await?;
+            if !changed.is_empty() {
+                self.shared.invalidator.metadata_changed(vec![MetadataChange::Community(id)]).await;
+                self.shared.push_without_sync(id, Who::Members, changed).await;
+            }
+            if retention_days.is_some() {
+                Retention::new(&self.shared).apply_soon(id).await;
+            }
+            if public == Some(false) {
+                RoomManager::new(&self.shared).unpublish_rooms(caller, id).await;
+            }
+            Ok(rest::Community { permissions, ..rest_community_with(&community, members) })
+        })
     }
 
     /// Deletes a community; only its owner may. Its logs stay in the store but become inaccessible.

@@ -15,7 +15,7 @@
 //!
 //! One sentence with the remedy; the store is unchanged.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use hubbub_base::{
     config::{StoreConfig, urls},
@@ -24,7 +24,7 @@ use hubbub_base::{
 };
 use hubbub_cluster::{identity::ClusterId, join::cluster_id};
 use hubbub_protocol::ids::NodeId;
-use hubbub_storage::{LogStore as _, PostgresConfig, PostgresStore, Store};
+use hubbub_storage::{PostgresConfig, PostgresStore, Store};
 use sha2::{Digest as _, Sha256};
 use tokio::time::Instant;
 
@@ -42,9 +42,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 ///
 /// # Errors
 /// A sentence with the remedy.
-pub async fn open_database(config: &StoreConfig) -> Result<PostgresStore, Failure> {
+pub async fn open_database(config: &StoreConfig) -> Result<Arc<dyn Store>, Failure> {
     let connections = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
-    Ok(PostgresStore::open_without_upgrade(&store::database_url(config)?, connections).await?)
+    Ok(PostgresStore::open_without_upgrade(&store::database_url(config)?, connections).await?.shared())
 }
 
 /// Runs [`check`] on a separate connection.
@@ -53,7 +53,7 @@ pub async fn open_database(config: &StoreConfig) -> Result<PostgresStore, Failur
 /// As [`open_database`] and [`check`].
 pub async fn check_database(config: &StoreConfig, membership: Option<&Membership>) -> Result<(), Failure> {
     let store = open_database(config).await?;
-    let checked = check(&store, &config.url, membership).await;
+    let checked = check(&*store, &config.url, membership).await;
     store.close().await;
     checked
 }
@@ -71,7 +71,7 @@ pub async fn ensure_unused(config: &StoreConfig, instead_of: Option<&ClusterId>)
         return Ok(());
     }
     let store = open_database(config).await?;
-    let cluster = of(&store).await;
+    let cluster = of(&*store).await;
     store.close().await;
     if cluster?.is_some_and(|cluster| Some(&cluster_id(cluster)) != instead_of) {
         return Ok(());

@@ -1,5 +1,6 @@
 //! Reads settings, clock and schema version of the server: through the pool, or over one connection for a stopped node.
 
+use futures_util::future::BoxFuture;
 use hubbub_protocol::time::Timestamp;
 use sqlx::{Connection, PgConnection, Row};
 
@@ -51,14 +52,16 @@ impl PostgresStore {
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
-    pub async fn inspect(url: &PostgresUrl) -> Result<StoreInfo, StoreError> {
-        let failed = |error: sqlx::Error| StoreError::Open(sentence(url, &error));
-        let options = url.options().without_logging();
-        let mut session = Session::connect(&options, "doctor").await.map_err(failed)?;
-        let info = read_info(&mut session.connection).await;
-        // An error while closing is harmless.
-        let _ = session.connection.close().await;
-        info.map_err(failed)
+    pub fn inspect(url: &PostgresUrl) -> BoxFuture<'_, Result<StoreInfo, StoreError>> {
+        Box::pin(async move {
+            let failed = |error: sqlx::Error| StoreError::Open(sentence(url, &error));
+            let options = url.options().without_logging();
+            let mut session = Session::connect(&options, "doctor").await.map_err(failed)?;
+            let info = read_info(&mut session.connection).await;
+            // An error while closing is harmless.
+            let _ = session.connection.close().await;
+            info.map_err(failed)
+        })
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use futures_util::future::BoxFuture;
 use sqlx::{Connection, Executor as _, PgConnection, Row};
 
 use super::{
@@ -13,7 +14,7 @@ use super::{
     upgrade::migrate,
     version::{MIGRATIONS, SCHEMA_VERSION, version},
 };
-use crate::{error::StoreError, sql::redaction, witness::Witness};
+use crate::{error::StoreError, sql::redaction, store::Store, witness::Witness};
 
 /// The oldest server version with every feature we use, 14, in PostgreSQL's numeric format.
 const SERVER_MIN: i32 = 140_000;
@@ -39,28 +40,39 @@ impl PostgresStore {
     ///
     /// # Errors
     /// As [`PostgresStore::open`].
-    pub async fn open_without_upgrade(url: &PostgresUrl, config: PostgresConfig) -> Result<Self, StoreError> {
-        let options = url.options().without_logging();
-        let mut session = connect(url, &options).await?;
-        let schema = version(&mut session.connection, url, SCHEMA_VERSION).await?;
-        if schema == 0 {
-            Box::pin(migrate(&mut session.connection, url, MIGRATIONS)).await?;
-        }
-        // An error while closing is harmless.
-        let _ = session.connection.close().await;
-        let store = Self::with_pools(config, &options);
-        if schema == SCHEMA_VERSION {
-            redaction::redact_earlier_deletions(&store).await?;
-        }
-        Ok(store)
+    pub fn open_without_upgrade(
+        url: &PostgresUrl,
+        config: PostgresConfig,
+    ) -> BoxFuture<'_, Result<Self, StoreError>> {
+        Box::pin(async move {
+            let options = url.options().without_logging();
+            let mut session = connect(url, &options).await?;
+            let schema = version(&mut session.connection, url, SCHEMA_VERSION).await?;
+            if schema == 0 {
+                Box::pin(migrate(&mut session.connection, url, MIGRATIONS)).await?;
+            }
+            // An error while closing is harmless.
+            let _ = session.connection.close().await;
+            let store = Self::with_pools(config, &options);
+            if schema == SCHEMA_VERSION {
+                redaction::redact_earlier_deletions(&store).await?;
+            }
+            Ok(store)
+        })
+    }
+
+    /// Converts to a trait object. A cast in another crate would compile all queries again there.
+    #[must_use]
+    pub fn shared(self) -> Arc<dyn Store> {
+        Arc::new(self)
     }
 
     /// Upgrades the tables at `url`, or completes an interrupted upgrade. Logs the sessions that block it.
     ///
     /// # Errors
     /// As [`PostgresStore::open`].
-    pub async fn upgrade(url: &PostgresUrl) -> Result<(), StoreError> {
-        upgrade_with(url, &url.options().without_logging()).await
+    pub fn upgrade(url: &PostgresUrl) -> BoxFuture<'_, Result<(), StoreError>> {
+        Box::pin(async move { upgrade_with(url, &url.options().without_logging()).await })
     }
 
     pub(super) async fn open_with(

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use futures_util::future::BoxFuture;
 use sqlx::{ConnectOptions, Connection, Row, SqliteConnection};
 
 use super::{
@@ -30,15 +31,17 @@ impl SqliteStore {
     ///
     /// # Errors
     /// [`StoreError::Open`] with a sentence that names the remedy.
-    pub async fn inspect(file: &Path) -> Result<StoreInfo, StoreError> {
-        let failed = |error: sqlx::Error| open_failed(file, &error);
-        copy_guard::check(file)?;
-        let options = options(file).create_if_missing(false).disable_statement_logging();
-        let mut connection = SqliteConnection::connect_with(&options).await.map_err(failed)?;
-        let info = read_info(&mut connection).await;
-        // If closing fails, the next start recovers the journal.
-        let _ = connection.close().await;
-        info.map_err(failed)
+    pub fn inspect(file: &Path) -> BoxFuture<'_, Result<StoreInfo, StoreError>> {
+        Box::pin(async move {
+            let failed = |error: sqlx::Error| open_failed(file, &error);
+            copy_guard::check(file)?;
+            let options = options(file).create_if_missing(false).disable_statement_logging();
+            let mut connection = SqliteConnection::connect_with(&options).await.map_err(failed)?;
+            let info = read_info(&mut connection).await;
+            // If closing fails, the next start recovers the journal.
+            let _ = connection.close().await;
+            info.map_err(failed)
+        })
     }
 
     /// Uses the writing connection, whose settings determine durability.

@@ -9,6 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures_util::future::BoxFuture;
 use sqlx::{
     AssertSqlSafe, ConnectOptions, Connection, Row, SqliteConnection,
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
@@ -16,7 +17,7 @@ use sqlx::{
 use tokio::sync::Mutex;
 
 use super::{SqliteStore, Writer, checkpoints::Checkpoints, copy_guard, migrations::MIGRATIONS, rollback};
-use crate::{error::StoreError, sql::redaction};
+use crate::{error::StoreError, sql::redaction, store::Store};
 
 /// The journal's preallocated size: 1,000 pages of 4 KiB. It grows to its limit as needed.
 const JOURNAL_BYTES: u64 = 1_000 * 4_096;
@@ -45,8 +46,16 @@ impl SqliteStore {
     /// # Errors
     /// [`StoreError::Open`] with a message that gives the remedy: the file cannot be written, is damaged, or comes
     /// from a newer version.
-    pub async fn open(file: &Path) -> Result<Self, StoreError> {
-        Self::open_with(file, options(file).disable_statement_logging(), BUSY_TIMEOUT).await
+    pub fn open(file: &Path) -> BoxFuture<'_, Result<Self, StoreError>> {
+        Box::pin(
+            async move { Self::open_with(file, options(file).disable_statement_logging(), BUSY_TIMEOUT).await },
+        )
+    }
+
+    /// Converts to a trait object. A cast in another crate would compile all queries again there.
+    #[must_use]
+    pub fn shared(self) -> Arc<dyn Store> {
+        Arc::new(self)
     }
 
     /// Opens the store, waiting up to `busy` for a lock.

@@ -16,7 +16,7 @@ use std::{
     sync::Arc,
 };
 
-use futures_util::future::join_all;
+use futures_util::future::{BoxFuture, join_all};
 use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
     permissions::Permissions,
@@ -44,14 +44,18 @@ fn covers(scope: Scope, room: &Room) -> bool {
 impl Invalidator {
     /// Returns once nothing more of the rooms in `scope` reaches those who cannot see them, on any node. `user` is the
     /// only one whose permissions have changed, if there is one. Call it after [`Invalidator::metadata_changed`].
-    pub async fn recheck(self: &Arc<Self>, scope: Scope, user: Option<UserId>) {
-        self.recheck_everywhere(Recheck { scope, user, has_left: false }, Vec::new()).await;
+    pub fn recheck(self: &Arc<Self>, scope: Scope, user: Option<UserId>) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.recheck_everywhere(Recheck { scope, user, has_left: false }, Vec::new()).await;
+        })
     }
 
     /// The same for a user who is no longer a member, and whose sessions are told so.
-    pub async fn member_removed(self: &Arc<Self>, community: CommunityId, user: UserId) {
-        let recheck = Recheck { scope: Scope::Community(community), user: Some(user), has_left: true };
-        self.recheck_everywhere(recheck, Vec::new()).await;
+    pub fn member_removed(self: &Arc<Self>, community: CommunityId, user: UserId) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let recheck = Recheck { scope: Scope::Community(community), user: Some(user), has_left: true };
+            self.recheck_everywhere(recheck, Vec::new()).await;
+        })
     }
 
     /// The same for a room that was deleted with these threads.

@@ -1,5 +1,6 @@
 //! Finds the connected recipients of a community's push. Each node filters its own users, whose metadata it has cached.
 
+use futures_util::future::BoxFuture;
 use hubbub_protocol::{
     ids::{CommunityId, UserId},
     permissions::Permissions,
@@ -15,16 +16,20 @@ impl Notifier {
     }
 
     /// The users on all nodes that `request` describes, each once.
-    pub async fn audience(&self, request: GetAudience) -> Vec<UserId> {
-        let (mut users, (answers, older)) =
-            tokio::join!(self.audience_here(&request), self.peers.request_all_or_older::<ConnectedUsers>(&request));
-        users.extend(answers.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));
-        // Nodes of an earlier release can only list their members, none of whom has the intent `sync`.
-        let unjudged = self.peers.connected_users(&older, Some(request.community)).await;
-        users.extend(self.among(unjudged, &request).await);
-        users.sort_unstable();
-        users.dedup();
-        users
+    pub fn audience(&self, request: GetAudience) -> BoxFuture<'_, Vec<UserId>> {
+        Box::pin(async move {
+            let (mut users, (answers, older)) = tokio::join!(
+                self.audience_here(&request),
+                self.peers.request_all_or_older::<ConnectedUsers>(&request)
+            );
+            users.extend(answers.into_iter().flat_map(|(_, there)| there.users).map(UserId::from_raw));
+            // Nodes of an earlier release can only list their members, none of whom has the intent `sync`.
+            let unjudged = self.peers.connected_users(&older, Some(request.community)).await;
+            users.extend(self.among(unjudged, &request).await);
+            users.sort_unstable();
+            users.dedup();
+            users
+        })
     }
 
     /// The same on this node.

@@ -21,11 +21,13 @@ use hubbub_cluster::{
     join::{Admission, Applicant, JoinError, JoinRefusal, JoinToken, Welcome, cluster_id, join},
 };
 use hubbub_operations::{
-    membership,
-    membership::{DirectoryId, Membership, appearance::apart_from, creating, creating::join_failure},
+    membership::{
+        self, DirectoryId, Membership,
+        appearance::apart_from,
+        creating::{self, join_failure},
+    },
     store_cluster,
 };
-use hubbub_storage::LogStore as _;
 use serde_json::json;
 use time::OffsetDateTime;
 
@@ -94,7 +96,7 @@ impl Init {
         let store = store_cluster::open_database(&config.store).await?;
         let (key, place) = membership::begin(&data)?;
         let number = store_cluster::number(place.data_dir);
-        let taken = store_cluster::claim(&store, &config.store.url, number, self.instead_of.as_ref()).await;
+        let taken = store_cluster::claim(&*store, &config.store.url, number, self.instead_of.as_ref()).await;
         store.close().await;
         taken?;
         let founded = creating::NewCluster::new(number)?;
@@ -256,7 +258,7 @@ impl Join {
 async fn cluster_of_database(data: &DataDir, config: &NodeConfig) -> Result<ClusterId, Failure> {
     location::check(data.path(), &config.store).await?;
     let store = store_cluster::open_database(&config.store).await?;
-    let cluster = store_cluster::to_join(&store, &config.store.url).await;
+    let cluster = store_cluster::to_join(&*store, &config.store.url).await;
     store.close().await;
     cluster
 }

@@ -89,7 +89,7 @@ impl NodeLink {
 }
 
 async fn start_local(data: DataDir, config: &NodeConfig) -> Result<Node, Failure> {
-    Box::pin(Node::start(&Startup::of(data.path(), config), data, Levels::none())).await
+    Node::start(&Startup::of(data.path(), config), data, Levels::none()).await
 }
 
 /// A temporary data directory for a command that creates nothing, if no node has run here yet. All data is then in

@@ -242,7 +242,7 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
 
 async fn change_secrets_of_database(config: &StoreConfig, changes: &[SecretChange]) -> Result<(), Failure> {
     let store = store_cluster::open_database(config).await?;
-    restored::apply(&store, changes).await?;
+    restored::apply(&*store, changes).await?;
     store.close().await;
     Ok(())
 }

@@ -16,6 +16,7 @@ use std::{
     sync::Arc,
 };
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{Hub, answer::unavailable};
 use hubbub_communities::Communities;
 use hubbub_protocol::{
@@ -102,30 +103,32 @@ impl Importer {
     ///
     /// # Errors
     /// `bad_request` for an invalid name, `unavailable`.
-    pub async fn begin(hub: Hub, communities: Communities, community: &str) -> Result<Self, Refusal> {
-        let community = community::find_or_make(&hub, &communities, community).await?;
-        let known = NameCache::of(&**hub.store(), community.id).await?;
-        let (progress, left_out) = (Progress::default(), SkipReasons::default());
-        let mut importer = Self {
-            hub,
-            communities,
-            community,
-            known,
-            progress,
-            left_out,
-            pace: Pace::new(),
-            deferred_changes: Vec::new(),
-            files: ImportedFiles::default(),
-            aliases: HashMap::new(),
-            removed_names: HashMap::new(),
-            removed_authors: HashSet::new(),
-            local_people: HashMap::new(),
-            bots: HashSet::new(),
-            claims: Vec::new(),
-            conversations: HashSet::new(),
-            has_members: None,
-        };
-        importer.load_people().await.map(|()| importer)
+    pub fn begin(hub: Hub, communities: Communities, community: &str) -> BoxFuture<'_, Result<Self, Refusal>> {
+        Box::pin(async move {
+            let community = community::find_or_make(&hub, &communities, community).await?;
+            let known = NameCache::of(&**hub.store(), community.id).await?;
+            let (progress, left_out) = (Progress::default(), SkipReasons::default());
+            let mut importer = Self {
+                hub,
+                communities,
+                community,
+                known,
+                progress,
+                left_out,
+                pace: Pace::new(),
+                deferred_changes: Vec::new(),
+                files: ImportedFiles::default(),
+                aliases: HashMap::new(),
+                removed_names: HashMap::new(),
+                removed_authors: HashSet::new(),
+                local_people: HashMap::new(),
+                bots: HashSet::new(),
+                claims: Vec::new(),
+                conversations: HashSet::new(),
+                has_members: None,
+            };
+            importer.load_people().await.map(|()| importer)
+        })
     }
 
     #[must_use]
@@ -204,7 +207,7 @@ impl Importer {
                 tokio::select! {
                     biased;
                     () = reports.closed() => Err(unavailable()),
-                    done = Box::pin(Self::run(hub, communities, files, &community, batches, &reports)) => done,
+                    done = Self::run(hub, communities, files, &community, batches, &reports) => done,
                 }
             })
         });
@@ -215,25 +218,27 @@ impl Importer {
         import.await.map_err(broke)?.map_err(for_operator)
     }
 
-    async fn run(
+    fn run<'a>(
         hub: Hub,
         communities: Communities,
         files: Option<Arc<dyn ArchiveFiles>>,
-        community: &str,
+        community: &'a str,
         mut batches: mpsc::Receiver<Result<Batch, SourceError>>,
-        reports: &mpsc::Sender<Progress>,
-    ) -> Result<Progress, Refusal> {
-        let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
-        let mut next = batches.recv().await.transpose().map_err(unread)?;
-        let mut importer =
-            Self { files: ImportedFiles::new(files), ..Self::begin(hub, communities, community).await? };
-        while let Some(batch) = next {
-            importer.import_batch(batch).await?;
-            reports.send(importer.progress.clone()).await.map_err(|_| unavailable())?;
-            next = batches.recv().await.transpose().map_err(unread)?;
-        }
-        importer.change_rooms().await?;
-        Ok(Progress { left_out: importer.left_out.all(), ..importer.progress })
+        reports: &'a mpsc::Sender<Progress>,
+    ) -> BoxFuture<'a, Result<Progress, Refusal>> {
+        Box::pin(async move {
+            let unread = |error: SourceError| Refusal::new(ErrorCode::BadRequest, error.to_string());
+            let mut next = batches.recv().await.transpose().map_err(unread)?;
+            let mut importer =
+                Self { files: ImportedFiles::new(files), ..Self::begin(hub, communities, community).await? };
+            while let Some(batch) = next {
+                importer.import_batch(batch).await?;
+                reports.send(importer.progress.clone()).await.map_err(|_| unavailable())?;
+                next = batches.recv().await.transpose().map_err(unread)?;
+            }
+            importer.change_rooms().await?;
+            Ok(Progress { left_out: importer.left_out.all(), ..importer.progress })
+        })
     }
 
     async fn import_batch(&mut self, batch: Batch) -> Result<(), Refusal> {

@@ -11,6 +11,7 @@ use std::{
     time::Duration,
 };
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::answer::{OrUnavailable as _, unless_refused};
 use hubbub_protocol::{
     error::Refusal,
@@ -69,28 +70,31 @@ impl Removal {
         Self { shared: shared.clone(), by, user, reach, removed, rewritten, threads }
     }
 
-    pub(crate) async fn run(mut self) -> Result<Removed, Refusal> {
-        let is_purge = matches!(self.reach, Reach::Purge(..));
-        let mut scan = AuthorScan::begin(&self.shared.env, self.user, !is_purge).await?;
-        if let Reach::Purge(_, time) = &self.reach {
-            scan.skip_to(*time.start()).await?;
-        }
-        for round in 0..ROUNDS_MAX {
-            let before = self.removed.messages;
-            while let Some(stored) = scan.next().await? {
-                self.remove(stored.iter().filter_map(|event| Event::decode(&event.push).ok()).collect()).await?;
+    pub(crate) fn run(mut self) -> BoxFuture<'static, Result<Removed, Refusal>> {
+        Box::pin(async move {
+            let is_purge = matches!(self.reach, Reach::Purge(..));
+            let mut scan = AuthorScan::begin(&self.shared.env, self.user, !is_purge).await?;
+            if let Reach::Purge(_, time) = &self.reach {
+                scan.skip_to(*time.start()).await?;
             }
-            if self.reach != Reach::Everything || round > 0 && self.removed.messages == before {
-                break;
+            for round in 0..ROUNDS_MAX {
+                let before = self.removed.messages;
+                while let Some(stored) = scan.next().await? {
+                    self.remove(stored.iter().filter_map(|event| Event::decode(&event.push).ok()).collect())
+                        .await?;
+                }
+                if self.reach != Reach::Everything || round > 0 && self.removed.messages == before {
+                    break;
+                }
+                tokio::time::sleep(SETTLE_DELAY).await;
+                scan.extend().await?;
             }
-            tokio::time::sleep(SETTLE_DELAY).await;
-            scan.extend().await?;
-        }
-        self.rewrite().await?;
-        for thread in std::mem::take(&mut self.threads) {
-            self.delete_if_unanswered(thread).await?;
-        }
-        Ok(self.removed)
+            self.rewrite().await?;
+            for thread in std::mem::take(&mut self.threads) {
+                self.delete_if_unanswered(thread).await?;
+            }
+            Ok(self.removed)
+        })
     }
 
     async fn remove(&mut self, events: Vec<Event>) -> Result<(), Refusal> {

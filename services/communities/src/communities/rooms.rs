@@ -15,6 +15,7 @@ mod unlisted_rooms;
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{
     Caller,
     answer::OrUnavailable as _,
@@ -227,35 +228,37 @@ impl RoomManager {
     ///
     /// # Errors
     /// `bad_request`, `forbidden`, `not_found`, `unavailable`.
-    pub async fn update_room(
+    pub fn update_room(
         &self,
         caller: Caller,
         room: RoomId,
         change: rest::UpdateRoom,
-    ) -> Result<Room, Refusal> {
-        let (before, permissions) = self.shared.room_metadata(caller, room).await?;
-        self.check_may_change(caller.user, &before, permissions, &change).await?;
-        if change.published == Some(true) && !before.published {
-            self.check_may_publish(caller, &before).await?;
-        }
-        let mut after = (*before).clone();
-        let changed = settings::apply(change.clone(), &mut after)?;
-        if change.archived == Some(false) && self.shared.metadata_cache.is_archived(&after).await? {
-            let message =
-                "the room that this thread grew out of is archived: bring that back, and its threads follow";
-            return Err(Refusal::new(ErrorCode::Archived, message));
-        }
-        let shown = self.rest_room(&before, permissions).await?;
-        if changed.is_empty() {
-            return Ok(shown);
-        }
-        let after = match before.community {
-            Some(community) if before.parent.is_none() => {
-                self.update_listed_room(caller, community, room, &change, changed).await?
+    ) -> BoxFuture<'_, Result<Room, Refusal>> {
+        Box::pin(async move {
+            let (before, permissions) = self.shared.room_metadata(caller, room).await?;
+            self.check_may_change(caller.user, &before, permissions, &change).await?;
+            if change.published == Some(true) && !before.published {
+                self.check_may_publish(caller, &before).await?;
             }
-            _ => self.update_unlisted_room(caller.user, room, &change).await?,
-        };
-        Ok(self.rest_changed_room(caller, &after, &shown).await)
+            let mut after = (*before).clone();
+            let changed = settings::apply(change.clone(), &mut after)?;
+            if change.archived == Some(false) && self.shared.metadata_cache.is_archived(&after).await? {
+                let message =
+                    "the room that this thread grew out of is archived: bring that back, and its threads follow";
+                return Err(Refusal::new(ErrorCode::Archived, message));
+            }
+            let shown = self.rest_room(&before, permissions).await?;
+            if changed.is_empty() {
+                return Ok(shown);
+            }
+            let after = match before.community {
+                Some(community) if before.parent.is_none() => {
+                    self.update_listed_room(caller, community, room, &change, changed).await?
+                }
+                _ => self.update_unlisted_room(caller.user, room, &change).await?,
+            };
+            Ok(self.rest_changed_room(caller, &after, &shown).await)
+        })
     }
 
     /// Updates a room in its community's room list. Followers are notified only once the new permissions apply, so

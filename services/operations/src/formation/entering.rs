@@ -12,17 +12,15 @@ use hubbub_cluster::{
     control::{NewMember, Role, member::FOUNDER},
     join::{Applicant, JoinError, JoinRefusal, cluster_id, join},
 };
-use hubbub_storage::{LogStore as _, Store};
+use hubbub_storage::Store;
 use tokio::time::{Instant, sleep};
 
 use super::directory::{ABANDONED_AFTER, Directory, Entry, Renewals, Stored};
 use crate::{
-    membership,
     membership::{
-        Membership,
+        self, Membership,
         appearance::{apart_from, describe},
-        creating,
-        creating::NewCluster,
+        creating::{self, NewCluster},
     },
     startup::OnWait,
     store_cluster,
@@ -63,7 +61,7 @@ pub async fn check_secret(data: &DataDir, config: &ClusterSettings, database: &S
     }
     let store = store_cluster::open_database(database).await?;
     // In this order: a founder writes the directory first.
-    let read = async { Ok::<_, Failure>((store_cluster::of(&store).await?, Stored::read(&store).await?)) }.await;
+    let read = async { Ok::<_, Failure>((store_cluster::of(&*store).await?, Stored::read(&*store).await?)) }.await;
     store.close().await;
     let (owner, Stored { directory, .. }) = read?;
     if !usable_membership(data)?.is_some_and(|member| is_current(&member, owner, directory.as_ref())) {
@@ -113,7 +111,7 @@ pub async fn enter(
 ) -> Result<(), Failure> {
     let store = store_cluster::open_database(database).await?;
     let mut entering =
-        Entering { data, config, database, store: &store, renewals: Renewals::default(), taken_since: None };
+        Entering { data, config, database, store: &*store, renewals: Renewals::default(), taken_since: None };
     let entered = loop {
         match Box::pin(entering.step()).await {
             Ok(Step::WaitsFor(what)) => on_wait(Some(format!("its cluster: {what}"))),

@@ -14,7 +14,7 @@ use hubbub_cluster::{
     runtime::{ClusterStatus, MemberStatus, OperationError},
 };
 use hubbub_protocol::{ids::NodeId, ports::Clock as _};
-use hubbub_storage::{LogStore as _, Store};
+use hubbub_storage::Store;
 use tokio::time::{Instant, sleep};
 
 use super::directory::{Directory, Entry, RENEW_INTERVAL, Renewals, Stored, TOKEN_TTL};
@@ -38,7 +38,8 @@ pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &Store
         }
         sleep(RENEW_INTERVAL / 10).await;
     };
-    let mut upkeep = Upkeep { member, config, store: &store, renewals: Renewals::default(), down: BTreeMap::new() };
+    let mut upkeep =
+        Upkeep { member, config, store: &*store, renewals: Renewals::default(), down: BTreeMap::new() };
     loop {
         let step = upkeep.step().await;
         if let Some(error) = last_error.changed(&step) {

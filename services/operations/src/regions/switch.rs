@@ -9,7 +9,7 @@ use std::{path::Path, process::Stdio, time::Duration};
 
 use hubbub_base::{config::StoreConfig, failure::Failure, store::restored::restored_at};
 use hubbub_protocol::time::Timestamp;
-use hubbub_storage::{LogStore as _, PostgresUrl, Store, postgres::Server};
+use hubbub_storage::{PostgresUrl, Store, postgres::Server};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
@@ -230,7 +230,7 @@ async fn with_store(
     work: impl AsyncFnOnce(&dyn Store) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let store = store_cluster::open_database(config).await?;
-    let done = work(&store).await;
+    let done = work(&*store).await;
     store.close().await;
     done
 }

@@ -18,7 +18,7 @@ use hubbub_media::files::opening;
 use hubbub_operations::membership::{self, Membership};
 use hubbub_protocol::{ids::NodeId, ports::Clock};
 use hubbub_storage::{
-    PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, Store, StoreInfo,
+    PostgresConfig, PostgresStore, PostgresUrl, SqliteStore, StoreInfo,
     transfer::backup::{BackupInfo, Snapshot, UnfinishedBackup},
 };
 use tokio::sync::mpsc;
@@ -108,13 +108,13 @@ impl Place {
         if !self.is_current {
             return Ok(());
         }
-        let (store, member): (Box<dyn Store>, _) = match &self.location {
-            Location::Embedded(data) => (Box::new(SqliteStore::open(&data.store()).await?), None),
+        let (store, member) = match &self.location {
+            Location::Embedded(data) => (SqliteStore::open(&data.store()).await?.shared(), None),
             Location::Database(url) => {
                 let data = DataDir::has_data(data_dir).then(|| DataDir::lock(data_dir).ok()).flatten();
                 let member = data.and_then(|data| Membership::load(&data).ok().flatten());
                 let connections = PostgresConfig { lanes: 1, readers: 1, writers: 1 };
-                (Box::new(PostgresStore::open_without_upgrade(url, connections).await?), member)
+                (PostgresStore::open_without_upgrade(url, connections).await?.shared(), member)
             }
         };
         // A standalone node is node 1.

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{Caller, answer::busy, permissions::MemberContext, room::request::Record};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
@@ -56,43 +57,45 @@ impl Members {
     }
 
     /// [`Self::admit`], with the caller's lock already held.
-    pub(crate) async fn add_member(
-        &self,
+    pub(crate) fn add_member<'a>(
+        &'a self,
         caller: Caller,
         id: CommunityId,
         admission: Admission<'_>,
-    ) -> Result<rest::Joined, Refusal> {
-        let context = self
-            .shared
-            .metadata_cache
-            .context(caller.user, id)
-            .await?
-            .ok_or_else(|| Refusal::not_found("community"))?;
-        if context.member.is_some() {
-            return Ok(rest::Joined {
-                community: self.shared.community_for(caller, id).await?,
-                rooms: RoomManager::new(&self.shared).rooms(caller, id).await?,
-            });
-        }
-        let metadata_cache = &self.shared.metadata_cache;
-        let known = metadata_cache.rooms_of(id).await?;
-        let count = metadata_cache.community_member_count(id).await?;
-        let member = self.store_member(caller.user, id, admission).await?;
-        self.shared.joins.announce(id, caller.user).await;
-        // Looked up again, because no push has told the user of changes before the announcement.
-        let member = Arc::new(member);
-        let current = metadata_cache.context_of_member(member.clone()).await;
-        let context = current.unwrap_or(MemberContext { member: Some(member), ..context });
-        let rooms = metadata_cache.rooms_of(id).await.unwrap_or(known);
-        let (community, permissions) = (&context.community, context.in_community());
-        self.shared.push_community(caller.user, community, permissions);
-        let visible = || visible_rooms(&context, &rooms, &[]);
-        Ok(rest::Joined {
-            community: rest::Community {
-                permissions: Some(permissions),
-                ..rest_community_with(community, count + 1)
-            },
-            rooms: RoomManager::new(&self.shared).with_heads(visible()).await.unwrap_or_else(|_| visible()),
+    ) -> BoxFuture<'a, Result<rest::Joined, Refusal>> {
+        Box::pin(async move {
+            let context = self
+                .shared
+                .metadata_cache
+                .context(caller.user, id)
+                .await?
+                .ok_or_else(|| Refusal::not_found("community"))?;
+            if context.member.is_some() {
+                return Ok(rest::Joined {
+                    community: self.shared.community_for(caller, id).await?,
+                    rooms: RoomManager::new(&self.shared).rooms(caller, id).await?,
+                });
+            }
+            let metadata_cache = &self.shared.metadata_cache;
+            let known = metadata_cache.rooms_of(id).await?;
+            let count = metadata_cache.community_member_count(id).await?;
+            let member = self.store_member(caller.user, id, admission).await?;
+            self.shared.joins.announce(id, caller.user).await;
+            // Looked up again, because no push has told the user of changes before the announcement.
+            let member = Arc::new(member);
+            let current = metadata_cache.context_of_member(member.clone()).await;
+            let context = current.unwrap_or(MemberContext { member: Some(member), ..context });
+            let rooms = metadata_cache.rooms_of(id).await.unwrap_or(known);
+            let (community, permissions) = (&context.community, context.in_community());
+            self.shared.push_community(caller.user, community, permissions);
+            let visible = || visible_rooms(&context, &rooms, &[]);
+            Ok(rest::Joined {
+                community: rest::Community {
+                    permissions: Some(permissions),
+                    ..rest_community_with(community, count + 1)
+                },
+                rooms: RoomManager::new(&self.shared).with_heads(visible()).await.unwrap_or_else(|_| visible()),
+            })
         })
     }
 

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{
     answer::{OrUnavailable as _, busy, unless_refused},
     peers::{
@@ -142,46 +143,50 @@ impl Shared {
     ///
     /// # Errors
     /// Those of `decide`, `not_found`, `busy`, `unavailable`.
-    pub(crate) async fn audited_change(
-        &self,
-        action: &Action,
+    pub(crate) fn audited_change<'a>(
+        &'a self,
+        action: &'a Action,
         subject: UserId,
-        decide: &Decide<'_>,
-    ) -> Result<State, Refusal> {
-        // Reject non-members using the cache, before any large read.
-        self.context(action.by, action.community).await?;
-        for _ in 0..TRIES_MAX {
-            let as_of = self.as_of(action.community).await?;
-            let state = self.state(action, subject).await?;
-            let Some(Decision { body, audit, mut effects, audience }) = decide(&state)? else { return Ok(state) };
-            let mut metadata: Vec<MetadataChange> = effects.iter().flat_map(changed_metadata).collect();
-            if let Audience::Removed(user) = audience {
-                metadata.push(MetadataChange::RoomsOfMember {
-                    rooms: state.rooms.iter().map(|room| room.id).collect(),
-                    user,
-                });
-            }
-            let scope = match metadata[..] {
-                [MetadataChange::Room { room, .. }] => Scope::Room(room),
-                _ => Scope::Community(action.community),
-            };
-            let job = match effects.pop_if(|last| matches!(last, Effect::AddJob(_))) {
-                Some(Effect::AddJob(job)) => Some(job),
-                _ => None,
-            };
-            let may_open = matches!(audience, Audience::Member(_))
-                && matches!(body, EventBody::MemberUpdated { .. } | EventBody::OverwritesUpdated { .. });
-            let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new), job };
-            if self.record_as_of(action.community, record, effects).await? {
-                self.invalidator.metadata_changed(metadata).await;
-                if may_open {
-                    self.start_markers(&state.subject, &state.rooms).await;
+        decide: &'a Decide<'_>,
+    ) -> BoxFuture<'a, Result<State, Refusal>> {
+        Box::pin(async move {
+            // Reject non-members using the cache, before any large read.
+            self.context(action.by, action.community).await?;
+            for _ in 0..TRIES_MAX {
+                let as_of = self.as_of(action.community).await?;
+                let state = self.state(action, subject).await?;
+                let Some(Decision { body, audit, mut effects, audience }) = decide(&state)? else {
+                    return Ok(state);
+                };
+                let mut metadata: Vec<MetadataChange> = effects.iter().flat_map(changed_metadata).collect();
+                if let Audience::Removed(user) = audience {
+                    metadata.push(MetadataChange::RoomsOfMember {
+                        rooms: state.rooms.iter().map(|room| room.id).collect(),
+                        user,
+                    });
                 }
-                self.enforce(action.community, scope, audience).await;
-                return Ok(state);
+                let scope = match metadata[..] {
+                    [MetadataChange::Room { room, .. }] => Scope::Room(room),
+                    _ => Scope::Community(action.community),
+                };
+                let job = match effects.pop_if(|last| matches!(last, Effect::AddJob(_))) {
+                    Some(Effect::AddJob(job)) => Some(job),
+                    _ => None,
+                };
+                let may_open = matches!(audience, Audience::Member(_))
+                    && matches!(body, EventBody::MemberUpdated { .. } | EventBody::OverwritesUpdated { .. });
+                let record = Record { by: action.by, body, as_of, audit: audit.map(Box::new), job };
+                if self.record_as_of(action.community, record, effects).await? {
+                    self.invalidator.metadata_changed(metadata).await;
+                    if may_open {
+                        self.start_markers(&state.subject, &state.rooms).await;
+                    }
+                    self.enforce(action.community, scope, audience).await;
+                    return Ok(state);
+                }
             }
-        }
-        Err(busy())
+            Err(busy())
+        })
     }
 
     /// Marks newly visible rooms as read, so that their earlier messages do not show as unread.
