@@ -25,6 +25,7 @@ use std::{
     time::Duration,
 };
 
+use futures_util::future::BoxFuture;
 use hubbub_protocol::{
     error::Refusal,
     ids::{CommunityId, RoomId, Seq, UserId},
@@ -192,16 +193,16 @@ impl MetadataCache {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn heads(&self, rooms: &[RoomId]) -> Result<Vec<Seq>, Refusal> {
-        self.heads.heads(rooms).await
+    pub fn heads<'a>(&'a self, rooms: &'a [RoomId]) -> BoxFuture<'a, Result<Vec<Seq>, Refusal>> {
+        Box::pin(self.heads.heads(rooms))
     }
 
     /// The newest messages of rooms, in the order given.
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn newest(&self, rooms: &[RoomId]) -> Result<Vec<NewestMessage>, Refusal> {
-        Ok(self.heads.activity(rooms).await?.into_iter().map(|room| room.newest).collect())
+    pub fn newest<'a>(&'a self, rooms: &'a [RoomId]) -> BoxFuture<'a, Result<Vec<NewestMessage>, Refusal>> {
+        Box::pin(async move { Ok(self.heads.activity(rooms).await?.into_iter().map(|room| room.newest).collect()) })
     }
 
     /// Statistics for each cache.

@@ -14,6 +14,7 @@ mod verifying;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use data_encoding::HEXLOWER;
+use futures_util::future::BoxFuture;
 use hubbub_base::clock::millis;
 use hubbub_disk as disk;
 use hubbub_protocol::{
@@ -100,17 +101,19 @@ impl SecurityLog {
     }
 
     /// Adds an event, and waits a moment until it is written.
-    pub async fn record(&self, event: SecurityEvent) {
-        {
-            let (events, lost) = &mut *self.0.pending.lock();
-            if events.len() >= PENDING_MAX {
-                *lost += 1;
-                return;
+    pub fn record(&self, event: SecurityEvent) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            {
+                let (events, lost) = &mut *self.0.pending.lock();
+                if events.len() >= PENDING_MAX {
+                    *lost += 1;
+                    return;
+                }
+                events.push(event);
             }
-            events.push(event);
-        }
-        let log = self.clone();
-        drop(tokio::time::timeout(WRITE_TIMEOUT, tokio::spawn(async move { log.flush().await })).await);
+            let log = self.clone();
+            drop(tokio::time::timeout(WRITE_TIMEOUT, tokio::spawn(async move { log.flush().await })).await);
+        })
     }
 
     /// Writes the buffered events. They stay buffered if the store is unavailable.

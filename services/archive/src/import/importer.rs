@@ -146,20 +146,25 @@ impl Importer {
     ///
     /// # Errors
     /// `unavailable`.
-    pub async fn names(
-        &mut self,
-        rooms: &[String],
-        users: &[String],
-    ) -> Result<(Vec<RoomId>, Vec<UserId>), Refusal> {
-        let store = self.hub.store().clone();
-        let new_rooms = self.known.look_up_rooms(&*store, rooms.iter().map(String::as_str)).await?;
-        let once = name_cache::distinct(users.iter().map(String::as_str));
-        let new_users = self.known.look_up_users(&*store, once).await?;
-        self.make(UnknownNames { rooms: new_rooms, users: new_users }).await?;
-        self.change_rooms().await?;
-        let room = |name: &String| self.known.room(name).ok_or_else(|| Refusal::not_found("room"));
-        let user = |name: &String| self.known.user(name).ok_or_else(|| Refusal::not_found("user"));
-        Ok((rooms.iter().map(room).collect::<Result<_, _>>()?, users.iter().map(user).collect::<Result<_, _>>()?))
+    pub fn names<'a>(
+        &'a mut self,
+        rooms: &'a [String],
+        users: &'a [String],
+    ) -> BoxFuture<'a, Result<(Vec<RoomId>, Vec<UserId>), Refusal>> {
+        Box::pin(async move {
+            let store = self.hub.store().clone();
+            let new_rooms = self.known.look_up_rooms(&*store, rooms.iter().map(String::as_str)).await?;
+            let once = name_cache::distinct(users.iter().map(String::as_str));
+            let new_users = self.known.look_up_users(&*store, once).await?;
+            self.make(UnknownNames { rooms: new_rooms, users: new_users }).await?;
+            self.change_rooms().await?;
+            let room = |name: &String| self.known.room(name).ok_or_else(|| Refusal::not_found("room"));
+            let user = |name: &String| self.known.user(name).ok_or_else(|| Refusal::not_found("user"));
+            Ok((
+                rooms.iter().map(room).collect::<Result<_, _>>()?,
+                users.iter().map(user).collect::<Result<_, _>>()?,
+            ))
+        })
     }
 
     /// Imports an archive into the community with that name, calling `report` after each batch. A missing community

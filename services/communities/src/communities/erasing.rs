@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::{Caller, answer::OrUnavailable as _, peers::MetadataChange};
 use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
@@ -159,49 +160,54 @@ impl PersonalData {
     ///
     /// # Errors
     /// `conflict` while it owns a community, `unavailable`.
-    pub async fn erase_account(
+    pub fn erase_account(
         &self,
         account: metadata::User,
         messages: bool,
-    ) -> Result<(u64, Vec<EntryId>), Refusal> {
-        let (store, user) = (&self.shared.env.store, account.id);
-        self.check_owns_none(user).await?;
-        let (mut people, mut effects) = (vec![user], vec![Effect::PutUser(Box::new(nameless(account)))]);
-        for mut claim in store.claims_of(user).await.or_unavailable()? {
-            if claim.person.nickname.take().is_some() {
-                effects.push(Effect::PutClaim(Box::new(claim.clone())));
+    ) -> BoxFuture<'_, Result<(u64, Vec<EntryId>), Refusal>> {
+        Box::pin(async move {
+            let (store, user) = (&self.shared.env.store, account.id);
+            self.check_owns_none(user).await?;
+            let (mut people, mut effects) = (vec![user], vec![Effect::PutUser(Box::new(nameless(account)))]);
+            for mut claim in store.claims_of(user).await.or_unavailable()? {
+                if claim.person.nickname.take().is_some() {
+                    effects.push(Effect::PutClaim(Box::new(claim.clone())));
+                }
+                let person = claim.person;
+                let (name, account) =
+                    ImportedPeople::new(&self.shared).imported_person(person.community, person.user).await?;
+                effects.extend(without_name(person.community, name, account));
+                effects.extend(messages.then(|| without_messages(person.community, person.user)));
+                people.push(person.user);
             }
-            let person = claim.person;
-            let (name, account) =
-                ImportedPeople::new(&self.shared).imported_person(person.community, person.user).await?;
-            effects.extend(without_name(person.community, name, account));
-            effects.extend(messages.then(|| without_messages(person.community, person.user)));
-            people.push(person.user);
-        }
-        store.apply(&effects).await.or_unavailable()?;
-        for person in &people {
-            store.erase_profile(*person).await.or_unavailable()?;
-        }
-        self.shared.invalidator.metadata_changed(people.iter().copied().map(MetadataChange::User).collect()).await;
-        // Leave before scanning, so that no room accepts another message afterwards.
-        for community in store.communities_of(user).await.or_unavailable()? {
-            Members::new(&self.shared)
-                .remove_member(Caller::without_device(user), community.id, user, None)
-                .await?;
-        }
-        if messages {
-            store.erase_reasons(user).await.or_unavailable()?;
-        }
-        let (mut count, mut bots) = (0, Vec::new());
-        for person in people {
-            let reach = if messages { Reach::Everything } else { Reach::Name };
-            let removed = Removal::new(&self.shared, user, person, reach).run().await?;
-            count += removed.messages;
-            for community in removed.with_integrations {
-                bots.extend(Integrations::new(&self.shared).pause_made_by(user, community, user).await?);
+            store.apply(&effects).await.or_unavailable()?;
+            for person in &people {
+                store.erase_profile(*person).await.or_unavailable()?;
             }
-        }
-        store.apply(&[Effect::EraseUser(user)]).await.or_unavailable()?;
-        Ok((count, bots))
+            self.shared
+                .invalidator
+                .metadata_changed(people.iter().copied().map(MetadataChange::User).collect())
+                .await;
+            // Leave before scanning, so that no room accepts another message afterwards.
+            for community in store.communities_of(user).await.or_unavailable()? {
+                Members::new(&self.shared)
+                    .remove_member(Caller::without_device(user), community.id, user, None)
+                    .await?;
+            }
+            if messages {
+                store.erase_reasons(user).await.or_unavailable()?;
+            }
+            let (mut count, mut bots) = (0, Vec::new());
+            for person in people {
+                let reach = if messages { Reach::Everything } else { Reach::Name };
+                let removed = Removal::new(&self.shared, user, person, reach).run().await?;
+                count += removed.messages;
+                for community in removed.with_integrations {
+                    bots.extend(Integrations::new(&self.shared).pause_made_by(user, community, user).await?);
+                }
+            }
+            store.apply(&[Effect::EraseUser(user)]).await.or_unavailable()?;
+            Ok((count, bots))
+        })
     }
 }

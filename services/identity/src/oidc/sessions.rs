@@ -2,6 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use futures_util::future::BoxFuture;
 use hubbub_actors::Caller;
 use hubbub_communities::secrets;
 use hubbub_protocol::{
@@ -124,31 +125,33 @@ impl Oidc {
     ///
     /// # Errors
     /// [`VerifyError`].
-    pub async fn verify(&self, token: &str) -> Result<Verified, VerifyError> {
-        let Parts { providers, auth, hub, .. } = &*self.0;
-        if providers.is_empty() {
-            return auth.verify(token).await;
-        }
-        let digest: [u8; 32] = Sha256::digest(token).into();
-        let verified = match self.0.verified.get(&digest) {
-            Some(verified) => verified,
-            None => {
-                let Some(jwt) = Token::read(token).filter(|jwt| jwt.claims.iss != auth.config().issuer) else {
-                    return auth.verify(token).await;
-                };
-                let verified = Box::pin(self.verify_anew(&jwt)).await?;
-                self.0.verified.insert(digest, verified);
-                verified
+    pub fn verify<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<Verified, VerifyError>> {
+        Box::pin(async move {
+            let Parts { providers, auth, hub, .. } = &*self.0;
+            if providers.is_empty() {
+                return auth.verify(token).await;
             }
-        };
-        if verified.expires_at <= hub.now() {
-            return Err(TokenError::Expired.into());
-        }
-        if auth.is_signed_in(verified.caller.user, verified.caller.device).await? {
-            Ok(verified)
-        } else {
-            Err(TokenError::Invalid.into())
-        }
+            let digest: [u8; 32] = Sha256::digest(token).into();
+            let verified = match self.0.verified.get(&digest) {
+                Some(verified) => verified,
+                None => {
+                    let Some(jwt) = Token::read(token).filter(|jwt| jwt.claims.iss != auth.config().issuer) else {
+                        return auth.verify(token).await;
+                    };
+                    let verified = Box::pin(self.verify_anew(&jwt)).await?;
+                    self.0.verified.insert(digest, verified);
+                    verified
+                }
+            };
+            if verified.expires_at <= hub.now() {
+                return Err(TokenError::Expired.into());
+            }
+            if auth.is_signed_in(verified.caller.user, verified.caller.device).await? {
+                Ok(verified)
+            } else {
+                Err(TokenError::Invalid.into())
+            }
+        })
     }
 
     async fn verify_anew(&self, jwt: &Token<'_>) -> Result<Verified, VerifyError> {
