@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
+import { withDeadline } from "./deadline.mjs";
 
 /** What every answer of a node carries, and journeys look for. */
 const SAFE = { "x-content-type-options": "nosniff", "content-security-policy": "frame-ancestors 'none'" };
@@ -90,7 +91,7 @@ export async function standBetween({ url }, port) {
     const leave = () => {
         const closed = new Promise((resolve) => server.close(resolve));
         for (const socket of open) socket.destroy();
-        return closed;
+        return withDeadline("the proxy closes", closed);
     };
     await back();
     return Object.assign(between, {

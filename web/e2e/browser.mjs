@@ -4,13 +4,17 @@ import assert from "node:assert/strict";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { call, PASSWORD, WAIT_MS } from "./node.mjs";
+import { WAIT_MS, withDeadline } from "./deadline.mjs";
+import { call, PASSWORD } from "./node.mjs";
 
 /** Starts `chromium`, `firefox` or `webkit`. Only in Chromium can a page be a phone with a finger, or offline. */
-export async function openBrowser(name = "chromium") {
+export async function openBrowser(name = "chromium", options = {}) {
     const { launch } = await import(`./browsers/${name}.mjs`);
-    const browser = await launch();
-    return { close: browser.close, peopleOf: (node) => peopleOf(browser, node) };
+    const browser = await withDeadline(`${name} starts`, launch(options));
+    return {
+        close: () => withDeadline(`${name} closes`, browser.close()),
+        peopleOf: (node) => peopleOf(browser, node),
+    };
 }
 
 function peopleOf(browser, node) {
@@ -19,8 +23,12 @@ function peopleOf(browser, node) {
 
     /** A page of somebody who is signed in; without a name, of a stranger. */
     async function open(name, { path = "/", ...options } = {}) {
-        const note = (text) => complaints.push(`${name ?? "a stranger"}: ${text}`);
-        const page = await browser.open({ url: node.url, note, waitMs: WAIT_MS, ...options });
+        const who = name ?? "a visitor";
+        const note = (text) => complaints.push(`${who}: ${text}`);
+        const page = await withDeadline(
+            `a page opens for ${who}`,
+            browser.open({ url: node.url, note, waitMs: WAIT_MS, ...options }),
+        );
         pages.push(page);
         if (name) await signIn(page, name);
         await page.goto(node.url + path);

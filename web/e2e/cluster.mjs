@@ -1,15 +1,13 @@
 /** Three nodes over one database on this machine, behind one address, as people have them. */
 
-import { execFile } from "node:child_process";
 import { chmod, mkdtemp, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { freePort, PROGRAM, startNode, WAIT_MS } from "./node.mjs";
+import { execute, WAIT_MS } from "./deadline.mjs";
+import { freePort, PROGRAM, startNode } from "./node.mjs";
 
-const run = promisify(execFile);
 export const POSTGRES = fileURLToPath(new URL("../../tests/postgres", import.meta.url));
 const NODES = 3;
 /** Longest wait for a state after a node is lost: the others have to notice that, and to take over its rooms. */
@@ -22,20 +20,20 @@ export async function startCluster({ settings = {}, port } = {}) {
     // The database runs as a user of its own.
     await chmod(folder, 0o755);
     const database = join(folder, "postgres");
-    const { stdout } = await run(POSTGRES, ["start", database]);
+    const { stdout } = await execute(POSTGRES, ["start", database]);
     const env = { ...settings, HUBBUB__STORE__URL: stdout.trim() };
 
     async function add(command, ...words) {
         const data = join(folder, `n${nodes.length}`);
         const options = ["--json", "--data-dir", data, "--name", `n${nodes.length}`, ...words];
-        const told = await run(PROGRAM, [command, ...options], { env: { ...process.env, ...env } });
+        const told = await execute(PROGRAM, [command, ...options], { env: { ...process.env, ...env } });
         nodes.push(await startNode({ data, env }));
         return JSON.parse(told.stdout);
     }
     async function stopAll() {
         // Asked to end, they would look for others to hand their rooms to.
         await Promise.all(nodes.map((node) => node.kill().then(node.stop)));
-        await run(POSTGRES, ["stop", database, "immediate"]);
+        await execute(POSTGRES, ["stop", database, "immediate"]);
         await rm(folder, { recursive: true, force: true });
     }
     try {

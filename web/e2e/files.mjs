@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { crc32, deflateSync } from "node:zlib";
 import { button } from "./club.mjs";
+import { timedFetch } from "./deadline.mjs";
 
 function chunk(kind, data) {
     const bytes = Buffer.concat([Buffer.alloc(4), Buffer.from(kind), data, Buffer.alloc(4)]);
@@ -39,6 +40,6 @@ export async function chooseFiles(page, name, ...files) {
 export async function upload(node, call, { name, mimeType, buffer }) {
     const slot = await call("POST", "/v1/files", { name, type: mimeType, size: buffer.length });
     const { url, method, headers } = slot.upload;
-    assert.ok((await fetch(new URL(url, node.url), { method, headers, body: buffer })).ok);
+    assert.ok((await timedFetch(new URL(url, node.url), { method, headers, body: buffer })).ok);
     return (await call("POST", `/v1/files/${slot.id}/complete`)).id;
 }

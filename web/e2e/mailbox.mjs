@@ -1,12 +1,12 @@
 /** A real SMTP server on loopback that wants STARTTLS and a password, and keeps what it gets. */
 
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";
+import { execute, WAIT_MS } from "./deadline.mjs";
 import { freePort, until } from "./node.mjs";
 
 const OPENSSL = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=mail -keyout key -out cert";
@@ -14,7 +14,7 @@ const EXTENSIONS = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints
 
 export async function startMailbox() {
     const [port, folder] = [await freePort(), mkdtempSync(join(tmpdir(), "hubbub-mail-"))];
-    execFileSync("openssl", `${OPENSSL} ${EXTENSIONS}`.split(" "), { cwd: folder, stdio: "ignore" });
+    await execute("openssl", `${OPENSSL} ${EXTENSIONS}`.split(" "), { cwd: folder });
     const mailbox = {
         mails: [],
         /** How many of the next mails are refused for the moment. */
@@ -25,7 +25,11 @@ export async function startMailbox() {
         },
         /** Takes the next mail to an address. `link` is the first address in its text. */
         async next(address) {
-            const mail = await until(() => mailbox.mails.find(({ to }) => to[0].address === address), 30_000);
+            const mail = await until(
+                () => mailbox.mails.find(({ to }) => to[0].address === address),
+                2 * WAIT_MS,
+                `a mail to ${address}`,
+            );
             mailbox.mails.splice(mailbox.mails.indexOf(mail), 1);
             return { ...mail, link: mail.text.match(/^http\S+/m)[0] };
         },

@@ -1,15 +1,17 @@
 /** Nodes of their own for tests. */
 
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { execute, timedFetch, until, WAIT_MS, withDeadline } from "./deadline.mjs";
+
+export { until };
 
 export const PASSWORD = "a long enough one";
 export const PROGRAM = process.env.HUBBUB_BIN ?? "../target/debug/hubbub";
-/** Longest wait for a state. A busy machine may need more. */
-export const WAIT_MS = Number(process.env.HUBBUB_WAIT_MS ?? 15_000);
+const PORT_ATTEMPTS = 100;
 
 /**
  * Starts a node in a temporary directory, or in `data` where a command has prepared one. `stop` ends it and removes what
@@ -22,33 +24,49 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
     const start = () => {
         const words = ["serve", "--data-dir", folder, "--registration", "open", "--rate-limits", "off", ...listen];
         const child = spawn(binary, [...words, ...args], { env: { ...process.env, ...env } });
+        const kill = () => child.kill("SIGKILL");
+        // A journey that is abandoned at its deadline never stops its nodes.
+        process.once("exit", kill);
+        child.once("exit", () => process.off("exit", kill));
         let log = "";
-        const ready = new Promise((resolve, reject) => {
+        const listening = new Promise((resolve, reject) => {
             const hear = (chunk) => {
                 log += chunk;
                 if (/listening on http/.test(log)) resolve(log);
             };
             child.stdout.on("data", hear);
             child.stderr.on("data", hear);
-            child.on("exit", () => reject(new Error(`the node ended before it listened:\n${log}`)));
+            child.on("error", reject);
+            child.on("exit", () => reject(new Error("the node exited")));
+        });
+        const ready = withDeadline("the node listens", listening).catch((cause) => {
+            kill();
+            throw new Error(`the node did not start:\n${log}`, { cause });
         });
         return { child, ready, log: () => log };
     };
     let running = start();
     await running.ready;
     const isUp = () => running.child.exitCode === null && running.child.signalCode === null;
-    const end = (signal) =>
-        new Promise((resolve) => {
-            if (!isUp()) return resolve();
-            running.child.on("exit", resolve);
-            running.child.kill(signal);
-        });
+    const end = async (signal) => {
+        if (!isUp()) return;
+        const { child } = running;
+        const exited = new Promise((resolve) => child.once("exit", resolve));
+        child.kill(signal);
+        await withDeadline(`the node exits on ${signal}`, exited).finally(() => child.kill("SIGKILL"));
+    };
     return {
         url: `http://127.0.0.1:${at}`,
         port: at,
         data: folder,
         /** Of the link that is printed until there is an owner. */
-        setupToken: isSetUp ? null : await until(() => running.log().match(/\/setup#([\w.~=-]+)/)?.[1]),
+        setupToken: isSetUp
+            ? null
+            : await until(
+                  () => running.log().match(/\/setup#([\w.~=-]+)/)?.[1],
+                  WAIT_MS,
+                  "the node prints its setup link",
+              ),
         isUp,
         kill: () => end("SIGKILL"),
         async restart() {
@@ -64,7 +82,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
 
 /** A port that nobody listens on, below those that the system gives away by itself. */
 export async function freePort() {
-    for (;;) {
+    for (let attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
         const port = 20_000 + Math.floor(Math.random() * 12_000);
         const isFree = await new Promise((resolve) => {
             const server = createServer().once("error", () => resolve(false));
@@ -72,20 +90,12 @@ export async function freePort() {
         });
         if (isFree) return port;
     }
-}
-
-export async function until(look, ms = WAIT_MS) {
-    for (const end = Date.now() + ms; Date.now() < end; ) {
-        const found = await look();
-        if (found) return found;
-        await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-    throw new Error(`not within ${ms} ms: ${look}`);
+    throw new Error(`no free port in ${PORT_ATTEMPTS} attempts`);
 }
 
 /** One call of REST. */
 export async function call(url, token, method, path, body, headers = {}) {
-    const response = await fetch(url + path, {
+    const response = await timedFetch(url + path, {
         method,
         headers: {
             ...(body === undefined ? {} : { "content-type": "application/json" }),
@@ -107,8 +117,7 @@ export async function caller(url, name) {
 
 /** Runs a command of the program, and returns its exit code and all that it has printed. */
 export const command = (words, env = {}) =>
-    new Promise((resolve) => {
-        execFile(PROGRAM, words, { env: { ...process.env, ...env } }, (error, out, said) =>
-            resolve([error?.code ?? 0, out + said]),
-        );
-    });
+    execute(PROGRAM, words, { env: { ...process.env, ...env } }).then(
+        ({ stdout, stderr }) => [0, stdout + stderr],
+        (error) => (Number.isInteger(error.code) ? [error.code, error.stdout + error.stderr] : Promise.reject(error)),
+    );

@@ -12,6 +12,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { openBrowser } from "./browser.mjs";
 import { makeCommunity } from "./community.mjs";
+import { WAIT_MS, withDeadline } from "./deadline.mjs";
 import { startNode } from "./node.mjs";
 
 /** The journeys of `tests/run`: the most fragile features. */
@@ -38,6 +39,11 @@ const SHORT = [
 const ABRIDGED = ["following", "accessible"];
 /** The journeys that run in every browser. Outside Chromium, only the first is in the short set. */
 const MAIN = ["talking", "threads", "links"];
+/** Each step has its own, shorter deadline. This one ends a journey that loops, or waits for something else. */
+const JOURNEY_MS = 40 * WAIT_MS;
+
+// A step's stack must reach through the helpers to the journey.
+Error.stackTraceLimit = 20;
 
 const folder = fileURLToPath(new URL("journeys/", import.meta.url));
 const all = (await readdir(folder)).map((file) => file.replace(/\.mjs$/, "")).sort();
@@ -56,7 +62,7 @@ if (unknown) refuse(`there is no journey ${unknown}, only ${all.join(", ")}`);
 
 const begun = performance.now();
 const failed = [];
-const browser = await openBrowser(values.browser);
+const browser = await openBrowser(values.browser, { hasDeadlines: true });
 try {
     for (const names of values.short ? [chosen] : chosen.map((name) => [name])) await runOnNewNode(names);
 } finally {
@@ -67,6 +73,8 @@ if (failed.length) {
     console.error(`failed: ${failed.join(" ")}`);
     process.exitCode = 1;
 }
+// A failed journey may leave a server open, which would keep the process alive.
+process.stdout.write("", () => process.stderr.write("", () => process.exit()));
 
 function chosenSet() {
     const [possible, short] = values.browser === "chromium" ? [all, SHORT] : [MAIN, MAIN.slice(0, 1)];
@@ -98,7 +106,14 @@ async function run(name, node, community) {
         return visited.at(-1);
     };
     try {
-        await journey({ node, community, visit, isShort: values.short && ABRIDGED.includes(name), ...visit(node) });
+        const running = journey({
+            node,
+            community,
+            visit,
+            isShort: values.short && ABRIDGED.includes(name),
+            ...visit(node),
+        });
+        await withDeadline(`the journey ${name}`, running, JOURNEY_MS);
         for (const people of visited) people.assertNoComplaints();
         console.log(`ok - ${name} (${seconds(start)})`);
     } catch (error) {
@@ -110,7 +125,7 @@ async function run(name, node, community) {
             for (const complaint of people.complaints) console.error(`  ${complaint}`);
         }
     }
-    for (const people of visited) await people.leave();
+    await withDeadline(`the pages of ${name} close`, Promise.all(visited.map((people) => people.leave())));
 }
 
 function refuse(reason) {

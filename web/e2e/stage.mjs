@@ -1,6 +1,7 @@
 /** For journeys that are about one room: a room of their own, a line that can be held up, and pages set up in advance. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { WAIT_MS } from "./deadline.mjs";
 import { call, until } from "./node.mjs";
 
 /** Runs `play` with a new room of the community, and deletes that afterwards: other journeys count on the list of rooms. */
@@ -19,9 +20,9 @@ export async function inOwnRoom({ node, community: { people, community } }, name
             /** Waits until the server has a message with exactly this text. */
             async has(text, room) {
                 const find = async () => (await messages(room)).find((message) => message.text === text);
-                return until(find, 20_000).catch(async () => {
+                return until(find, 2 * WAIT_MS).catch(async (cause) => {
                     const texts = (await messages(room)).map((message) => message.text);
-                    throw new Error(`no message "${text}", only ${JSON.stringify(texts.slice(-5))}`);
+                    throw new Error(`no message "${text}", only ${JSON.stringify(texts.slice(-5))}`, { cause });
                 });
             },
         });
@@ -88,19 +89,27 @@ export async function holdableSocket(page) {
 export const hasCaret = (page, within) =>
     page.waitForFunction((it) => document.activeElement.matches(`${it} :is(textarea, [contenteditable=true])`), within);
 
-/** All that a page has stored, as text. */
-export const stored = (page) =>
-    page.evaluate(
-        () =>
-            new Promise((resolve) => {
-                indexedDB.open("hubbub").onsuccess = ({ target: { result: database } }) => {
-                    database.transaction("kept").objectStore("kept").getAll().onsuccess = ({ target }) => {
-                        database.close();
-                        resolve(JSON.stringify([target.result, { ...localStorage }]));
-                    };
-                };
-            }),
-    );
+/** The contents of a page's IndexedDB and local storage, as text. Waits until the page has created its database. */
+export const stored = (page) => until(() => page.evaluate(readStorage), WAIT_MS, "the page creates its database");
+
+/** Runs in the page. Returns null if there is no database yet. */
+async function readStorage() {
+    // Opening a missing database would create it without its object store, and the page could then store nothing.
+    if (!(await indexedDB.databases()).some(({ name }) => name === "hubbub")) return null;
+    const resultOf = (request) =>
+        new Promise((resolve, reject) => {
+            request.onsuccess = () => resolve(request.result);
+            request.onerror = () => reject(request.error);
+        });
+    const database = await resultOf(indexedDB.open("hubbub"));
+    try {
+        const values = await resultOf(database.transaction("kept").objectStore("kept").getAll());
+        return JSON.stringify([values, { ...localStorage }]);
+    } finally {
+        database.close();
+    }
+}
 
 /** Waits until a page has stored this text, which it does up to a second after a change. */
-export const hasStored = (page, text) => until(async () => (await stored(page)).includes(text));
+export const hasStored = (page, text) =>
+    until(async () => (await stored(page)).includes(text), WAIT_MS, `the page stores "${text}"`);

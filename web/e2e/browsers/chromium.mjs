@@ -2,11 +2,13 @@
 
 import { chromium } from "playwright-core";
 import { collectCoverage } from "../coverage.mjs";
+import { addDeadlines } from "../deadline.mjs";
 
 /** A cut connection and a refused request belong to the story; browsers log both as errors. */
 const EXPECTED = /net::ERR_|Failed to load resource|WebSocket connection|when fetching the script/;
 
-export async function launch() {
+/** `hasDeadlines` limits every call into the browser. Benchmarks leave it off, since their scripts run for minutes. */
+export async function launch({ hasDeadlines }) {
     const browser = await chromium.launch({
         executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
         args: [
@@ -20,6 +22,7 @@ export async function launch() {
             "--host-resolver-rules=MAP chat.test 127.0.0.1",
         ],
     });
+    if (hasDeadlines) await limitUntimedCalls(browser);
     return {
         close: () => browser.close(),
         /** A page with a profile of its own. `note` hears what it complains of. */
@@ -33,6 +36,27 @@ export async function launch() {
             return page;
         },
     };
+}
+
+/** Playwright's timeout covers actions and waits, but not these methods. Its classes are only reachable by instances. */
+async function limitUntimedCalls(browser) {
+    const context = await browser.newContext();
+    const page = await context.newPage();
+    for (const [label, instance, methods] of [
+        ["browser", browser, ["newPage"]],
+        ["context", context, ["close", "grantPermissions", "newCDPSession", "newPage", "route", "setOffline"]],
+        ["page", page, ["addInitScript", "close", "emulateMedia", "evaluate", "setViewportSize", "title"]],
+        ["page", page, ["route", "routeWebSocket", "unroute"]],
+        ["locator", page.locator("html"), ["allTextContents", "count", "evaluate", "evaluateAll", "isVisible"]],
+        ["element", await page.$("html"), ["evaluate", "inputValue"]],
+        ["keyboard", page.keyboard, ["down", "insertText", "press", "type", "up"]],
+        ["mouse", page.mouse, ["down", "move", "up"]],
+        ["touchscreen", page.touchscreen, ["tap"]],
+        ["devTools", await context.newCDPSession(page), ["send"]],
+    ]) {
+        addDeadlines(label, Object.getPrototypeOf(instance), methods);
+    }
+    await context.close();
 }
 
 /** Whatever a page complains of, and headers that an answer lacks. */

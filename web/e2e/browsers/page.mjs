@@ -5,7 +5,7 @@
  * `press()` of the mouse, `keyDown(key)`, `keyUp(key)`, `picture(path)` and `close()`.
  */
 
-import { until } from "../node.mjs";
+import { addDeadlines, until } from "../deadline.mjs";
 import { find } from "./find.mjs";
 
 /** A value as it is written in a script. */
@@ -106,14 +106,12 @@ export class Page extends Place {
     constructor(tab, waitMs) {
         super(null, []);
         this.page = this;
-        this.tab = tab;
+        this.tab = addDeadlines("tab", tab);
         this.waitMs = waitMs;
     }
 
     until(look, what) {
-        return until(look, this.waitMs).catch(() => {
-            throw new Error(`not within ${this.waitMs} ms, ${what}`);
-        });
+        return until(look, this.waitMs, what);
     }
 
     keyboard = {
@@ -129,6 +127,8 @@ export class Page extends Place {
             }
         },
     };
+
+    mouse = { move: (x, y) => this.tab.point(x, y) };
 
     goto = (url) => this.tab.go(url);
     async reload() {

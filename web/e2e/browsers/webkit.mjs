@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { writeFile } from "node:fs/promises";
+import { timedFetch } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { Page } from "./page.mjs";
 
@@ -56,7 +57,7 @@ export async function launch() {
 }
 
 async function ask(method, url, body) {
-    const response = await fetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) });
+    const response = await timedFetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) });
     const { value } = await response.json();
     if (!response.ok) throw new Error(`${method} ${new URL(url).pathname}: ${value.error}, ${value.message}`);
     return value;

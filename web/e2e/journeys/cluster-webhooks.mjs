@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { FAILOVER_MS, startCluster } from "../cluster.mjs";
+import { timedFetch, WAIT_MS } from "../deadline.mjs";
 import { call, freePort, PASSWORD, until } from "../node.mjs";
 
 /** Enough rooms for every node to have some. */
@@ -53,18 +54,18 @@ export default async function clusterWebhooks() {
                     body: JSON.stringify({ text }),
                     headers: { "idempotency-key": text },
                 };
-                await until(async () => (await fetch(two.url + path, request)).ok, FAILOVER_MS);
+                await until(async () => (await timedFetch(two.url + path, request)).ok, FAILOVER_MS);
             }
         };
 
         await writeEverywhere();
-        await until(() => receiver.ids.size === sent, 30_000);
+        await until(() => receiver.ids.size === sent, 2 * WAIT_MS);
         assert.equal([...receiver.ids.values()].flat().length, sent, "without a failure nothing comes twice");
 
         // A node waits for one answer at a time, so three held requests are one from each.
         receiver.isHolding = true;
         await writeEverywhere();
-        await until(() => receiver.held >= cluster.nodes.length, 30_000);
+        await until(() => receiver.held >= cluster.nodes.length, 2 * WAIT_MS);
         await cluster.loseNode();
         receiver.isHolding = false;
         await writeEverywhere();

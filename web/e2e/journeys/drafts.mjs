@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";
 import { button, inOwnCommunity } from "../club.mjs";
+import { WAIT_MS } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { composer, holds, roomLink, sees } from "../room.mjs";
 import { blankPage, stored } from "../stage.mjs";
@@ -12,7 +13,7 @@ export default function drafts({ node, open }) {
         await as("dora", "POST", `${api}/rooms`, { name: "galley" });
         const path = `/rooms/${room}`;
         const isSaved = (text) =>
-            until(async () => (await as("dora", "GET", "/v1/users/@me/drafts")).items[0]?.text === text, 30_000);
+            until(async () => (await as("dora", "GET", "/v1/users/@me/drafts")).items[0]?.text === text, 2 * WAIT_MS);
         const desk = await blankPage(open, "dora");
         const requests = [];
         desk.on(

@@ -1,6 +1,7 @@
 /** The composer works before its tools have loaded, and their arrival disturbs nothing. */
 
 import assert from "node:assert/strict";
+import { withDeadline } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { composer, roomLink, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdBack, inOwnRoom } from "../stage.mjs";
@@ -109,7 +110,7 @@ export const inRichText = (journey) =>
             await compose(page, "つな");
             const editor = page.waitForResponse("**/assets/rich-field-*.js");
             await loadTools();
-            await (await editor).finished();
+            await withDeadline("the editor's script loads", (await editor).finished());
             await keys.insertText("綱");
             await hasCaret(page, "#composer");
             await page.locator("#composer [contenteditable=true] strong").waitFor();

@@ -1,14 +1,13 @@
 /** The database fails, and its standby lacks the last message. Pages say so, and then show what the store has. */
 
-import { execFile } from "node:child_process";
 import { chmod, mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { FAILOVER_MS, POSTGRES } from "../cluster.mjs";
+import { execute } from "../deadline.mjs";
 import { call, freePort, PASSWORD, startNode, until } from "../node.mjs";
 
-const run = async (program, ...words) => (await promisify(execFile)(program, words)).stdout.trim();
+const run = async (program, ...words) => (await execute(program, words)).stdout.trim();
 
 export default async function failover({ visit }) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-failover-"));

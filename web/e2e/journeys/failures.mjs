@@ -1,6 +1,7 @@
 /** What goes wrong between a page and its server, or in the browser, is said in one sentence, and the rest goes on. */
 
 import { standBetween } from "../between.mjs";
+import { timedFetch } from "../deadline.mjs";
 import { freePort, PASSWORD, until } from "../node.mjs";
 import { article, composer, sees, write } from "../room.mjs";
 import { hasStored } from "../stage.mjs";
@@ -90,13 +91,16 @@ async function signedOutAtNight(page, between) {
     await browser.send("Page.setWebLifecycleState", { state: "frozen" });
     const account = { name: "tomas", password: PASSWORD };
     const headers = { "content-type": "application/json" };
-    const answer = await fetch(`${between.url}/v1/auth/login`, {
+    const answer = await timedFetch(`${between.url}/v1/auth/login`, {
         method: "POST",
         headers,
         body: JSON.stringify(account),
     });
     const { access_token: token } = await answer.json();
-    await fetch(`${between.url}/v1/auth/sessions`, { method: "DELETE", headers: { authorization: `Bearer ${token}` } });
+    await timedFetch(`${between.url}/v1/auth/sessions`, {
+        method: "DELETE",
+        headers: { authorization: `Bearer ${token}` },
+    });
     await browser.send("Page.setWebLifecycleState", { state: "active" });
     await page.getByText("You were signed out.").waitFor();
     await signIn(page, "tomas");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { inOwnCommunity } from "../club.mjs";
+import { WAIT_MS } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { article, roomLink, sees } from "../room.mjs";
 import { blankPage } from "../stage.mjs";
@@ -54,7 +55,7 @@ export default function following({ node, open, isShort }) {
             if (visit === "second")
                 assert.ok(!line.frames.some((frame) => frame.includes("galley")), "a list came again");
             // The rest comes by itself.
-            await until(() => line.requests.some((request) => request.endsWith("/welcome")), 30_000);
+            await until(() => line.requests.some((request) => request.endsWith("/welcome")), 2 * WAIT_MS);
             await page.waitForTimeout(SETTLE_MS);
             assert.ok(!line.requests.some((request) => request.includes("/@me")), line.requests.join(", "));
         }
@@ -87,7 +88,7 @@ export default function following({ node, open, isShort }) {
 
         // Hidden, it keeps its badges and its title, and gets the messages when it is back.
         await setHidden(page, true);
-        await until(() => line.requests.filter((request) => request === "unsubscribe").length === 2, 30_000);
+        await until(() => line.requests.filter((request) => request === "unsubscribe").length === 2, 2 * WAIT_MS);
         await measure(async () => {
             for (const text of ["Fog ahead.", `Look out, <@${idOf("pavel")}>!`]) await say(room, text);
             await say(galley, `Dinner, <@${idOf("pavel")}>.`);

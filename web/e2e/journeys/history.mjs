@@ -1,6 +1,7 @@
 /** Reading far back: imported days, links that keep their place, and messages that were deleted. */
 
 import assert from "node:assert/strict";
+import { timedFetch } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { act, article, choose, pane, sees } from "../room.mjs";
 import { inOwnRoom } from "../stage.mjs";
@@ -19,7 +20,7 @@ async function importInto({ node, community }, room, count, more = () => ({})) {
         text: `Entry ${at}: ${"wind and weather, ".repeat(at % 9)}`,
         ...more(at),
     }));
-    const answer = await fetch(`${node.url}/v1/admin/import?community=${community.community.name}`, {
+    const answer = await timedFetch(`${node.url}/v1/admin/import?community=${community.community.name}`, {
         method: "POST",
         headers: { authorization: `Bearer ${community.people.ana.token}`, "content-type": "application/x-ndjson" },
         body: lines.map((line) => JSON.stringify(line)).join("\n"),

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { button, confirm } from "../club.mjs";
+import { timedFetch } from "../deadline.mjs";
 import { startMailbox } from "../mailbox.mjs";
 import { call, command, PASSWORD, startNode } from "../node.mjs";
 
@@ -63,7 +64,7 @@ export default async function mail({ visit }) {
         const second = await mailbox.next(GRETA);
         assert.ok(second.text.includes("Just for you") && !second.text.includes("look"), second.text);
         const oneClick = second.headers.find(({ key }) => key === "list-unsubscribe").value.slice(1, -1);
-        assert.equal((await fetch(oneClick, { method: "POST", body: "List-Unsubscribe=One-Click" })).status, 204);
+        assert.equal((await timedFetch(oneClick, { method: "POST", body: "List-Unsubscribe=One-Click" })).status, 204);
         assert.equal((await as("greta", "GET", "/v1/users/@me/mail")).digests, false);
         await page.goto(second.text.match(/http\S+#stop\S+/)[0]);
         await button(page, "Stop digests").click();

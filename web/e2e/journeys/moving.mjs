@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { button, confirm, section } from "../club.mjs";
+import { timedFetch, withDeadline } from "../deadline.mjs";
 import { call, PASSWORD } from "../node.mjs";
 import { article, roomLink, sees } from "../room.mjs";
 
@@ -85,7 +86,7 @@ export default async function moving({ node, open, as }) {
     await confirm(ana, "Accept");
     await lutra.goto(`${node.url}/rooms/${room}`);
     await article(lutra, "As in").getByText("Lutra of the reeds").waitFor();
-    const published = async () => (await fetch(`${node.url}/c/${settings.split("/")[2]}/${room}`)).text();
+    const published = async () => (await timedFetch(`${node.url}/c/${settings.split("/")[2]}/${room}`)).text();
     assert.match(await published(), /Lutra/);
 
     await ana.getByLabel("Find a name").fill("otter");
@@ -105,7 +106,7 @@ export default async function moving({ node, open, as }) {
 
     await lutra.goto(`${node.url}/settings/data`);
     const [download] = await Promise.all([lutra.waitForEvent("download"), button(lutra, "Download").click()]);
-    assert.equal(await download.failure(), null);
+    assert.equal(await withDeadline("the download ends", download.failure()), null);
     assert.match(download.suggestedFilename(), /\.zip$/);
     await button(lutra, "Delete account").click();
     await lutra.getByRole("dialog").getByLabel("Password", { exact: true }).fill(PASSWORD);

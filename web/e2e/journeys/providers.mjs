@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { button, confirm } from "../club.mjs";
+import { timedFetch } from "../deadline.mjs";
 import { call, command, freePort, PASSWORD, startNode } from "../node.mjs";
 import { SECRET, startProvider } from "../provider.mjs";
 
@@ -72,7 +73,7 @@ export default async function providers({ visit }) {
         const authorization = `Basic ${btoa(`hubbub-client:${encodeURIComponent(SECRET)}`)}`;
         const body = new URLSearchParams({ grant_type: "client_credentials", resource: url });
         const { access_token } = await (
-            await fetch(`${provider.issuer}/token`, { method: "POST", headers: { authorization }, body })
+            await timedFetch(`${provider.issuer}/token`, { method: "POST", headers: { authorization }, body })
         ).json();
         assert.match((await call(url, access_token, "GET", "/v1/users/@me")).name, /^member-/);
         const identify = (token) =>

@@ -1,17 +1,16 @@
 /** A backup is restored and the room grows again: an open page and a closed one both show what the server has now. */
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { execute } from "../deadline.mjs";
 import { call, PASSWORD, PROGRAM, startNode } from "../node.mjs";
 import { article, composer, holds, orderOf, sees } from "../room.mjs";
 import { hasStored } from "../stage.mjs";
 
 const hubbub = async (data, ...words) =>
-    JSON.parse((await promisify(execFile)(PROGRAM, ["--data-dir", data, ...words, "--json"])).stdout);
+    JSON.parse((await execute(PROGRAM, ["--data-dir", data, ...words, "--json"])).stdout);
 
 export default async function restored({ visit }) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-restored-"));

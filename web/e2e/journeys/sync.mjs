@@ -1,6 +1,7 @@
 /** What a page keeps and what the server has stay the same: reactions made offline, words taken back, cleared storage. */
 
 import assert from "node:assert/strict";
+import { WAIT_MS } from "../deadline.mjs";
 import { call, until } from "../node.mjs";
 import { article, roomLink, sees } from "../room.mjs";
 import { hasStored, stored } from "../stage.mjs";
@@ -23,7 +24,7 @@ export default async function sync({ node, open, community: { community, people,
     await as("yuki", "PUT", `/v1${path}/messages/${seq}/reactions/${encodeURIComponent("🍵")}`);
     const tea = (page, pressed) => article(page, "Two flags").getByRole("button", { name: /🍵/, pressed });
     await tea(sol, false).waitFor();
-    await until(() => sol.evaluate(keepsAllParts), 45_000);
+    await until(() => sol.evaluate(keepsAllParts), 3 * WAIT_MS);
     await hasStored(sol, "4711");
     const browser = sol.context();
     await browser.setOffline(true);
@@ -45,7 +46,7 @@ export default async function sync({ node, open, community: { community, people,
     sol = await browser.newPage();
     await sol.goto(`${node.url}/rooms/${rooms.tides}`);
     await sees(sol, "High water");
-    await until(async () => !(await stored(sol)).includes("4711"), 30_000);
+    await until(async () => !(await stored(sol)).includes("4711"), 2 * WAIT_MS);
 
     // Safari clears a site's storage after a week, and leaves its cookies.
     await sol.goto(`${node.url}/appearance.js`);

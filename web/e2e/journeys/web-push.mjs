@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { button, inOwnCommunity } from "../club.mjs";
+import { WAIT_MS, withDeadline } from "../deadline.mjs";
 import { startNode, until } from "../node.mjs";
 
 /** The receiving side of RFC 8291. */
@@ -72,11 +73,11 @@ export default async function webPush({ visit }) {
             });
             await node.kill();
             await node.restart();
-            const data = await until(() => received[0], 30_000);
+            const data = await until(() => received[0], 2 * WAIT_MS);
             const protocol = await page.context().newCDPSession(page);
             const registered = once(protocol, "ServiceWorker.workerRegistrationUpdated");
             await protocol.send("ServiceWorker.enable");
-            const [{ registrations }] = await registered;
+            const [{ registrations }] = await withDeadline("the service worker is registered", registered);
             await protocol.send("ServiceWorker.deliverPushMessage", {
                 origin: node.url,
                 registrationId: registrations[0].registrationId,

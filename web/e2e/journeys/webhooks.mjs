@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { button, confirm, inOwnCommunity, section } from "../club.mjs";
+import { timedFetch } from "../deadline.mjs";
 import { call } from "../node.mjs";
 import { article, composer, sees, write } from "../room.mjs";
 
@@ -50,7 +51,10 @@ export default function webhooks({ node, open }) {
         await confirm(wanda, "I have copied it");
 
         const wilf = await open("wilf", { path: `/rooms/${room}` });
-        const posted = await fetch(address, { method: "POST", body: JSON.stringify({ text: "Release *7* is out" }) });
+        const posted = await timedFetch(address, {
+            method: "POST",
+            body: JSON.stringify({ text: "Release *7* is out" }),
+        });
         assert.equal(await posted.text(), "ok");
         await article(wilf, "Release 7 is out").getByText("Bot", { exact: true }).waitFor();
 
