@@ -1,6 +1,7 @@
 /** How people find things in a room: by role and name, as who does not see the page does. */
 
 import assert from "node:assert/strict";
+import { WAIT_MS } from "./deadline.mjs";
 import { until } from "./node.mjs";
 
 export const composer = (page) => page.getByRole("main").getByRole("textbox", { name: /^Message / });
@@ -40,17 +41,16 @@ export async function orderOf(page, texts) {
 /** Points at a message and presses one of its buttons. */
 export async function act(page, text, button) {
     const tool = page.getByRole("toolbar", { name: "Message actions" }).getByRole("button", { name: button });
-    const isShown = () =>
-        tool.waitFor({ timeout: 2_000 }).then(
-            () => true,
-            () => false,
-        );
-    // While the list still moves, a message leaves the pointer, which has to move to meet it again.
-    for (let turn = 0; turn < 5; turn++) {
-        await article(page, text).last().hover();
-        if (await isShown()) break;
+    const isShown = async () => (await tool.count()) > 0;
+    // While the list still moves, the message slides from under the pointer, which has to enter it again.
+    const pointAtMessage = async () => {
         await page.mouse.move(0, 0);
-    }
+        await article(page, text).last().hover();
+        await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+        return isShown();
+    };
+    await pointAtMessage();
+    await until(async () => (await isShown()) || pointAtMessage(), WAIT_MS, `"${text}" shows the button ${button}`);
     await tool.click();
 }
 

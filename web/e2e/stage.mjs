@@ -33,8 +33,7 @@ export async function inOwnRoom({ node, community: { people, community } }, name
 
 /** A signed-in page that has not loaded the client yet, and will load each part from the network. */
 export async function blankPage(open, name, options = {}) {
-    const page = await open(name, { path: "/appearance.js", ...options });
-    await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
+    const page = await open(name, { path: "/appearance.js", hasServiceWorker: false, ...options });
     return Object.assign(page, { visit: (path) => page.goto(new URL(path, page.url()).href) });
 }
 

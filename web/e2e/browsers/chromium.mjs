@@ -26,10 +26,12 @@ export async function launch({ hasDeadlines }) {
     return {
         close: () => browser.close(),
         /** A page with a profile of its own. `note` hears what it complains of. */
-        async open({ url, note, waitMs, phone, ...options }) {
+        async open({ url, note, waitMs, phone, hasServiceWorker = true, ...options }) {
             const size = phone ? { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } : {};
             const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...size, ...options });
             context.setDefaultTimeout(waitMs);
+            // Playwright's own `serviceWorkers: "block"` logs a warning, which would fail the journey.
+            if (!hasServiceWorker) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
             await collectCoverage(context);
             const page = await context.newPage();
             listen(page, url, note);

@@ -9,7 +9,7 @@ import { blankPage, holdBack } from "../stage.mjs";
 
 const ROOMS = 30;
 /** More than the page's estimate of the server's clock lags. A message younger than that lag stays unread. */
-const CLOCK_LAG_MS = 2_000;
+const CLOCK_LAG_MS = 6_000;
 
 const isAt = (page, name) => page.locator("main [aria-current]").getByRole("heading", { name, exact: true }).waitFor();
 const isDone = (page) => page.getByRole("heading", { name: "You are all caught up" }).waitFor();

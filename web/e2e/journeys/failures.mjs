@@ -13,7 +13,7 @@ export default async function failures({ node, visit, community: { rooms } }) {
     try {
         await answersOfOthers(await open(null, { path }), between);
         await twoTabs(await open("priya", { path }), between.url + path);
-        await missingParts(await open("dmitri", { path }), between);
+        await missingParts(await open("dmitri", { path, hasServiceWorker: false }), between);
         await signedOutAtNight(await open("tomas", { path }), between);
         await forbiddenStorage(await open(null), between.url + path);
     } finally {

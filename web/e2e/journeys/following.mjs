@@ -1,6 +1,7 @@
 /** A page follows its communities with a few requests, is told what changes, and costs nothing per message while hidden. */
 
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { inOwnCommunity } from "../club.mjs";
 import { WAIT_MS } from "../deadline.mjs";
 import { until } from "../node.mjs";
@@ -11,8 +12,10 @@ const VIEW = "1";
 const OPEN_REQUESTS_MAX = 8;
 const RESUME_REQUESTS_MAX = 3;
 const RESUME_BYTES_MAX = 5_000;
-/** Long enough for what follows an action; shorter than the wait of the deferred requests. */
-const SETTLE_MS = 1_500;
+/** A page counts as settled after this long without a request. */
+const QUIET_MS = 4_000;
+/** A page sends its deferred requests no sooner than this after it starts (src/lib/deferred.ts). */
+const DEFERRED_MS = 5_000;
 
 export default function following({ node, open, isShort }) {
     return inOwnCommunity(node, ["ingrid", "pavel"], async ({ id, api, room, as, idOf }) => {
@@ -33,20 +36,28 @@ export default function following({ node, open, isShort }) {
         // Playwright's own calls count as gestures, and this page is to be left alone.
         await page.addInitScript(() => delete Navigator.prototype.userActivation);
         const line = await watch(page);
+        const isQuiet = async () => {
+            const count = line.requests.length;
+            await page.waitForTimeout(QUIET_MS);
+            return line.requests.length === count;
+        };
+        const settle = () => until(isQuiet, 2 * WAIT_MS, "the page stops sending requests");
         const measure = async (act) => {
             line.reset();
             await act();
-            await page.waitForTimeout(SETTLE_MS);
+            await settle();
             return line.requests;
         };
 
         // The first visit, and a reload.
         for (const visit of ["first", "second"]) {
-            const requests = await measure(async () => {
-                await page.visit(`/rooms/${room}`);
-                await sees(page, "Welcome aboard.");
-                await until(() => line.requests.some((request) => request === "watch"));
-            });
+            line.reset();
+            // The window closes before any deferred request is due, however slow the machine is.
+            const early = sleep(DEFERRED_MS).then(() => [...line.requests]);
+            await page.visit(`/rooms/${room}`);
+            await sees(page, "Welcome aboard.");
+            await until(() => line.requests.includes("watch"));
+            const requests = await early;
             // Marking the room as read is the reader's doing.
             assert.ok(
                 requests.filter((request) => request !== "read").length <= OPEN_REQUESTS_MAX,
@@ -56,7 +67,7 @@ export default function following({ node, open, isShort }) {
                 assert.ok(!line.frames.some((frame) => frame.includes("galley")), "a list came again");
             // The rest comes by itself.
             await until(() => line.requests.some((request) => request.endsWith("/welcome")), 2 * WAIT_MS);
-            await page.waitForTimeout(SETTLE_MS);
+            await settle();
             assert.ok(!line.requests.some((request) => request.includes("/@me")), line.requests.join(", "));
         }
 

@@ -66,7 +66,7 @@ export default async function otherSites({ visit }) {
 
             await as("sam", "PATCH", `/v1/rooms/${room}`, { published: true });
             const { open } = visit(node);
-            const page = await open("sam", { serviceWorkers: "block" });
+            const page = await open("sam", { hasServiceWorker: false });
             const pages = [
                 "/",
                 "/settings/security",

@@ -6,7 +6,7 @@ import { startNode, until } from "../node.mjs";
 import { chooseFrom, composer, sees } from "../room.mjs";
 
 /** Short, but longer than a busy machine lets a page wait. */
-const HEARTBEAT_MS = 2_000;
+const HEARTBEAT_MS = 5_000;
 
 export default async function plainHttp({ visit }) {
     const node = await startNode({ args: ["--heartbeat-ms", String(HEARTBEAT_MS)] });

@@ -7,7 +7,10 @@ import { holdBack } from "../stage.mjs";
 
 export default async function rooms({ open, as, community: { community } }) {
     const settings = `/communities/${community.id}/settings/rooms`;
-    const [ana, tomas] = await Promise.all([open("ana", { path: settings }), open("tomas", { path: settings })]);
+    const [ana, tomas] = await Promise.all([
+        open("ana", { path: settings, hasServiceWorker: false }),
+        open("tomas", { path: settings }),
+    ]);
     // Who may not manage the community is not offered to.
     await tomas.getByRole("heading", { name: "Overview" }).waitFor();
     assert.equal(await tomas.getByRole("link", { name: "Ownership" }).count(), 0);

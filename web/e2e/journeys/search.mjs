@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { composer, holds, pane, sees, toEnd, write } from "../room.mjs";
-import { delayRequests } from "../stage.mjs";
+import { holdBack } from "../stage.mjs";
 
 export default async function search({ open, community: { rooms } }) {
     const page = await open("ana", { path: `/rooms/${rooms.general}` });
@@ -29,12 +29,11 @@ export default async function search({ open, community: { rooms } }) {
 
     // Who types on while the search is still on its way, and the keys for it too, says nothing in the room.
     const yuki = await open("yuki", { path: "/appearance.js" });
-    for (const file of ["search-pane", "soon"]) {
-        await delayRequests(yuki, `**/assets/${file}-*.js`, 500);
-    }
+    const release = await holdBack(yuki, /\/assets\/(search-pane|soon)-.*\.js$/);
     await yuki.goto(new URL(`/rooms/${rooms.general}`, yuki.url()).href);
     await composer(yuki).press("Control+f");
     await yuki.keyboard.type("anchors\n");
+    release();
     await pane(yuki).getByRole("link", { name: "spare anchor" }).waitFor();
     await holds(composer(yuki), "");
     await toEnd(yuki);
