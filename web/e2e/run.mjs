@@ -1,10 +1,10 @@
 /**
  * `node e2e/run.mjs [--short | --heavy] [--browser NAME] [JOURNEY...]`: runs the named journeys against a real node, or
- * a set of them, or all. `tests/run` runs the short set, and `tests/heavy` all that this leaves out.
+ * a set of them, or all. `tests/run` runs the short set in Chromium, and `tests/heavy` everything else.
  *
- * Each journey gets a new node with a small community; with `--short` they share one, which saves a minute. Every
- * person has a browser profile of their own. HUBBUB_BIN names the program, HUBBUB_WEB_DIST the built client that a
- * debug build serves. A failed journey leaves pictures of its pages in a temporary folder.
+ * Each journey gets a new node with a small community, and each person a new browser profile. With `--short` the
+ * journeys share one node, and use a lean Chromium (see browsers/chromium.mjs). HUBBUB_BIN names the binary, and
+ * HUBBUB_WEB_DIST the built client that a debug build serves. A failed journey leaves screenshots in a temporary folder.
  */
 
 import { readdir } from "node:fs/promises";
@@ -15,7 +15,7 @@ import { makeCommunity } from "./community.mjs";
 import { WAIT_MS, withDeadline } from "./deadline.mjs";
 import { startNode } from "./node.mjs";
 
-/** The journeys of `tests/run`: the most fragile features. */
+/** The journeys of `tests/run`: the main features. */
 const SHORT = [
     "files",
     "factors",
@@ -28,7 +28,6 @@ const SHORT = [
     "restart",
     "offline",
     "sync",
-    "following",
     "typing",
     "roles",
     "sanctions",
@@ -36,11 +35,12 @@ const SHORT = [
     "accessible",
 ];
 /** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */
-const ABRIDGED = ["following", "accessible"];
-/** The journeys that run in every browser. Outside Chromium, only the first is in the short set. */
-const MAIN = ["talking", "threads", "links"];
+const ABRIDGED = ["accessible"];
+/** The journeys that run in every browser. */
+const CROSS_BROWSER = ["talking", "threads", "links"];
 /** Each step has its own, shorter deadline. This one ends a journey that loops, or waits for something else. */
 const JOURNEY_MS = 40 * WAIT_MS;
+const SLOWEST_SHOWN = 5;
 
 // A step's stack must reach through the helpers to the journey.
 Error.stackTraceLimit = 20;
@@ -56,19 +56,25 @@ const { values, positionals } = parseArgs({
     allowPositionals: true,
 });
 if (values.short && values.heavy) refuse("--short and --heavy exclude each other");
+if (values.short && values.browser !== "chromium") refuse("--short runs only in Chromium");
 const chosen = positionals.length ? positionals : chosenSet();
 const unknown = chosen.find((name) => !all.includes(name));
 if (unknown) refuse(`there is no journey ${unknown}, only ${all.join(", ")}`);
 
 const begun = performance.now();
 const failed = [];
-const browser = await openBrowser(values.browser, { hasDeadlines: true });
+const durations = [];
+const browser = await openBrowser(values.browser, { hasDeadlines: true, isLean: values.short });
 try {
     for (const names of values.short ? [chosen] : chosen.map((name) => [name])) await runOnNewNode(names);
 } finally {
     await browser.close();
 }
-console.log(`${chosen.length - failed.length} of ${chosen.length} journeys passed in ${seconds(begun)}`);
+const slowest = durations.sort((one, other) => other.ms - one.ms).slice(0, SLOWEST_SHOWN);
+console.log(`slowest: ${slowest.map(({ name, ms }) => `${name} ${seconds(ms)}`).join(", ")}`);
+console.log(
+    `${chosen.length - failed.length} of ${chosen.length} journeys passed in ${seconds(performance.now() - begun)}`,
+);
 if (failed.length) {
     console.error(`failed: ${failed.join(" ")}`);
     process.exitCode = 1;
@@ -77,7 +83,7 @@ if (failed.length) {
 process.stdout.write("", () => process.stderr.write("", () => process.exit()));
 
 function chosenSet() {
-    const [possible, short] = values.browser === "chromium" ? [all, SHORT] : [MAIN, MAIN.slice(0, 1)];
+    const [possible, short] = values.browser === "chromium" ? [all, SHORT] : [CROSS_BROWSER, []];
     if (values.short) return short;
     return values.heavy ? possible.filter((name) => !short.includes(name) || ABRIDGED.includes(name)) : possible;
 }
@@ -115,16 +121,17 @@ async function run(name, node, community) {
         });
         await withDeadline(`the journey ${name}`, running, JOURNEY_MS);
         for (const people of visited) people.assertNoComplaints();
-        console.log(`ok - ${name} (${seconds(start)})`);
+        console.log(`ok - ${name} (${seconds(performance.now() - start)})`);
     } catch (error) {
         failed.push(name);
-        console.error(`FAILED - ${name} (${seconds(start)})`);
+        console.error(`FAILED - ${name} (${seconds(performance.now() - start)})`);
         console.error(error);
         for (const people of visited) {
             console.error(`pictures in ${await people.takePictures(name)}`);
             for (const complaint of people.complaints) console.error(`  ${complaint}`);
         }
     }
+    durations.push({ name, ms: performance.now() - start });
     await withDeadline(`the pages of ${name} close`, Promise.all(visited.map((people) => people.leave())));
 }
 
@@ -133,6 +140,6 @@ function refuse(reason) {
     process.exit(2);
 }
 
-function seconds(since) {
-    return `${((performance.now() - since) / 1000).toFixed(1)} s`;
+function seconds(ms) {
+    return `${(ms / 1000).toFixed(1)} s`;
 }

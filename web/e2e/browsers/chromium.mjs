@@ -1,5 +1,6 @@
 /** Chromium, by Playwright. */
 
+import { existsSync } from "node:fs";
 import { chromium } from "playwright-core";
 import { collectCoverage } from "../coverage.mjs";
 import { addDeadlines } from "../deadline.mjs";
@@ -7,10 +8,19 @@ import { addDeadlines } from "../deadline.mjs";
 /** A cut connection and a refused request belong to the story; browsers log both as errors. */
 const EXPECTED = /net::ERR_|Failed to load resource|WebSocket connection|when fetching the script/;
 
-/** `hasDeadlines` limits every call into the browser. Benchmarks leave it off, since their scripts run for minutes. */
-export async function launch({ hasDeadlines }) {
+/** Chromium without its user interface, which the full browser builds for every profile even when it is headless. */
+const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
+
+/**
+ * `hasDeadlines` limits every call into the browser. Benchmarks leave it off, since their scripts run for minutes.
+ *
+ * `isLean` saves CPU time. It prefers the headless shell, and only pages opened with `hasServiceWorker` get the service
+ * worker, which downloads the whole client into each profile.
+ */
+export async function launch({ hasDeadlines, isLean }) {
+    const installed = isLean && existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : "/usr/bin/chromium";
     const browser = await chromium.launch({
-        executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+        executablePath: process.env.CHROMIUM ?? installed,
         args: [
             "--no-sandbox",
             "--disable-gpu",
@@ -26,7 +36,7 @@ export async function launch({ hasDeadlines }) {
     return {
         close: () => browser.close(),
         /** A page with a profile of its own. `note` hears what it complains of. */
-        async open({ url, note, waitMs, phone, hasServiceWorker = true, ...options }) {
+        async open({ url, note, waitMs, phone, hasServiceWorker = !isLean, ...options }) {
             const size = phone ? { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } : {};
             const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...size, ...options });
             context.setDefaultTimeout(waitMs);

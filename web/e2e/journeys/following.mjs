@@ -17,12 +17,12 @@ const QUIET_MS = 4_000;
 /** A page sends its deferred requests no sooner than this after it starts (src/lib/deferred.ts). */
 const DEFERRED_MS = 5_000;
 
-export default function following({ node, open, isShort }) {
+export default function following({ node, open }) {
     return inOwnCommunity(node, ["ingrid", "pavel"], async ({ id, api, room, as, idOf }) => {
         const say = (where, text) => as("ingrid", "POST", `/v1/rooms/${where}/messages`, { text });
         const make = async (name) => (await as("ingrid", "POST", `${api}/rooms`, { name })).id;
         const [galley, bridge] = [await make("galley"), await make("bridge")];
-        for (let count = 3; count < (isShort ? 20 : 100); count++) await make(`cabin-${count}`);
+        for (let count = 3; count < 100; count++) await make(`cabin-${count}`);
         const crew = await as("ingrid", "POST", `${api}/roles`, { name: "Crew" });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${id}`, { deny: VIEW });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${crew.id}`, { allow: VIEW });

@@ -5,7 +5,7 @@ import { article, orderOf, sees, toEnd, write } from "../room.mjs";
 
 export default async function offline({ node, open, community: { rooms } }) {
     const path = `/rooms/${rooms.general}`;
-    const [sol, tomas] = await Promise.all([open("sol", { path }), open("tomas", { path })]);
+    const [sol, tomas] = await Promise.all([open("sol", { path, hasServiceWorker: true }), open("tomas", { path })]);
     await Promise.all([toEnd(sol), toEnd(tomas)]);
     // From then on the browser keeps the page.
     await sol.waitForFunction(() => navigator.serviceWorker.controller !== null);

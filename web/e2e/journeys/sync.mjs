@@ -13,7 +13,7 @@ export default async function sync({ node, open, community: { community, people,
     const say = (name, text) => as(name, "POST", `/v1${path}/messages`, { text });
 
     // Whoever writes first in a room that was opened empty is shown as online.
-    let sol = await open("sol", { path });
+    let sol = await open("sol", { path, hasServiceWorker: true });
     const yuki = await open("yuki", { path });
     for (const page of [sol, yuki]) await page.getByRole("main").getByRole("textbox").waitFor();
     const { seq } = await say("yuki", "Two flags mean tea.");
