@@ -1,4 +1,4 @@
-/** People at browsers. Whatever a page complains of, or a header that an answer lacks, fails the journey. */
+/** Browser sessions. A page error, a console warning or a missing security header fails the journey. */
 
 import assert from "node:assert/strict";
 import { mkdtemp } from "node:fs/promises";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { WAIT_MS, withDeadline } from "./deadline.mjs";
 import { call, PASSWORD } from "./node.mjs";
 
-/** Starts `chromium`, `firefox` or `webkit`. Only in Chromium can a page be a phone with a finger, or offline. */
+/** Starts `chromium`, `firefox` or `webkit`. Only Chromium emulates touch input and being offline. */
 export async function openBrowser(name = "chromium", options = {}) {
     const { launch } = await import(`./browsers/${name}.mjs`);
     const browser = await withDeadline(`${name} starts`, launch(options));
@@ -19,15 +19,15 @@ export async function openBrowser(name = "chromium", options = {}) {
 
 function peopleOf(browser, node) {
     const pages = [];
-    const complaints = [];
+    const pageErrors = [];
 
-    /** A page of somebody who is signed in; without a name, of a stranger. */
+    /** Opens a page that is signed in as `name`, or signed out if there is no name. */
     async function open(name, { path = "/", ...options } = {}) {
         const who = name ?? "a visitor";
-        const note = (text) => complaints.push(`${who}: ${text}`);
+        const report = (text) => pageErrors.push(`${who}: ${text}`);
         const page = await withDeadline(
             `a page opens for ${who}`,
-            browser.open({ url: node.url, note, waitMs: WAIT_MS, ...options }),
+            browser.open({ url: node.url, report, waitMs: WAIT_MS, ...options }),
         );
         pages.push(page);
         if (name) await signIn(page, name);
@@ -36,7 +36,7 @@ function peopleOf(browser, node) {
     }
 
     async function signIn(page, name) {
-        // Any small thing from the node will do to be there.
+        // Any small file puts the page on the node's origin.
         await page.goto(`${node.url}/appearance.js`);
         const status = await page.evaluate(
             async (account) => {
@@ -53,14 +53,14 @@ function peopleOf(browser, node) {
 
     return {
         open,
-        complaints,
-        assertNoComplaints: () => assert.deepEqual(complaints, []),
-        /** One call of REST as somebody; for what the journey is not about. */
+        pageErrors,
+        assertNoPageErrors: () => assert.deepEqual(pageErrors, []),
+        /** Signs in and makes one REST request, for setting a journey up. */
         async as(name, method, path, body) {
-            const answer = await call(node.url, null, "POST", "/v1/auth/login", { name, password: PASSWORD });
-            return call(node.url, answer.access_token, method, path, body);
+            const session = await call(node.url, null, "POST", "/v1/auth/login", { name, password: PASSWORD });
+            return call(node.url, session.access_token, method, path, body);
         },
-        async takePictures(name) {
+        async takeScreenshots(name) {
             const folder = await mkdtemp(join(tmpdir(), `journey-${name}-`));
             const open = pages.flatMap((page) => page.context().pages?.() ?? [page]);
             for (const [at, page] of open.entries()) {

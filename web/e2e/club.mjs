@@ -1,4 +1,4 @@
-/** For journeys that change who may do what: a community of their own, with new accounts. */
+/** A separate community with new accounts, for journeys that change permissions or membership. */
 
 import assert from "node:assert/strict";
 import { call, PASSWORD } from "./node.mjs";

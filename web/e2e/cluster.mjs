@@ -1,4 +1,4 @@
-/** Three nodes over one database on this machine, behind one address, as people have them. */
+/** A local cluster: three nodes with one database, behind a load balancer. */
 
 import { chmod, mkdtemp, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
@@ -13,7 +13,7 @@ const NODES = 3;
 /** Longest wait for a state after a node is lost: the others have to notice that, and to take over its rooms. */
 export const FAILOVER_MS = 4 * WAIT_MS;
 
-/** `settings` are variables for all nodes; `port` is that of the common address. */
+/** `settings` are environment variables for all nodes; `port` is the load balancer's. */
 export async function startCluster({ settings = {}, port } = {}) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-cluster-"));
     const nodes = [];
@@ -23,15 +23,15 @@ export async function startCluster({ settings = {}, port } = {}) {
     const { stdout } = await execute(POSTGRES, ["start", database]);
     const env = { ...settings, HUBBUB__STORE__URL: stdout.trim() };
 
-    async function add(command, ...words) {
+    async function add(command, ...args) {
         const data = join(folder, `n${nodes.length}`);
-        const options = ["--json", "--data-dir", data, "--name", `n${nodes.length}`, ...words];
-        const told = await execute(PROGRAM, [command, ...options], { env: { ...process.env, ...env } });
+        const options = ["--json", "--data-dir", data, "--name", `n${nodes.length}`, ...args];
+        const output = await execute(PROGRAM, [command, ...options], { env: { ...process.env, ...env } });
         nodes.push(await startNode({ data, env }));
-        return JSON.parse(told.stdout);
+        return JSON.parse(output.stdout);
     }
     async function stopAll() {
-        // Asked to end, they would look for others to hand their rooms to.
+        // A graceful shutdown would wait to hand its rooms over to another node.
         await Promise.all(nodes.map((node) => node.kill().then(node.stop)));
         await execute(POSTGRES, ["stop", database, "immediate"]);
         await rm(folder, { recursive: true, force: true });
@@ -43,44 +43,43 @@ export async function startCluster({ settings = {}, port } = {}) {
             await add("join", "--token", token, "--seed", seed, "--advertise", `127.0.0.1:${await freePort()}`);
         }
     } catch (error) {
-        // Nodes that still run would keep the whole run from ending.
         await stopAll();
         throw error;
     }
-    // Who founded a cluster is needed until others vote as well, so people are led to the youngest member.
-    const front = await standBefore(nodes.toReversed(), port ?? (await freePort()));
+    // The founder is needed until the others are voters, so clients go to the newest node, which `loseNode` kills.
+    const balancer = await startLoadBalancer(nodes.toReversed(), port ?? (await freePort()));
     return {
-        url: front.url,
-        /** Those that run, the founder first. */
+        url: balancer.url,
+        /** The running nodes, the founder first. */
         nodes,
         setupToken: nodes.at(-1).setupToken,
-        /** The node that everybody is at is gone for good, with all it had on its disk. */
+        /** Kills the node that the clients are connected to, and deletes its data. */
         async loseNode() {
             const node = nodes.pop();
             await node.kill();
             await node.stop();
         },
         async stop() {
-            front.close();
+            balancer.close();
             await stopAll();
         },
     };
 }
 
-/** A load balancer: each connection goes to the first node that takes it. */
-async function standBefore(nodes, port) {
-    const reach = ({ port }) =>
+/** Forwards each connection to the first node that accepts it. */
+async function startLoadBalancer(nodes, port) {
+    const connectTo = ({ port }) =>
         new Promise((resolve) => {
-            const far = connect(port, "127.0.0.1", () => resolve(far)).once("error", () => resolve(null));
+            const upstream = connect(port, "127.0.0.1", () => resolve(upstream)).once("error", () => resolve(null));
         });
-    const server = createServer({ pauseOnConnect: true }, async (near) => {
-        near.on("error", () => near.destroy());
+    const server = createServer({ pauseOnConnect: true }, async (client) => {
+        client.on("error", () => client.destroy());
         for (const node of nodes) {
-            const far = await reach(node);
-            if (!far) continue;
+            const upstream = await connectTo(node);
+            if (!upstream) continue;
             for (const [one, other] of [
-                [near, far],
-                [far, near],
+                [client, upstream],
+                [upstream, client],
             ]) {
                 one.pipe(other);
                 one.on("error", () => other.destroy());
@@ -88,7 +87,7 @@ async function standBefore(nodes, port) {
             }
             return;
         }
-        near.destroy();
+        client.destroy();
     });
     await new Promise((resolve) => server.listen(port, "127.0.0.1", resolve));
     return { url: `http://127.0.0.1:${port}`, close: () => server.close() };

@@ -19,7 +19,7 @@ const ROOMS = [
     { name: "night-watch", topic: "Who looks after the lights this week", private: true },
 ];
 
-const TALK = [
+const MESSAGES = [
     ["ana", "Good morning! The new pontoon is in the water. It took **three** people and one very patient heron."],
     ["maren", "Saw it from the ferry. Is the lower ladder meant to be *under* the water?"],
     ["ana", "At high tide, yes. That is how you know it is high tide."],
@@ -41,16 +41,16 @@ const TALK = [
     ["ana", "<@{sol}> you are forgiven if you bring cake as well."],
 ];
 
-/** Makes the people, their rooms and what they have said. Gives the tokens by name and the ids of all. */
+/** Creates the users, rooms and messages. Returns their ids, and the users' tokens. */
 export async function makeCommunity({ url, setupToken }) {
     const people = {};
     for (const [at, person] of PEOPLE.entries()) {
         const [name, display] = person.split(":");
         const body = { name, password: PASSWORD, display };
-        const answer = at
+        const session = at
             ? await call(url, null, "POST", "/v1/auth/register", body)
             : await call(url, null, "POST", "/v1/setup", { ...body, token: setupToken });
-        people[name] = { id: answer.user.id, token: answer.access_token };
+        people[name] = { id: session.user.id, token: session.access_token };
     }
     const as = (name, method, path, body, headers) => call(url, people[name].token, method, path, body, headers);
     const community = await as("ana", "POST", "/v1/communities", {
@@ -69,7 +69,7 @@ export async function makeCommunity({ url, setupToken }) {
     rooms.general = items.find((room) => room.name === "general").id;
 
     const said = [];
-    for (const [name, text] of TALK) {
+    for (const [name, text] of MESSAGES) {
         const named = text.replace(/\{(\w+)\}/g, (_, who) => people[who].id);
         said.push(await as(name, "POST", `/v1/rooms/${rooms.general}/messages`, { text: named }));
     }
@@ -102,7 +102,7 @@ export async function makeCommunity({ url, setupToken }) {
     await as("yuki", "POST", `/v1/rooms/${rooms["boat-shed"]}/messages`, {
         text: "The drill is back. The drill bits are *mostly* back.",
     });
-    // Ana begins it, so that it is no message request to her.
+    // Ana opens the conversation, so that she does not get it as a message request.
     const direct = await as("ana", "POST", "/v1/dms", { users: [people.yuki.id] });
     await as("yuki", "POST", `/v1/rooms/${direct.id}/messages`, { text: "Do you have the key to the shed?" });
     return { people, community, rooms: { ...rooms, thread: thread.room, direct: direct.id }, said };

@@ -1,4 +1,4 @@
-/** Appends the lines that pages have run to $HUBBUB_WEB_COVERAGE, in the lcov format. The build must be instrumented. */
+/** Appends the lines that pages have run to $HUBBUB_WEB_COVERAGE, as lcov. The build must be instrumented. */
 
 import { appendFileSync } from "node:fs";
 

@@ -1,4 +1,4 @@
-/** A real SMTP server on loopback that wants STARTTLS and a password, and keeps what it gets. */
+/** A real SMTP server on loopback that requires STARTTLS and a password, and records each mail. */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,13 +17,13 @@ export async function startMailbox() {
     await execute("openssl", `${OPENSSL} ${EXTENSIONS}`.split(" "), { cwd: folder });
     const mailbox = {
         mails: [],
-        /** How many of the next mails are refused for the moment. */
+        /** How many of the next mails get a temporary failure. */
         busyFor: 0,
         env: {
             HUBBUB__MAIL__URL: `smtp://chat%40lab.example:p%2Bss+w@127.0.0.1:${port}?tls=required`,
             HUBBUB__MAIL__CA_FILE: join(folder, "cert"),
         },
-        /** Takes the next mail to an address. `link` is the first address in its text. */
+        /** Takes the next mail to an address. `link` is the first URL in its text. */
         async next(address) {
             const mail = await until(
                 () => mailbox.mails.find(({ to }) => to[0].address === address),
@@ -52,7 +52,7 @@ export async function startMailbox() {
             done();
         },
     });
-    // A client that goes away.
+    // Ignore clients that disconnect.
     server.on("error", () => {});
     await new Promise((listening) => server.listen(port, "127.0.0.1", listening));
     return mailbox;

@@ -1,4 +1,4 @@
-/** Nodes of their own for tests. */
+/** Starts nodes for tests, and calls their REST API and command line. */
 
 import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -13,29 +13,26 @@ export const PASSWORD = "a long enough one";
 export const PROGRAM = process.env.HUBBUB_BIN ?? "../target/debug/hubbub";
 const PORT_ATTEMPTS = 100;
 
-/**
- * Starts a node in a temporary directory, or in `data` where a command has prepared one. `stop` ends it and removes what
- * it stored.
- */
+/** Starts a node in a temporary directory, or in the prepared directory `data`. `stop` deletes the directory. */
 export async function startNode({ binary = PROGRAM, port, data, args = [], env = {}, isSetUp = false } = {}) {
     const folder = data ?? (await mkdtemp(join(tmpdir(), "hubbub-web-")));
     const at = port ?? (await freePort());
     const listen = ["--listen", `127.0.0.1:${at}`, "--admin-listen", `127.0.0.1:${await freePort()}`];
     const start = () => {
-        const words = ["serve", "--data-dir", folder, "--registration", "open", "--rate-limits", "off", ...listen];
-        const child = spawn(binary, [...words, ...args], { env: { ...process.env, ...env } });
+        const argv = ["serve", "--data-dir", folder, "--registration", "open", "--rate-limits", "off", ...listen];
+        const child = spawn(binary, [...argv, ...args], { env: { ...process.env, ...env } });
         const kill = () => child.kill("SIGKILL");
         // A journey that is abandoned at its deadline never stops its nodes.
         process.once("exit", kill);
         child.once("exit", () => process.off("exit", kill));
         let log = "";
         const listening = new Promise((resolve, reject) => {
-            const hear = (chunk) => {
+            const onOutput = (chunk) => {
                 log += chunk;
                 if (/listening on http/.test(log)) resolve(log);
             };
-            child.stdout.on("data", hear);
-            child.stderr.on("data", hear);
+            child.stdout.on("data", onOutput);
+            child.stderr.on("data", onOutput);
             child.on("error", reject);
             child.on("exit", () => reject(new Error("the node exited")));
         });
@@ -59,7 +56,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
         url: `http://127.0.0.1:${at}`,
         port: at,
         data: folder,
-        /** Of the link that is printed until there is an owner. */
+        /** The token of the setup link, which a node prints until it has an owner. */
         setupToken: isSetUp
             ? null
             : await until(
@@ -80,7 +77,7 @@ export async function startNode({ binary = PROGRAM, port, data, args = [], env =
     };
 }
 
-/** A port that nobody listens on, below those that the system gives away by itself. */
+/** A free port below the ephemeral range. */
 export async function freePort() {
     for (let attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
         const port = 20_000 + Math.floor(Math.random() * 12_000);
@@ -93,7 +90,7 @@ export async function freePort() {
     throw new Error(`no free port in ${PORT_ATTEMPTS} attempts`);
 }
 
-/** One call of REST. */
+/** Makes a REST request and returns its JSON body. Throws unless it succeeds. */
 export async function call(url, token, method, path, body, headers = {}) {
     const response = await timedFetch(url + path, {
         method,
@@ -109,15 +106,15 @@ export async function call(url, token, method, path, body, headers = {}) {
     return text ? JSON.parse(text) : null;
 }
 
-/** Somebody who signs in once and asks by REST as often as wanted. */
+/** Signs in, and returns a function that makes REST requests as that user. */
 export async function caller(url, name) {
     const { access_token } = await call(url, null, "POST", "/v1/auth/login", { name, password: PASSWORD });
     return (method, path, body) => call(url, access_token, method, path, body);
 }
 
-/** Runs a command of the program, and returns its exit code and all that it has printed. */
-export const command = (words, env = {}) =>
-    execute(PROGRAM, words, { env: { ...process.env, ...env } }).then(
+/** Runs a `hubbub` command, and returns its exit code and output. */
+export const command = (argv, env = {}) =>
+    execute(PROGRAM, argv, { env: { ...process.env, ...env } }).then(
         ({ stdout, stderr }) => [0, stdout + stderr],
         (error) => (Number.isInteger(error.code) ? [error.code, error.stdout + error.stderr] : Promise.reject(error)),
     );

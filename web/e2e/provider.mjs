@@ -8,7 +8,7 @@ import { freePort } from "./node.mjs";
 
 export const SECRET = "a secret with + and /";
 
-/** `groups` maps names to their groups, and may change meanwhile. Its host is `localhost`, another site than a node's. */
+/** `groups` maps names to groups, and may change later. The host is `localhost`, so it is cross-site to a node. */
 export async function startProvider(nodeUrl, groups = {}) {
     const port = await freePort();
     const issuer = `http://localhost:${port}`;

@@ -1,4 +1,4 @@
-/** How people find things in a room: by role and name, as who does not see the page does. */
+/** Locators and actions for a room. They go by role and name, as a screen reader does. */
 
 import assert from "node:assert/strict";
 import { WAIT_MS } from "./deadline.mjs";
@@ -14,7 +14,7 @@ export async function holds(field, value) {
     assert.equal(await field.inputValue(), value);
 }
 
-/** To the newest message of #general, past the line above those that are new to this person. */
+/** Scrolls to the newest message of #general, past the unread marker. */
 export async function toEnd(page) {
     await page.getByRole("article").first().waitFor();
     await page.getByRole("main").getByRole("log").press("End");
@@ -22,7 +22,7 @@ export async function toEnd(page) {
 }
 
 export const pane = (page) => page.getByRole("complementary");
-/** A room in the list, with what its link says of news: "tides, unread". */
+/** A link in the room list. Its name includes the unread state: "tides, unread". */
 export const roomLink = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 
 export async function write(page, text, field = composer(page)) {
@@ -30,15 +30,15 @@ export async function write(page, text, field = composer(page)) {
     await field.press("Enter");
 }
 
-/** The order in which these texts stand there, each of them once. */
+/** Returns the texts in the order that the page shows them, and asserts that each appears once. */
 export async function orderOf(page, texts) {
     for (const text of texts) await sees(page, text);
     const all = (await page.getByRole("article").allTextContents()).join("\n");
-    for (const text of texts) assert.equal(all.split(text).length - 1, 1, `"${text}" stands there once`);
+    for (const text of texts) assert.equal(all.split(text).length - 1, 1, `"${text}" appears exactly once`);
     return texts.toSorted((one, other) => all.indexOf(one) - all.indexOf(other));
 }
 
-/** Points at a message and presses one of its buttons. */
+/** Hovers over a message and clicks a button of its toolbar. */
 export async function act(page, text, button) {
     const tool = page.getByRole("toolbar", { name: "Message actions" }).getByRole("button", { name: button });
     const isShown = async () => (await tool.count()) > 0;

@@ -4,7 +4,7 @@
  *
  * Each journey gets a new node with a small community, and each person a new browser profile. With `--short` the
  * journeys share one node, and use a lean Chromium (see browsers/chromium.mjs). HUBBUB_BIN names the binary, and
- * HUBBUB_WEB_DIST the built client that a debug build serves. A failed journey leaves screenshots in a temporary folder.
+ * HUBBUB_WEB_DIST the built client that a debug build serves. A failure leaves screenshots in a temporary folder.
  */
 
 import { readdir } from "node:fs/promises";
@@ -34,7 +34,7 @@ const SHORT = [
     "moving-threads",
     "accessible",
 ];
-/** Only these are told `isShort`. They leave steps out then, so the heavy set has them too. */
+/** These skip steps when they get `isShort`, so the heavy set runs them again in full. */
 const ABRIDGED = ["accessible"];
 /** The journeys that run in every browser. */
 const CROSS_BROWSER = ["talking", "threads", "links"];
@@ -120,15 +120,15 @@ async function run(name, node, community) {
             ...visit(node),
         });
         await withDeadline(`the journey ${name}`, running, JOURNEY_MS);
-        for (const people of visited) people.assertNoComplaints();
+        for (const people of visited) people.assertNoPageErrors();
         console.log(`ok - ${name} (${seconds(performance.now() - start)})`);
     } catch (error) {
         failed.push(name);
         console.error(`FAILED - ${name} (${seconds(performance.now() - start)})`);
         console.error(error);
         for (const people of visited) {
-            console.error(`pictures in ${await people.takePictures(name)}`);
-            for (const complaint of people.complaints) console.error(`  ${complaint}`);
+            console.error(`screenshots in ${await people.takeScreenshots(name)}`);
+            for (const pageError of people.pageErrors) console.error(`  ${pageError}`);
         }
     }
     durations.push({ name, ms: performance.now() - start });

@@ -57,7 +57,7 @@ try {
         operator: { name: "ana", path: "/operator/rooms" },
         phone: { name: "ana", path: general, isRoom: true, phone: true },
     };
-    // Some who are there, so that not everybody is away.
+    // Put two more members online.
     await Promise.all(["yuki", "priya"].map((name) => open(name, { path: general })));
     const named = process.argv.slice(2);
     for (const [file, { name, path, isRoom, phone }] of Object.entries(screens)) {

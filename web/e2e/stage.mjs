@@ -1,10 +1,10 @@
-/** For journeys that are about one room: a room of their own, a line that can be held up, and pages set up in advance. */
+/** Fixtures for journeys: a temporary room, held requests and frames, and access to a page's storage. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { WAIT_MS } from "./deadline.mjs";
 import { call, until } from "./node.mjs";
 
-/** Runs `play` with a new room of the community, and deletes that afterwards: other journeys count on the list of rooms. */
+/** Runs `play` in a new room, and deletes it afterwards, since other journeys rely on the room list. */
 export async function inOwnRoom({ node, community: { people, community } }, name, play) {
     const as = (who, method, path, body) => call(node.url, people[who].token, method, path, body);
     const { id } = await as("ana", "POST", `/v1/communities/${community.id}/rooms`, { name });
@@ -31,19 +31,19 @@ export async function inOwnRoom({ node, community: { people, community } }, name
     }
 }
 
-/** A signed-in page that has not loaded the client yet, and will load each part from the network. */
+/** A signed-in page that has not loaded the client yet, and will load each chunk from the network. */
 export async function blankPage(open, name, options = {}) {
     const page = await open(name, { path: "/appearance.js", hasServiceWorker: false, ...options });
     return Object.assign(page, { visit: (path) => page.goto(new URL(path, page.url()).href) });
 }
 
-/** Holds back the requests that match, until the result is called. */
+/** Holds matching requests until the returned function is called. */
 export async function holdBack(page, pattern) {
     const { promise, resolve } = resolvers();
     await page.route(pattern, async (route) => {
         await promise;
         await route.continue().catch(() => {
-            // The page no longer wants it.
+            // The page has cancelled the request.
         });
     });
     return resolve;
@@ -54,7 +54,7 @@ export function delayRequests(page, pattern, ms) {
     return page.route(pattern, async (route) => {
         await sleep(ms);
         await route.continue().catch(() => {
-            // The page no longer wants it.
+            // The page has cancelled the request.
         });
     });
 }
@@ -67,7 +67,7 @@ function resolvers() {
     return { promise, resolve };
 }
 
-/** Lets the journey hold back what the page says on its WebSocket: `hold()`, later `release()`. */
+/** Queues the page's outgoing WebSocket frames between `hold()` and `release()`. */
 export async function holdableSocket(page) {
     let held = null;
     await page.routeWebSocket(/./, (socket) => {

@@ -2,7 +2,7 @@
 
 import { createHmac } from "node:crypto";
 
-/** The code of an app with this key, `steps` half minutes from now. */
+/** The TOTP code for this key, `steps` periods of 30 s from now. */
 export function codeOf(key, steps) {
     const bits = [...key]
         .map((char) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(char).toString(2).padStart(5, "0"))

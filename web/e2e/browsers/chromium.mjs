@@ -1,12 +1,12 @@
-/** Chromium, by Playwright. */
+/** Drives Chromium with Playwright. */
 
 import { existsSync } from "node:fs";
 import { chromium } from "playwright-core";
 import { collectCoverage } from "../coverage.mjs";
 import { addDeadlines } from "../deadline.mjs";
 
-/** A cut connection and a refused request belong to the story; browsers log both as errors. */
-const EXPECTED = /net::ERR_|Failed to load resource|WebSocket connection|when fetching the script/;
+/** Journeys cause dropped connections and refused requests on purpose, and browsers log both as errors. */
+const EXPECTED_ERRORS = /net::ERR_|Failed to load resource|WebSocket connection|when fetching the script/;
 
 /** Chromium without its user interface, which the full browser builds for every profile even when it is headless. */
 const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
@@ -28,15 +28,15 @@ export async function launch({ hasDeadlines, isLean }) {
             "--disable-background-networking",
             // A microphone that beeps. A page still needs the permission.
             "--use-fake-device-for-media-stream",
-            // A page of this host has what pages have without HTTPS, which those of 127.0.0.1 do not show.
+            // A host for testing insecure contexts; 127.0.0.1 counts as secure.
             "--host-resolver-rules=MAP chat.test 127.0.0.1",
         ],
     });
     if (hasDeadlines) await limitUntimedCalls(browser);
     return {
         close: () => browser.close(),
-        /** A page with a profile of its own. `note` hears what it complains of. */
-        async open({ url, note, waitMs, phone, hasServiceWorker = !isLean, ...options }) {
+        /** Opens a page in a new profile. `report` is called with each of its errors. */
+        async open({ url, report, waitMs, phone, hasServiceWorker = !isLean, ...options }) {
             const size = phone ? { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } : {};
             const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...size, ...options });
             context.setDefaultTimeout(waitMs);
@@ -44,13 +44,13 @@ export async function launch({ hasDeadlines, isLean }) {
             if (!hasServiceWorker) await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
             await collectCoverage(context);
             const page = await context.newPage();
-            listen(page, url, note);
+            reportErrors(page, url, report);
             return page;
         },
     };
 }
 
-/** Playwright's timeout covers actions and waits, but not these methods. Its classes are only reachable by instances. */
+/** Playwright's timeout covers actions and waits, but not these methods. Its classes are not exported. */
 async function limitUntimedCalls(browser) {
     const context = await browser.newContext();
     const page = await context.newPage();
@@ -71,20 +71,21 @@ async function limitUntimedCalls(browser) {
     await context.close();
 }
 
-/** Whatever a page complains of, and headers that an answer lacks. */
-function listen(page, url, note) {
-    page.on("pageerror", (error) => note(error.stack ?? error.message));
+/** Reports page errors, console warnings and missing security headers. */
+function reportErrors(page, url, report) {
+    page.on("pageerror", (error) => report(error.stack ?? error.message));
     page.on("console", (line) => {
-        const isTrouble = ["error", "warning"].includes(line.type()) && !EXPECTED.test(line.text());
-        if (isTrouble) note(line.text());
+        const isError = ["error", "warning"].includes(line.type()) && !EXPECTED_ERRORS.test(line.text());
+        if (isError) report(line.text());
     });
     page.on("response", (response) => {
         const headers = response.headers();
         if (!response.url().startsWith(url) || response.status() === 101 || response.fromServiceWorker()) return;
-        if (headers["x-content-type-options"] !== "nosniff") note(`${response.url()} may be sniffed`);
+        if (headers["x-content-type-options"] !== "nosniff")
+            report(`${response.url()} lacks x-content-type-options: nosniff`);
         const isPage = headers["content-type"]?.startsWith("text/html");
         if (isPage && !/frame-ancestors 'none'/.test(headers["content-security-policy"] ?? "")) {
-            note(`${response.url()} has no policy`);
+            report(`${response.url()} lacks the frame-ancestors policy`);
         }
     });
 }

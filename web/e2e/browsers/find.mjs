@@ -1,9 +1,8 @@
 /**
- * Finds what is seen on a page by role, name and text, as Playwright does. Runs in the page, so it knows nothing but its
- * arguments.
+ * Finds visible elements by role, name and text, as Playwright does. Runs in the page, so it must be self-contained.
  *
- * Each step looks within what the last one found: `css`, `role` with a `name`, `label` or `text`; `has` and `at` choose
- * among them.
+ * Each step searches within the previous step's matches, by `css`, `role` with a `name`, `label` or `text`. The steps
+ * `has` and `at` filter the matches.
  */
 export function find(steps) {
     const ROLES = {
@@ -16,45 +15,47 @@ export function find(steps) {
         main: "main",
         textbox: "textarea, input:not([type]), input[type=text]",
     };
-    const plain = (words) => words.replace(/\s+/g, " ").trim();
-    const fits = (words, wanted, exact) => {
-        if (wanted === undefined) return true;
-        if (wanted instanceof RegExp) return wanted.test(plain(words));
-        return exact ? plain(words) === wanted : plain(words).toLowerCase().includes(plain(wanted).toLowerCase());
+    const normalise = (content) => content.replace(/\s+/g, " ").trim();
+    const matches = (content, pattern, exact) => {
+        if (pattern === undefined) return true;
+        if (pattern instanceof RegExp) return pattern.test(normalise(content));
+        return exact
+            ? normalise(content) === pattern
+            : normalise(content).toLowerCase().includes(normalise(pattern).toLowerCase());
     };
-    const isSeen = (element) =>
+    const isVisible = (element) =>
         element.checkVisibility({ visibilityProperty: true }) && !element.closest("[aria-hidden=true], [inert]");
-    /** The words of an element as they are read aloud. */
-    const spoken = (node) => {
+    /** An element's text as a screen reader announces it. */
+    const accessibleText = (node) => {
         if (node.nodeType === Node.TEXT_NODE) return node.data;
-        if (node.nodeType !== Node.ELEMENT_NODE || !isSeen(node)) return "";
+        if (node.nodeType !== Node.ELEMENT_NODE || !isVisible(node)) return "";
         const own = node.getAttribute("aria-label") ?? node.getAttribute("alt");
-        const words = own ?? [...node.childNodes].map(spoken).join("");
-        return getComputedStyle(node).display === "inline" ? words : ` ${words} `;
+        const content = own ?? [...node.childNodes].map(accessibleText).join("");
+        return getComputedStyle(node).display === "inline" ? content : ` ${content} `;
     };
     const nameOf = (element) => {
         const by = element.getAttribute("aria-labelledby")?.split(/\s+/) ?? [];
         const labels = by.length ? by.map((id) => document.getElementById(id)) : [...(element.labels ?? [])];
-        if (labels.length) return labels.map((label) => (label ? spoken(label) : "")).join(" ");
-        return plain(spoken(element)) || element.placeholder || element.title || "";
+        if (labels.length) return labels.map((label) => (label ? accessibleText(label) : "")).join(" ");
+        return normalise(accessibleText(element)) || element.placeholder || element.title || "";
     };
     const within = (roots, css) => [...new Set(roots.flatMap((root) => [...root.querySelectorAll(css)]))];
-    const ways = {
+    const finders = {
         css: (roots, { css }) => within(roots, css),
         role: (roots, { role, name, exact }) =>
             within(roots, `[role=${role}], ${ROLES[role] ?? "nothing"}`)
                 .filter((element) => (element.getAttribute("role") ?? role) === role)
-                .filter((element) => fits(name === undefined ? "" : nameOf(element), name, exact)),
+                .filter((element) => matches(name === undefined ? "" : nameOf(element), name, exact)),
         label: (roots, { label, exact }) =>
-            within(roots, "input, textarea, select, [aria-label]").filter((it) => fits(nameOf(it), label, exact)),
+            within(roots, "input, textarea, select, [aria-label]").filter((it) => matches(nameOf(it), label, exact)),
         text: (roots, { text, exact }) => {
-            const found = within(roots, "*").filter((element) => fits(element.textContent, text, exact));
+            const found = within(roots, "*").filter((element) => matches(element.textContent, text, exact));
             return found.filter((element) => !found.some((other) => other !== element && element.contains(other)));
         },
-        has: (found, { has }) => found.filter((element) => fits(element.textContent, has)),
+        has: (found, { has }) => found.filter((element) => matches(element.textContent, has)),
         at: (found, { at }) => found.slice(at, at + 1 || undefined),
     };
     let found = [document];
-    for (const step of steps) found = ways[Object.keys(step)[0]](found, step).filter(isSeen);
+    for (const step of steps) found = finders[Object.keys(step)[0]](found, step).filter(isVisible);
     return found;
 }

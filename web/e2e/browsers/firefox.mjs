@@ -1,4 +1,4 @@
-/** Firefox, by Puppeteer. */
+/** Drives Firefox with Puppeteer. */
 
 import puppeteer from "puppeteer-core";
 import { Page } from "./page.mjs";
@@ -11,12 +11,12 @@ export async function launch() {
     });
     return {
         close: () => browser.close(),
-        async open({ note, waitMs, phone }) {
+        async open({ report, waitMs, phone }) {
             const profile = await browser.createBrowserContext();
-            // A tab behind another one would draw nothing.
+            // A background tab would not render.
             const page = await profile.newPage({ type: "window" });
             await page.setViewport(phone ? { width: 390, height: 844 } : { width: 1280, height: 800 });
-            page.on("pageerror", (error) => note(error.stack ?? error.message));
+            page.on("pageerror", (error) => report(error.stack ?? error.message));
             return new Page(tabOf(page, profile), waitMs);
         },
     };
@@ -32,6 +32,6 @@ const tabOf = (page, profile) => ({
     },
     keyDown: (key) => page.keyboard.down(key),
     keyUp: (key) => page.keyboard.up(key),
-    picture: (path) => page.screenshot({ path }),
+    screenshot: (path) => page.screenshot({ path }),
     close: () => profile.close(),
 });

@@ -1,23 +1,23 @@
 /**
- * A page as journeys know it from Playwright, for browsers that Playwright cannot drive. It has what the journeys use.
+ * The subset of Playwright's `Page` that the journeys use, for browsers that Playwright cannot drive.
  *
- * Below it a tab, which each of these browsers has in its own way: `go(url)`, `run(expression)`, `point(x, y)` and
- * `press()` of the mouse, `keyDown(key)`, `keyUp(key)`, `picture(path)` and `close()`.
+ * Each browser supplies a tab with `go(url)`, `run(expression)`, `point(x, y)` and `press()` for the mouse,
+ * `keyDown(key)`, `keyUp(key)`, `screenshot(path)` and `close()`.
  */
 
 import { addDeadlines, until } from "../deadline.mjs";
 import { find } from "./find.mjs";
 
-/** A value as it is written in a script. */
-function written(value) {
+/** Serialises a value as JavaScript source. */
+function toSource(value) {
     if (value instanceof RegExp || value === undefined) return String(value);
-    if (Array.isArray(value)) return `[${value.map(written)}]`;
+    if (Array.isArray(value)) return `[${value.map(toSource)}]`;
     if (typeof value !== "object" || value === null) return JSON.stringify(value);
-    return `{${Object.entries(value).map(([key, inner]) => `${JSON.stringify(key)}: ${written(inner)}`)}}`;
+    return `{${Object.entries(value).map(([key, inner]) => `${JSON.stringify(key)}: ${toSource(inner)}`)}}`;
 }
 
-/** Where a pointer meets an element, or nothing while that moves or is covered. */
-async function placeOf(element) {
+/** The centre of an element, or null while it is moving, disabled or covered. */
+async function clickPoint(element) {
     const middle = () => {
         const { left, top, width, height } = element.getBoundingClientRect();
         return [Math.round(left + width / 2), Math.round(top + height / 2)];
@@ -32,7 +32,7 @@ async function placeOf(element) {
     return hit && !element.disabled && element.contains(hit) ? middle() : null;
 }
 
-/** Puts a text in the place of all that a field holds, as if it was typed or pasted. */
+/** Replaces a field's value, with the input events of typing or pasting. */
 function write(field, text) {
     field.focus();
     field.select();
@@ -40,14 +40,14 @@ function write(field, text) {
     else if (field.value) document.execCommand("delete");
 }
 
-/** What is looked for, and where. */
-class Place {
+/** Builds locators within a page or another locator. */
+class Scope {
     constructor(page, steps) {
         this.page = page;
         this.steps = steps;
     }
 
-    #within = (...steps) => new Found(this.page, [...this.steps, ...steps]);
+    #within = (...steps) => new Locator(this.page, [...this.steps, ...steps]);
     getByRole = (role, { name, exact } = {}) => this.#within({ role, name, exact });
     getByLabel = (label, { exact } = {}) => this.#within({ label, exact });
     getByText = (text, { exact } = {}) => this.#within({ text, exact });
@@ -58,19 +58,22 @@ class Place {
     last = () => this.nth(-1);
 }
 
-class Found extends Place {
-    #all = (expression) => this.page.tab.run(`((all) => ${expression})((${find})(${written(this.steps)}))`);
+class Locator extends Scope {
+    #all = (expression) => this.page.tab.run(`((all) => ${expression})((${find})(${toSource(this.steps)}))`);
     count = () => this.#all("all.length");
     allTextContents = () => this.#all("all.map((one) => one.textContent)");
 
     async waitFor({ state = "visible" } = {}) {
-        const isWanted = state === "visible" || state === "attached";
-        await this.page.until(async () => (await this.count()) > 0 === isWanted, `${state}: ${written(this.steps)}`);
+        const shouldExist = state === "visible" || state === "attached";
+        await this.page.until(
+            async () => (await this.count()) > 0 === shouldExist,
+            `${state}: ${toSource(this.steps)}`,
+        );
     }
 
     async evaluate(run, value) {
         await this.waitFor();
-        return this.#all(`(${run})(all[0], ${written(value)})`);
+        return this.#all(`(${run})(all[0], ${toSource(value)})`);
     }
 
     inputValue = () => this.evaluate((field) => field.value);
@@ -78,10 +81,10 @@ class Found extends Place {
     fill = (text) => this.evaluate(write, text);
     selectText = () => this.evaluate((field) => field.select());
 
-    /** When it stands still and nothing covers it. */
+    /** Waits until the element is stable and not covered. */
     async hover() {
-        const look = () => this.#all(`all[0] ? (${placeOf})(all[0]) : null`);
-        const place = await this.page.until(look, `to press: ${written(this.steps)}`);
+        const check = () => this.#all(`all[0] ? (${clickPoint})(all[0]) : null`);
+        const place = await this.page.until(check, `clickable: ${toSource(this.steps)}`);
         await this.page.tab.point(...place);
     }
 
@@ -102,7 +105,7 @@ class Found extends Place {
     }
 }
 
-export class Page extends Place {
+export class Page extends Scope {
     constructor(tab, waitMs) {
         super(null, []);
         this.page = this;
@@ -110,8 +113,8 @@ export class Page extends Place {
         this.waitMs = waitMs;
     }
 
-    until(look, what) {
-        return until(look, this.waitMs, what);
+    until(check, step) {
+        return until(check, this.waitMs, step);
     }
 
     keyboard = {
@@ -136,12 +139,12 @@ export class Page extends Place {
             globalThis.isOld = true;
             location.reload();
         });
-        // Between the two pages there is none to ask.
-        await this.until(() => this.evaluate(() => !globalThis.isOld).catch(() => false), "a new page");
+        // Scripts fail during the navigation.
+        await this.until(() => this.evaluate(() => !globalThis.isOld).catch(() => false), "the page reloads");
     }
-    evaluate = (run, value) => this.tab.run(`(${run})(${written(value)})`);
+    evaluate = (run, value) => this.tab.run(`(${run})(${toSource(value)})`);
     waitForFunction = (run, value) => this.page.until(() => this.evaluate(run, value), `${run}`);
     waitForTimeout = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-    screenshot = ({ path }) => this.tab.picture(path);
+    screenshot = ({ path }) => this.tab.screenshot(path);
     context = () => ({ close: this.tab.close });
 }

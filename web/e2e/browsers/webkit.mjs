@@ -1,4 +1,4 @@
-/** WebKit as GTK has it, by the W3C's WebDriver, on a screen that nobody sees. */
+/** Drives WebKitGTK with WebDriver, on a virtual display. */
 
 import { spawn } from "node:child_process";
 import { writeFile } from "node:fs/promises";
@@ -6,9 +6,9 @@ import { timedFetch } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { Page } from "./page.mjs";
 
-/** Above those of the nodes. */
+/** The drivers' ports depend on the process, so that concurrent runs do not share them. */
 const FIRST_PORT = 30_000 + (process.pid % 270) * 10;
-/** What WebDriver calls keys that write nothing. */
+/** WebDriver's codes for non-printing keys. */
 const KEYS = {
     Backspace: "\ue003",
     Tab: "\ue004",
@@ -32,7 +32,7 @@ export async function launch() {
     });
     const display = await new Promise((resolve, reject) => {
         screen.once("error", reject);
-        screen.once("exit", () => reject(new Error("Xvfb ended before it had a screen")));
+        screen.once("exit", () => reject(new Error("Xvfb exited before opening a display")));
         screen.stdio[3].once("data", (number) => resolve(`:${String(number).trim()}`));
     });
     const drivers = [];
@@ -40,23 +40,23 @@ export async function launch() {
         async close() {
             for (const child of [...drivers, screen]) child.kill();
         },
-        /** A driver has one browser, and each person needs one of their own. */
+        /** Starts a driver for each page, since a driver supports only one session. */
         async open({ waitMs, phone }) {
             const port = FIRST_PORT + drivers.length;
             const env = { ...process.env, DISPLAY: display, GDK_BACKEND: "x11", NO_AT_BRIDGE: "1" };
             drivers.push(spawn("WebKitWebDriver", [`--port=${port}`], { env, stdio: "ignore" }));
             const driver = `http://127.0.0.1:${port}`;
-            await until(() => ask("GET", `${driver}/status`).catch(() => null));
-            const { sessionId } = await ask("POST", `${driver}/session`, { capabilities: {} });
+            await until(() => request("GET", `${driver}/status`).catch(() => null));
+            const { sessionId } = await request("POST", `${driver}/session`, { capabilities: {} });
             const session = `${driver}/session/${sessionId}`;
             const size = phone ? { width: 390, height: 844 } : { width: 1280, height: 800 };
-            await ask("POST", `${session}/window/rect`, size);
+            await request("POST", `${session}/window/rect`, size);
             return new Page(tabOf(session), waitMs);
         },
     };
 }
 
-async function ask(method, url, body) {
+async function request(method, url, body) {
     const response = await timedFetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) });
     const { value } = await response.json();
     if (!response.ok) throw new Error(`${method} ${new URL(url).pathname}: ${value.error}, ${value.message}`);
@@ -64,19 +64,21 @@ async function ask(method, url, body) {
 }
 
 function tabOf(session) {
-    const tell = (what, body = {}) => ask("POST", `${session}/${what}`, body);
+    const command = (what, body = {}) => request("POST", `${session}/${what}`, body);
     const mouse = (...actions) =>
-        tell("actions", {
+        command("actions", {
             actions: [{ type: "pointer", id: "mouse", parameters: { pointerType: "mouse" }, actions }],
         });
     const key = (type, name) =>
-        tell("actions", { actions: [{ type: "key", id: "keyboard", actions: [{ type, value: KEYS[name] ?? name }] }] });
+        command("actions", {
+            actions: [{ type: "key", id: "keyboard", actions: [{ type, value: KEYS[name] ?? name }] }],
+        });
     return {
-        go: (url) => tell("url", { url }),
+        go: (url) => command("url", { url }),
         async run(expression) {
             const script = `const done = arguments[0];
                 Promise.resolve().then(() => ${expression}).then((value) => done({ value }), (error) => done({ error: String(error) }));`;
-            const { value, error } = await tell("execute/async", { script, args: [] });
+            const { value, error } = await command("execute/async", { script, args: [] });
             if (error) throw new Error(error);
             return value;
         },
@@ -84,9 +86,9 @@ function tabOf(session) {
         press: () => mouse({ type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }),
         keyDown: (name) => key("keyDown", name),
         keyUp: (name) => key("keyUp", name),
-        async picture(path) {
-            await writeFile(path, Buffer.from(await ask("GET", `${session}/screenshot`), "base64"));
+        async screenshot(path) {
+            await writeFile(path, Buffer.from(await request("GET", `${session}/screenshot`), "base64"));
         },
-        close: () => ask("DELETE", session),
+        close: () => request("DELETE", session),
     };
 }

@@ -1,4 +1,4 @@
-/** Every screen and what opens over it, light and dark, by the rules of WCAG 2.2 AA that a program can judge. */
+/** Every screen, dialog and menu passes the automated WCAG 2.2 AA rules, in both themes. */
 
 import assert from "node:assert/strict";
 import { findViolations } from "../axe.mjs";
@@ -6,9 +6,9 @@ import { act, article, choose, chooseFrom, composer, toEnd } from "../room.mjs";
 
 export default async function accessible({ open, as, isShort, community: { community, rooms } }) {
     const findings = [];
-    const judge = async (page, name) => findings.push(...(await findViolations(page, name)));
+    const check = async (page, name) => findings.push(...(await findViolations(page, name)));
     const page = await open(null, { path: "/sign-in", reducedMotion: "reduce" });
-    await judge(page, "/sign-in");
+    await check(page, "/sign-in");
     if (!isShort) {
         const { code } = await as("ana", "POST", `/v1/communities/${community.id}/invites`, {});
         for (const [path, heading] of [
@@ -19,24 +19,24 @@ export default async function accessible({ open, as, isShort, community: { commu
             ["/invite/none", "This invite is no longer valid"],
         ]) {
             await go(page, path, heading);
-            await judge(page, path);
+            await check(page, path);
         }
     }
 
     const general = `/rooms/${rooms.general}`;
     const ana = await open("ana", { path: general, reducedMotion: "reduce" });
     await toEnd(ana);
-    await judge(ana, "a room");
-    for (const [name, show] of Object.entries(isShort ? {} : overRoom)) {
+    await check(ana, "a room");
+    for (const [name, show] of Object.entries(isShort ? {} : overlays)) {
         await show(ana);
-        await judge(ana, name);
+        await check(ana, name);
         await ana.keyboard.press("Escape");
         await ana.locator("dialog[open], [popover]:popover-open").first().waitFor({ state: "detached" });
     }
     const screens = screensOf(community.id, rooms);
     for (const [path, heading] of isShort ? screens.slice(0, 1) : screens) {
         await go(ana, path, heading);
-        await judge(ana, path);
+        await check(ana, path);
     }
     assert.deepEqual(findings, []);
 }
@@ -82,8 +82,8 @@ const openDialog = (button, item) => async (page) => {
     await dialog(page);
 };
 
-/** What opens over a room, by name. */
-const overRoom = {
+/** Opens each dialog and menu of a room. */
+const overlays = {
     "the quick switcher": async (page) => {
         await page.keyboard.press("Control+k");
         await page.getByRole("option").first().waitFor();
@@ -92,7 +92,7 @@ const overRoom = {
         await chooseFrom(page, "Add a community", "Browse open communities…");
         await page.getByRole("button", { name: "Open Rivermouth" }).waitFor();
     },
-    "the list of keys": (page) => page.keyboard.press("Control+/").then(() => dialog(page)),
+    "the shortcut list": (page) => page.keyboard.press("Control+/").then(() => dialog(page)),
     "a person": async (page) => {
         await article(page, "forgiven").getByRole("button", { name: "Ana Ferreira" }).click();
         await dialog(page);
@@ -107,7 +107,7 @@ const overRoom = {
     forwarding: (page) => choose(page, "forgiven", "Forward").then(() => dialog(page)),
     "a reminder": (page) => choose(page, "forgiven", "Remind me").then(() => dialog(page)),
     "a new poll": openDialog("Poll or scheduled message", "Create a poll"),
-    "names while writing": async (page) => {
+    "mention suggestions": async (page) => {
         await composer(page).pressSequentially("@y");
         await page.getByRole("option").first().waitFor();
     },
@@ -131,7 +131,7 @@ const overRoom = {
     },
 };
 
-/** Another screen of the same page, once it is there. */
+/** Navigates without a reload, and waits until the screen has loaded. */
 async function go(page, path, heading) {
     await page.evaluate((to) => history.pushState(null, "", to), path);
     await page.getByRole("heading", { name: heading }).first().waitFor();

@@ -1,4 +1,4 @@
-/** A day away from 30 rooms is cleared in the inbox with one key for each, or by thumb. */
+/** Thirty unread rooms are cleared in the inbox, with one key each or by swiping. */
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";
@@ -8,7 +8,7 @@ import { act, article, roomLink, sees } from "../room.mjs";
 import { blankPage, holdBack } from "../stage.mjs";
 
 const ROOMS = 30;
-/** More than the page's estimate of the server's clock lags. A message younger than that lag stays unread. */
+/** Upper bound on how far the page's estimate of the server's clock lags. A message newer than that stays unread. */
 const CLOCK_LAG_MS = 6_000;
 
 const isAt = (page, name) => page.locator("main [aria-current]").getByRole("heading", { name, exact: true }).waitFor();
@@ -28,9 +28,9 @@ export default function catchingUp({ node, open }) {
             roomLink(phone, count ? new RegExp(`^Inbox, ${count} unread`) : /^Inbox$/).waitFor();
         const scene = { page, phone, room, cabins, as, say, hasUnread, mention: `<@${idOf("knut")}>` };
         await oneKeyEach(scene);
-        await quickKeys(scene);
+        await keysBeforeRoomsLoad(scene);
         await replyAndUndo(scene);
-        await byThumb(scene);
+        await bySwiping(scene);
     });
 }
 
@@ -49,8 +49,8 @@ async function oneKeyEach({ page, room, cabins, say, hasUnread }) {
     await hasUnread(0);
 }
 
-/** The keys outrun the rooms. The second message in each is pushed to nobody, so the known heads are old. */
-async function quickKeys({ page, room, cabins, say, hasUnread }) {
+/** Keys are pressed before the rooms load. Each room's second message is not pushed, so the page's heads are stale. */
+async function keysBeforeRoomsLoad({ page, room, cabins, say, hasUnread }) {
     await roomLink(page, "general").click();
     await page.waitForURL(`**/${room}`);
     for (const text of ["Tuesday morning.", "Tuesday evening."]) for (const cabin of cabins) await say(cabin, text);
@@ -93,7 +93,7 @@ async function replyAndUndo({ page, room, cabins, as, say, hasUnread, mention })
     await button(page, "Show earlier unread messages").click();
     await sees(page, "Log entry 1.");
 
-    // The reply is full of letters that are commands.
+    // The reply contains letters that are also shortcuts.
     await page.keyboard.type("jrOkay, jeez");
     await page.keyboard.press("Enter");
     await until(
@@ -105,7 +105,7 @@ async function replyAndUndo({ page, room, cabins, as, say, hasUnread, mention })
     await page.keyboard.press("Escape");
     await page.keyboard.press("e");
 
-    // What arrives after a room was drawn stays unread.
+    // A message that arrives after its room was rendered stays unread.
     await isAt(page, "cabin-0");
     await sees(page, "Wednesday is quiet.");
     await say(cabins[0], "Not any more.");
@@ -124,7 +124,7 @@ async function replyAndUndo({ page, room, cabins, as, say, hasUnread, mention })
     await hasUnread(2);
 }
 
-async function byThumb({ phone, hasUnread }) {
+async function bySwiping({ phone, hasUnread }) {
     for (const name of [/^Inbox/, /^Threads/, /^Direct/]) {
         const { y, height } = await roomLink(phone, name).boundingBox();
         assert.ok(y + height < 200, `${name} is at the top, however many rooms there are`);

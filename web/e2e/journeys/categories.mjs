@@ -1,4 +1,4 @@
-/** A private category is made in one dialog. A room that is moved into it is hidden once it uses the category's permissions. */
+/** One dialog creates a private category. A room moved into it is hidden once it uses the category's permissions. */
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";

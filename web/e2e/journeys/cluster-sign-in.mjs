@@ -1,4 +1,4 @@
-/** What one node begins, another finishes: a sign-in at a provider, a second factor, a link in a mail, a claim. */
+/** Flows begin on one node and finish on another: provider sign-in, second factor, mailed links and claims. */
 
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
@@ -32,7 +32,7 @@ async function mailedLinks([one, two, three], mailbox, olga) {
     const direct = await as(three, olga, "POST", "/v1/dms", { users: [greta.user.id] });
     await as(three, olga, "POST", `/v1/rooms/${direct.id}/messages`, { text: "Just for you" });
     assert.ok((await mailbox.next(GRETA)).text.includes("Just for you"));
-    // Nothing marks that no other node will send it, so this waits for longer than a digest is held back.
+    // No event shows that a duplicate will not come, so wait for longer than the digest delay.
     await sleep(3000);
     assert.deepEqual(mailbox.mails, [], "three nodes send one digest");
 
@@ -52,7 +52,7 @@ async function secondFactor([one, two, three]) {
     for (const totp of [codeOf(secret, 1), recovery_codes[0]]) {
         const tries = [one, three].map((node) => post(node, "/v1/auth/login", { ...login, totp }));
         const statuses = (await Promise.allSettled(tries)).map(({ status }) => status);
-        assert.deepEqual(statuses.sort(), ["fulfilled", "rejected"], "a code counts once in the whole cluster");
+        assert.deepEqual(statuses.sort(), ["fulfilled", "rejected"], "a code is accepted only once across the cluster");
     }
 }
 
@@ -61,8 +61,8 @@ async function claim(nodes, mailbox, olga) {
     const api = `/v1/communities/${(await as(one, olga, "POST", "/v1/communities", { name: "Lab" })).id}`;
     const file = join(two.data, "export.jsonl");
     await writeFile(file, EXPORT.map((line) => JSON.stringify(line)).join("\n"));
-    const [code, said] = await command(["import", file, "--community", "Lab", "--data-dir", two.data]);
-    assert.equal(code, 0, said);
+    const [code, output] = await command(["import", file, "--community", "Lab", "--data-dir", two.data]);
+    assert.equal(code, 0, output);
     const room = (await as(three, olga, "GET", `${api}/rooms`)).items.find(({ name }) => name === "old");
     const author = async (node) => (await as(node, olga, "GET", `/v1/rooms/${room.id}/messages`)).messages[0].by;
     const found = async (node) => (await as(node, olga, "GET", "/v1/search?q=ago")).items[0]?.by;

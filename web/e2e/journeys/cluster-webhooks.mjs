@@ -9,10 +9,10 @@ import { call, freePort, PASSWORD, until } from "../node.mjs";
 
 /** Enough rooms for every node to have some. */
 const ROOMS = 16;
-/** A killed node's deliveries are its own for a minute. */
-const TAKEN_OVER_MS = 120_000;
+/** A killed node's lease on its deliveries lasts a minute. */
+const TAKEOVER_MS = 120_000;
 
-/** Keeps the ids under which each text came. While it `isHolding`, it answers nothing and keeps nothing. */
+/** Records the webhook ids of each text. While `isHolding` is set, it neither responds nor records. */
 async function startReceiver() {
     const [port, ids] = [await freePort(), new Map()];
     const receiver = { url: `http://127.0.0.1:${port}/`, ids, isHolding: false, held: 0 };
@@ -60,16 +60,16 @@ export default async function clusterWebhooks() {
 
         await writeEverywhere();
         await until(() => receiver.ids.size === sent, 2 * WAIT_MS);
-        assert.equal([...receiver.ids.values()].flat().length, sent, "without a failure nothing comes twice");
+        assert.equal([...receiver.ids.values()].flat().length, sent, "no duplicate deliveries without a failure");
 
-        // A node waits for one answer at a time, so three held requests are one from each.
+        // A node has one delivery in flight at a time, so three held requests are one from each.
         receiver.isHolding = true;
         await writeEverywhere();
         await until(() => receiver.held >= cluster.nodes.length, 2 * WAIT_MS);
         await cluster.loseNode();
         receiver.isHolding = false;
         await writeEverywhere();
-        await until(() => receiver.ids.size === sent, TAKEN_OVER_MS);
+        await until(() => receiver.ids.size === sent, TAKEOVER_MS);
         for (const [text, ids] of receiver.ids) assert.equal(new Set(ids).size, 1, text);
     } finally {
         receiver.stop();

@@ -1,4 +1,4 @@
-/** The node that people are connected to is lost for good: they go on over another one, and no word is missing. */
+/** The clients' node is lost for good: they reconnect to another, and no message is lost. */
 
 import assert from "node:assert/strict";
 import { FAILOVER_MS, startCluster } from "../cluster.mjs";
@@ -22,7 +22,7 @@ export default async function cluster({ visit }) {
         await write(yuki, "The one that smokes.");
         await write(ana, "Then we take another.");
         const texts = ["Which machine are we on?", "The one that smokes.", "Then we take another."];
-        assert.deepEqual(await orderOf(ana, texts), await orderOf(yuki, texts), "both see one order");
+        assert.deepEqual(await orderOf(ana, texts), await orderOf(yuki, texts), "both pages show the same order");
     } finally {
         await nodes.stop();
     }

@@ -1,4 +1,4 @@
-/** Two people write to each other, then a third one is with them. */
+/** Direct messages between two users, and then in a group of three. */
 
 import { chooseFrom, composer, roomLink, sees, write } from "../room.mjs";
 

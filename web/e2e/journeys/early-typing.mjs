@@ -1,4 +1,4 @@
-/** The composer works before its tools have loaded, and their arrival disturbs nothing. */
+/** The composer works before its tools have loaded, and keeps its state when they load. */
 
 import assert from "node:assert/strict";
 import { withDeadline } from "../deadline.mjs";
@@ -12,7 +12,7 @@ export default async function earlyTyping(journey) {
     for (const step of [acrossRooms, withoutTools, inRichText, endKey]) await step(journey);
 }
 
-/** Opens a new room as Yuki. `prepare` runs before the page loads; `loadTools` releases the tools and waits for them. */
+/** Opens a new room as Yuki. `prepare` runs before the page loads; `loadTools` releases and awaits the tools. */
 const withoutToolsYet = (journey, play, prepare = () => {}) =>
     inOwnRoom(journey, "drydock", async (room) => {
         await room.say("ana", "Who has the crane?");
@@ -68,7 +68,7 @@ export const sameField = (journey) =>
         assert.deepEqual(await sent(), ["```\nhoist()\n```", "I do", "It is free", "Done"]);
     });
 
-/** A message with a name waits for the tools. It keeps its room and its place in the order, and so does the draft. */
+/** A message with a mention waits for the tools, and keeps its room and order. The draft keeps its room too. */
 export const acrossRooms = (journey) =>
     withoutToolsYet(journey, async ({ page, keys, room, loadTools, sent }) => {
         await keys.type("@priya has it\nAsk her\nUnfinished");

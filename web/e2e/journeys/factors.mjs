@@ -1,4 +1,4 @@
-/** Somebody adds a passkey and an app, and signs in with each, and with a recovery code. */
+/** A user adds a passkey and an authenticator app, and signs in with each and with a recovery code. */
 
 import { button, confirm } from "../club.mjs";
 import { call, PASSWORD } from "../node.mjs";
@@ -6,7 +6,7 @@ import { codeOf } from "../totp.mjs";
 
 export default async function factors({ node, visit }) {
     await call(node.url, null, "POST", "/v1/auth/register", { name: "fay", password: PASSWORD });
-    // Passkeys need a name.
+    // Passkeys need a host name, not an IP address.
     const url = node.url.replace("127.0.0.1", "localhost");
     const page = await visit({ ...node, url }).open("fay", { path: "/settings/security" });
     const devTools = await page.context().newCDPSession(page);

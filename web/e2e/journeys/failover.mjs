@@ -1,4 +1,4 @@
-/** The database fails, and its standby lacks the last message. Pages say so, and then show what the store has. */
+/** The database fails over to a standby that lacks the last message. Pages report the outage, and then resync. */
 
 import { chmod, mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { FAILOVER_MS, POSTGRES } from "../cluster.mjs";
 import { execute } from "../deadline.mjs";
 import { call, freePort, PASSWORD, startNode, until } from "../node.mjs";
 
-const run = async (program, ...words) => (await execute(program, words)).stdout.trim();
+const run = async (program, ...args) => (await execute(program, args)).stdout.trim();
 
 export default async function failover({ visit }) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-failover-"));

@@ -1,23 +1,23 @@
-/** What goes wrong between a page and its server, or in the browser, is said in one sentence, and the rest goes on. */
+/** The page explains network, session and storage failures, and keeps working where it can. */
 
-import { standBetween } from "../between.mjs";
 import { timedFetch } from "../deadline.mjs";
 import { freePort, PASSWORD, until } from "../node.mjs";
+import { startProxy } from "../proxy.mjs";
 import { article, composer, sees, write } from "../room.mjs";
 import { hasStored } from "../stage.mjs";
 
 export default async function failures({ node, visit, community: { rooms } }) {
-    const between = await standBetween(node, await freePort());
-    const { open } = visit(between);
+    const proxy = await startProxy(node, await freePort());
+    const { open } = visit(proxy);
     const path = `/rooms/${rooms["boat-shed"]}`;
     try {
-        await answersOfOthers(await open(null, { path }), between);
-        await twoTabs(await open("priya", { path }), between.url + path);
-        await missingParts(await open("dmitri", { path, hasServiceWorker: false }), between);
-        await signedOutAtNight(await open("tomas", { path }), between);
-        await forbiddenStorage(await open(null), between.url + path);
+        await unexpectedResponses(await open(null, { path }), proxy);
+        await twoTabs(await open("priya", { path }), proxy.url + path);
+        await missingChunks(await open("dmitri", { path, hasServiceWorker: false }), proxy);
+        await revokedWhileFrozen(await open("tomas", { path }), proxy);
+        await forbiddenStorage(await open(null), proxy.url + path);
     } finally {
-        await between.leave();
+        await proxy.stop();
     }
 }
 
@@ -29,30 +29,32 @@ async function signIn(page, name) {
     await page.getByRole("button", { name: "Sign in" }).click();
 }
 
-/** A proxy that has lost its server, and one that finds that enough was asked. */
-async function answersOfOthers(page, between) {
-    const api = (answer) => ({ answer: (path) => (path.startsWith("/v1/") ? answer : undefined) });
-    between.trouble = api({ body: "<h1>Welcome to our hotel</h1>" });
+/** A captive portal, a proxy's rate limit, and a server of a newer version. */
+async function unexpectedResponses(page, proxy) {
+    const api = (response) => ({ respond: (path) => (path.startsWith("/v1/") ? response : undefined) });
+    proxy.faults = api({ body: "<h1>Welcome to our hotel</h1>" });
     await signIn(page, "maren");
     await page.getByText("The server cannot be reached.").waitFor();
-    between.trouble = api({ status: 429, headers: { "retry-after": "7" }, body: "Slow down" });
+    proxy.faults = api({ status: 429, headers: { "retry-after": "7" }, body: "Slow down" });
     await signIn(page, "maren");
     await page.getByText("Try again in 7 seconds.").waitFor();
-    between.trouble = {};
+    proxy.faults = {};
     await signIn(page, "maren");
     await sees(page, "The drill is back");
 
-    // A node of another version takes over, and says things that this page has never heard of.
-    const news = { ev: "weather", wind: 7 };
-    between.trouble = { frame: (frame) => (frame.ev === "hello" ? [{ ...frame, version: "99.0.0" }, news] : frame) };
-    between.cut();
+    // A newer node takes over, and sends an event that this page does not know.
+    const unknownEvent = { ev: "weather", wind: 7 };
+    proxy.faults = {
+        frame: (frame) => (frame.ev === "hello" ? [{ ...frame, version: "99.0.0" }, unknownEvent] : frame),
+    };
+    proxy.disconnect();
     await page.getByText("A new version of Hubbub is available.").waitFor();
     await write(page, "Still here.");
     await article(page, "Still here.").getByText("Sending").waitFor({ state: "detached" });
-    between.trouble = {};
+    proxy.faults = {};
 }
 
-/** What is written, chosen and ended in one tab holds in the other. */
+/** Drafts, signing out and signing in carry over to another tab. */
 async function twoTabs(one, address) {
     const other = await one.context().newPage();
     await other.goto(address);
@@ -66,24 +68,24 @@ async function twoTabs(one, address) {
     await other.getByRole("button", { name: /Sol Okafor/ }).waitFor();
 }
 
-/** A part that does not come leaves the others as they are; without the first script there is still a sentence. */
-async function missingParts(page, between) {
+/** A chunk that fails to load affects only its view. If the first script fails, the page still shows an error. */
+async function missingChunks(page, proxy) {
     await sees(page, "The drill is back");
-    between.trouble = { answer: (path) => (/members-pane.*\.js$/.test(path) ? { status: 404 } : undefined) };
+    proxy.faults = { respond: (path) => (/members-pane.*\.js$/.test(path) ? { status: 404 } : undefined) };
     await page.getByRole("button", { name: /^Members/ }).click();
     await page.getByText("This part of the page could not be loaded.").waitFor();
     await write(page, "The list of members is gone.");
     await sees(page, "The list of members is gone.");
-    between.trouble = { answer: (path) => (/assets\/.*\.js$/.test(path) ? { status: 404 } : undefined) };
+    proxy.faults = { respond: (path) => (/assets\/.*\.js$/.test(path) ? { status: 404 } : undefined) };
     const stranger = await page.context().browser().newPage({ serviceWorkers: "block" });
-    await stranger.goto(between.url);
+    await stranger.goto(proxy.url);
     await stranger.getByText("Hubbub could not be loaded.").waitFor();
     await stranger.close();
-    between.trouble = {};
+    proxy.faults = {};
 }
 
-/** A page that slept while its session was ended says so, and has the draft when its person is back. */
-async function signedOutAtNight(page, between) {
+/** A page whose session was revoked while it was frozen says so, and restores the draft after signing in. */
+async function revokedWhileFrozen(page, proxy) {
     await sees(page, "The drill is back");
     await composer(page).fill("a long letter");
     const browser = await page.context().newCDPSession(page);
@@ -91,13 +93,13 @@ async function signedOutAtNight(page, between) {
     await browser.send("Page.setWebLifecycleState", { state: "frozen" });
     const account = { name: "tomas", password: PASSWORD };
     const headers = { "content-type": "application/json" };
-    const answer = await timedFetch(`${between.url}/v1/auth/login`, {
+    const response = await timedFetch(`${proxy.url}/v1/auth/login`, {
         method: "POST",
         headers,
         body: JSON.stringify(account),
     });
-    const { access_token: token } = await answer.json();
-    await timedFetch(`${between.url}/v1/auth/sessions`, {
+    const { access_token: token } = await response.json();
+    await timedFetch(`${proxy.url}/v1/auth/sessions`, {
         method: "DELETE",
         headers: { authorization: `Bearer ${token}` },
     });
@@ -108,7 +110,7 @@ async function signedOutAtNight(page, between) {
     await until(async () => (await draftOf(page)) === "a long letter");
 }
 
-/** A browser that keeps nothing shows the page all the same, and warns of it. */
+/** With browser storage denied, the page works and shows a warning. */
 async function forbiddenStorage(page, address) {
     await page.addInitScript(() => {
         const forbid = () => {

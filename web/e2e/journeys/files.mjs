@@ -8,7 +8,7 @@ import { article, composer, sees, write } from "../room.mjs";
 const shows = (within, name) => within.getByRole("img", { name }).evaluate((image) => image.decode());
 
 /** Pastes or drops a text file at the composer. */
-function give(page, how, name, text) {
+function transferFile(page, how, name, text) {
     const dispatch = (field, [how, name, text]) => {
         const data = new DataTransfer();
         data.items.add(new File([text], name, { type: "text/plain" }));
@@ -24,8 +24,8 @@ export default function files({ node, open }) {
             ["fiona", "felix"].map((name) => open(name, { path: `/rooms/${room}` })),
         );
         await chooseFiles(fiona, "Attach files", picture("dawn.png", 800, 500), picture("dusk.png", 300, 600), silence);
-        await give(fiona, "paste", "notes.txt", "<b>High water</b> at noon");
-        await give(fiona, "drop", "wrong.txt", "not this one");
+        await transferFile(fiona, "paste", "notes.txt", "<b>High water</b> at noon");
+        await transferFile(fiona, "drop", "wrong.txt", "not this one");
         await button(fiona, "Remove wrong.txt").click();
         await button(fiona, "Describe dawn.png").click();
         await fiona.getByLabel("Description").fill("The harbour at dawn");
@@ -50,9 +50,9 @@ export default function files({ node, open }) {
         await felix.keyboard.press("Escape");
         await gallery.waitFor({ state: "detached" });
 
-        // The line is lost during an upload, and the message waits for it.
+        // The connection drops during an upload, and the message waits for the file.
         await fiona.route("**/parts/*", (route) => route.abort(), { times: 2 });
-        await give(fiona, "paste", "late.txt", "worth waiting for");
+        await transferFile(fiona, "paste", "late.txt", "worth waiting for");
         await write(fiona, "One more");
         await sees(felix, "worth waiting for");
 
@@ -85,7 +85,7 @@ export default function files({ node, open }) {
         await message.locator("img[src$='/small']").evaluate((image) => image.decode());
         await write(felix, "Moored at :buoy: now");
         await shows(article(felix, "Moored at"), ":buoy:");
-        await give(felix, "drop", "setup.exe", "a program");
+        await transferFile(felix, "drop", "setup.exe", "a program");
         await write(felix, "Try this");
         await felix.getByText("does not accept .exe").waitFor();
         await button(felix, "Send without files").click();

@@ -1,4 +1,4 @@
-/** A new installation: its owner comes in by the link that the node has printed, and begins a community. */
+/** On a new installation, the owner signs up with the setup link and creates a community. */
 
 import { startNode } from "../node.mjs";
 import { roomLink, sees, write } from "../room.mjs";

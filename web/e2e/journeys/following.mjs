@@ -1,4 +1,4 @@
-/** A page follows its communities with a few requests, is told what changes, and costs nothing per message while hidden. */
+/** A page syncs its communities with few requests, gets changes pushed, and receives no messages while hidden. */
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -26,49 +26,52 @@ export default function following({ node, open }) {
         const crew = await as("ingrid", "POST", `${api}/roles`, { name: "Crew" });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${id}`, { deny: VIEW });
         await as("ingrid", "PUT", `/v1/rooms/${bridge}/overwrites/${crew.id}`, { allow: VIEW });
-        // The notice of a rename names who made it, and a stranger's name would have to be read.
+        // A rename notice shows its author. Ingrid writes first, so that the page need not fetch her name.
         await say(room, "Cast off!");
         const { seq } = await as("pavel", "POST", `/v1/rooms/${room}/messages`, { text: "Welcome aboard." });
         const thread = await as("ingrid", "POST", `/v1/rooms/${room}/messages/${seq}/thread`, {});
         await as("pavel", "POST", `/v1/rooms/${thread.room}/messages`, { text: "Mind the step." });
 
         const page = await blankPage(open, "pavel");
-        // Playwright's own calls count as gestures, and this page is to be left alone.
+        // Playwright's calls count as user gestures, and this page must look idle.
         await page.addInitScript(() => delete Navigator.prototype.userActivation);
-        const line = await watch(page);
+        const traffic = await watch(page);
         const isQuiet = async () => {
-            const count = line.requests.length;
+            const count = traffic.requests.length;
             await page.waitForTimeout(QUIET_MS);
-            return line.requests.length === count;
+            return traffic.requests.length === count;
         };
         const settle = () => until(isQuiet, 2 * WAIT_MS, "the page stops sending requests");
         const measure = async (act) => {
-            line.reset();
+            traffic.reset();
             await act();
             await settle();
-            return line.requests;
+            return traffic.requests;
         };
 
         // The first visit, and a reload.
         for (const visit of ["first", "second"]) {
-            line.reset();
+            traffic.reset();
             // The window closes before any deferred request is due, however slow the machine is.
-            const early = sleep(DEFERRED_MS).then(() => [...line.requests]);
+            const early = sleep(DEFERRED_MS).then(() => [...traffic.requests]);
             await page.visit(`/rooms/${room}`);
             await sees(page, "Welcome aboard.");
-            await until(() => line.requests.includes("watch"));
+            await until(() => traffic.requests.includes("watch"));
             const requests = await early;
-            // Marking the room as read is the reader's doing.
+            // Read markers are not part of loading.
             assert.ok(
                 requests.filter((request) => request !== "read").length <= OPEN_REQUESTS_MAX,
                 `${visit} visit: ${requests.join(", ")}`,
             );
             if (visit === "second")
-                assert.ok(!line.frames.some((frame) => frame.includes("galley")), "a list came again");
-            // The rest comes by itself.
-            await until(() => line.requests.some((request) => request.endsWith("/welcome")), 2 * WAIT_MS);
+                assert.ok(
+                    !traffic.frames.some((frame) => frame.includes("galley")),
+                    "the cached room list was sent again",
+                );
+            // The deferred requests follow without any input.
+            await until(() => traffic.requests.some((request) => request.endsWith("/welcome")), 2 * WAIT_MS);
             await settle();
-            assert.ok(!line.requests.some((request) => request.includes("/@me")), line.requests.join(", "));
+            assert.ok(!traffic.requests.some((request) => request.includes("/@me")), traffic.requests.join(", "));
         }
 
         await say(galley, "Soup is on.");
@@ -91,15 +94,15 @@ export default function following({ node, open }) {
         assert.deepEqual(reassigned, []);
 
         const resumed = await measure(async () => {
-            await line.cut();
-            await until(() => line.frames.some((frame) => frame.includes('"lists"')));
+            await traffic.cut();
+            await until(() => traffic.frames.some((frame) => frame.includes('"lists"')));
         });
         assert.ok(resumed[0] === "resume" && resumed.length <= RESUME_REQUESTS_MAX, resumed.join(", "));
-        assert.ok(line.frames.join("").length <= RESUME_BYTES_MAX, line.frames.join("\n"));
+        assert.ok(traffic.frames.join("").length <= RESUME_BYTES_MAX, traffic.frames.join("\n"));
 
-        // Hidden, it keeps its badges and its title, and gets the messages when it is back.
+        // A hidden page updates its badges and title, and gets the messages once it is visible again.
         await setHidden(page, true);
-        await until(() => line.requests.filter((request) => request === "unsubscribe").length === 2, 2 * WAIT_MS);
+        await until(() => traffic.requests.filter((request) => request === "unsubscribe").length === 2, 2 * WAIT_MS);
         await measure(async () => {
             for (const text of ["Fog ahead.", `Look out, <@${idOf("pavel")}>!`]) await say(room, text);
             await say(galley, `Dinner, <@${idOf("pavel")}>.`);
@@ -107,7 +110,7 @@ export default function following({ node, open }) {
             await page.waitForFunction(() => document.title.startsWith("(2)"));
             await page.getByText("Ingrid mentioned you in #kitchen").waitFor();
         });
-        assert.ok(!line.frames.some((frame) => frame.includes("Fog ahead.")), "a hidden page got a message");
+        assert.ok(!traffic.frames.some((frame) => frame.includes("Fog ahead.")), "a hidden page got a message");
         assert.equal(await article(page, "Fog ahead.").count(), 0);
         await setHidden(page, false);
         await sees(page, "Fog ahead.");
@@ -119,37 +122,37 @@ export default function following({ node, open }) {
 /** Records a page's requests, without heartbeats, and the frames that it gets. */
 async function watch(page) {
     let sockets = [];
-    const line = {
+    const traffic = {
         requests: [],
         frames: [],
-        reset: () => Object.assign(line, { requests: [], frames: [] }),
+        reset: () => Object.assign(traffic, { requests: [], frames: [] }),
         cut: () => Promise.all(sockets.map((socket) => socket.close({ code: 4900 }))),
     };
     page.on("request", (request) => {
         const { pathname } = new URL(request.url());
-        if (pathname.startsWith("/v1/")) line.requests.push(`${request.method()} ${pathname}`);
+        if (pathname.startsWith("/v1/")) traffic.requests.push(`${request.method()} ${pathname}`);
     });
     await page.routeWebSocket(/./, (socket) => {
         const server = socket.connectToServer();
         sockets = [socket, server];
         socket.onMessage((frame) => {
             const { op } = JSON.parse(frame);
-            if (op !== "heartbeat") line.requests.push(op);
+            if (op !== "heartbeat") traffic.requests.push(op);
             server.send(frame);
         });
         server.onMessage((frame) => {
-            line.frames.push(frame);
+            traffic.frames.push(frame);
             socket.send(frame);
         });
     });
-    return line;
+    return traffic;
 }
 
-/** A browser without windows shows every page, so the page is only told that it is hidden. */
+/** Fakes the visibility state, since every page of a headless browser is visible. */
 const setHidden = (page, isHidden) =>
     page.evaluate((hidden) => {
-        const told = { hidden, visibilityState: hidden ? "hidden" : "visible" };
-        for (const [name, value] of Object.entries(told)) {
+        const properties = { hidden, visibilityState: hidden ? "hidden" : "visible" };
+        for (const [name, value] of Object.entries(properties)) {
             Object.defineProperty(document, name, { value, configurable: true });
         }
         document.dispatchEvent(new Event("visibilitychange"));

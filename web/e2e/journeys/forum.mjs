@@ -36,7 +36,7 @@ export default function forum({ node, open }) {
         await fabian.keyboard.press("Enter");
         await fabian.keyboard.type("Since Tuesday.\n@fri");
         await fabian.getByRole("option", { name: /Frida/ }).click();
-        // The post is sent before its file is there, and waits for it.
+        // The post is submitted during the upload, and waits for it.
         const finishUpload = await holdBack(fabian, "**/v1/files/*/complete");
         await chooseFiles(fabian, "Attach files", picture("tiller.png", 120, 80));
         await form.getByLabel("bug").check();
@@ -51,7 +51,7 @@ export default function forum({ node, open }) {
         await button(post(fabian), "(edited)").waitFor();
         await toGeneral();
 
-        // She is about to ask the same, and is shown his post.
+        // Frida starts a similar post, and his is suggested.
         await card(frida).getByText("New", { exact: true }).waitFor();
         await card(frida).getByRole("img", { name: "tiller.png" }).waitFor();
         await button(frida, "New post").click();
@@ -91,7 +91,7 @@ export default function forum({ node, open }) {
         await button(fabian, "Show all posts").click();
         await card(fabian).waitFor();
 
-        // A question that is found shows its answer, and opens as its post.
+        // A search result for a question shows its answer, and opens the post.
         await until(async () => (await as("fabian", "GET", "/v1/search?q=monday")).items.length);
         await fabian.goto(`${node.url}/rooms/${help}/search?q=monday`);
         await pane(fabian)

@@ -20,17 +20,17 @@ async function importInto({ node, community }, room, count, more = () => ({})) {
         text: `Entry ${at}: ${"wind and weather, ".repeat(at % 9)}`,
         ...more(at),
     }));
-    const answer = await timedFetch(`${node.url}/v1/admin/import?community=${community.community.name}`, {
+    const response = await timedFetch(`${node.url}/v1/admin/import?community=${community.community.name}`, {
         method: "POST",
         headers: { authorization: `Bearer ${community.people.ana.token}`, "content-type": "application/x-ndjson" },
         body: lines.map((line) => JSON.stringify(line)).join("\n"),
     });
-    assert.match(await answer.text(), /"done"/);
+    assert.match(await response.text(), /"done"/);
 }
 
 const log = (page) => page.getByRole("main").getByRole("log");
 
-/** Waits until it lies within the list's visible part, not merely among the rows that are drawn. */
+/** Waits until the element is in the list's viewport, not merely rendered. */
 const isInView = (page, found) =>
     until(async () => {
         const [list, box] = [await log(page).boundingBox(), await found.boundingBox()];
@@ -92,7 +92,7 @@ export const linkKeepsPlace = (journey) =>
             await isInView(page, linked);
             await open();
             await pane(page).getByRole("heading").first().waitFor();
-            // This reaction arrives after any page that opening the pane has asked for.
+            // This reaction arrives after any page of history that opening the pane has requested.
             await room.as("ana", "PUT", `/v1/rooms/${room.id}/messages/${seq}/reactions/${encodeURIComponent(emoji)}`);
             await linked.getByRole("button", { name: emoji }).waitFor();
             await isInView(page, linked);

@@ -1,4 +1,4 @@
-/** Finding one's way: the welcome page, keywords and role mentions in the inbox, favourites, and the member list. */
+/** The welcome page, keywords and role mentions in the inbox, favourites, and the member list. */
 
 import { button, confirm, inOwnCommunity, section } from "../club.mjs";
 import { until } from "../node.mjs";

@@ -1,4 +1,4 @@
-/** Somebody invites a stranger, who makes an account by the link and stands in the room a moment later. */
+/** A visitor registers through a single-use invite link, and writes in the community. */
 
 import assert from "node:assert/strict";
 import { chooseFrom, composer, roomLink, sees, toEnd } from "../room.mjs";
@@ -17,7 +17,7 @@ export default async function invites({ open, community: { rooms } }) {
     await wren.getByRole("heading", { name: "Rivermouth" }).waitFor();
     await wren.getByRole("link", { name: "Create an account" }).click();
 
-    // What is wrong is told beside its field, and the first one has the focus.
+    // Errors appear beside their fields, and the first invalid field gets the focus.
     const [name, password] = [wren.getByLabel("Username"), wren.getByLabel("Password", { exact: true })];
     await name.fill("yuki");
     await password.fill("short");

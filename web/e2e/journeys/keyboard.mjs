@@ -1,4 +1,4 @@
-/** Everything without a mouse, from signing in on. After each key something has the focus, so that the next one works. */
+/** The client works by keyboard alone, from signing in on. No key press loses the focus. */
 
 import assert from "node:assert/strict";
 import { PASSWORD } from "../node.mjs";
@@ -36,23 +36,23 @@ export default async function keyboard({ open, community: { rooms } }) {
         await page.getByRole("option", { name: word }).first().waitFor();
         await press("Enter");
     };
-    /** Does something that shows a field, which has the focus from its first moment on: the next key is for it. */
+    /** Runs `act`, and asserts that the field it opens has the focus as soon as it is in the DOM. */
     const opensField = async (selector, act) => {
         await page.evaluate((it) => {
             const { promise, resolve } = Promise.withResolvers();
-            const look = (_, observer) => {
+            const onMutation = (_, observer) => {
                 const field = document.querySelector(it);
                 if (!field) return;
                 observer.disconnect();
                 resolve(document.activeElement === field);
             };
-            new MutationObserver(look).observe(document.body, { childList: true, subtree: true });
+            new MutationObserver(onMutation).observe(document.body, { childList: true, subtree: true });
             window.hasFocus = promise;
         }, selector);
         await act();
         assert.ok(await page.evaluate(() => window.hasFocus), `${selector} gets the focus late`);
     };
-    /** To the newest message, from the field below it. */
+    /** Moves the focus from the composer to the newest message. */
     const toLast = async (text) => {
         await sees(page, text);
         await press("Shift+F6", "End");

@@ -1,4 +1,4 @@
-/** From right to left, zoomed in four times, and with large text: everything stands inside the page. */
+/** Nothing overflows the page in a right-to-left language, at 400 % zoom, or with large text. */
 
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
@@ -35,15 +35,15 @@ export default async function layouts({ open, community: { community, rooms } })
             await page.goto(new URL(path, page.url()).href);
             await page.getByRole("heading").first().waitFor();
             await page.waitForLoadState("networkidle");
-            for (const what of await page.evaluate(outside)) findings.push(`${name}, ${path}: ${what}`);
+            for (const what of await page.evaluate(findClipped)) findings.push(`${name}, ${path}: ${what}`);
         }
-        if (name === "right to left") await isMirrored(page, room);
+        if (name === "right to left") await assertMirrored(page, room);
     }
     assert.deepEqual(findings, []);
 }
 
-/** Whatever can be pressed or read and is cut by an edge of the page, unless one can scroll to it. */
-function outside() {
+/** Runs in the page. Lists the controls and texts that are clipped by its sides and cannot be scrolled to. */
+function findClipped() {
     const isScrolled = (element) => {
         for (let box = element.parentElement; box; box = box.parentElement) {
             if (box.scrollWidth > box.clientWidth && /auto|scroll/.test(getComputedStyle(box).overflowX)) return true;
@@ -53,19 +53,19 @@ function outside() {
     const found = [...document.querySelectorAll("a, button, input, textarea, select, h1, h2, h3, p")].filter(
         (element) => {
             const { left, right, width } = element.getBoundingClientRect();
-            const isSeen = width > 1 && element.checkVisibility({ visibilityProperty: true, opacityProperty: true });
-            return isSeen && (left < -1 || right > innerWidth + 1) && !isScrolled(element);
+            const isVisible = width > 1 && element.checkVisibility({ visibilityProperty: true, opacityProperty: true });
+            return isVisible && (left < -1 || right > innerWidth + 1) && !isScrolled(element);
         },
     );
     return found.map((element) => `${element.tagName} "${element.ariaLabel ?? element.textContent.slice(0, 40)}"`);
 }
 
-/** The lists begin at the right edge, the messages follow, and a pane ends at the left one. */
-async function isMirrored(page, room) {
+/** Asserts that the room list is on the right, the messages in the middle, and the pane on the left. */
+async function assertMirrored(page, room) {
     await page.goto(new URL(`${room}/members`, page.url()).href);
     await page.getByRole("heading", { name: "Members" }).waitFor();
     const places = [page.getByRole("navigation").first(), composer(page), page.getByRole("complementary")];
-    // The page as it was last seen gives way to the new one.
+    // Elements have no box while the live page replaces the cached snapshot.
     let boxes = [];
     await until(async () => {
         boxes = await Promise.all(places.map((place) => place.boundingBox()));

@@ -1,4 +1,4 @@
-/** A link to a message, opened by somebody who has to sign in first, leads to that message. */
+/** A link to a message still leads there after signing in. */
 
 import assert from "node:assert/strict";
 import { PASSWORD } from "../node.mjs";

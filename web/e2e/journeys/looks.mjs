@@ -1,4 +1,4 @@
-/** The room list with long names, the heads of search results, and what lies over the page: toasts and the banner. */
+/** The layout of long room names, search result headings, toasts and the connection banner. */
 
 import assert from "node:assert/strict";
 import { call, PASSWORD, until } from "../node.mjs";
@@ -7,13 +7,13 @@ import { chooseFrom, composer, pane, roomLink } from "../room.mjs";
 const LONG = "FreeCodeCamp/CurriculumDevelopment";
 
 export default async function looks({ node, open, community }) {
-    const made = await call(node.url, null, "POST", "/v1/auth/register", { name: "lene", password: PASSWORD });
-    const ask = (...request) => call(node.url, made.access_token, ...request);
-    await ask("PUT", `/v1/communities/${community.community.id}/members/@me`);
-    const { id } = await ask("POST", "/v1/communities", { name: "Bytecamp" });
-    const room = await ask("POST", `/v1/communities/${id}/rooms`, { name: LONG });
-    await ask("POST", `/v1/rooms/${room.id}/messages`, { text: "A pontoon of code" });
-    const group = await ask("POST", "/v1/dms", { users: [community.people.tomas.id, community.people.maren.id] });
+    const account = await call(node.url, null, "POST", "/v1/auth/register", { name: "lene", password: PASSWORD });
+    const asLene = (...request) => call(node.url, account.access_token, ...request);
+    await asLene("PUT", `/v1/communities/${community.community.id}/members/@me`);
+    const { id } = await asLene("POST", "/v1/communities", { name: "Bytecamp" });
+    const room = await asLene("POST", `/v1/communities/${id}/rooms`, { name: LONG });
+    await asLene("POST", `/v1/rooms/${room.id}/messages`, { text: "A pontoon of code" });
+    const group = await asLene("POST", "/v1/dms", { users: [community.people.tomas.id, community.people.maren.id] });
     const page = await open("lene", { path: `/rooms/${room.id}/search?q=pontoon`, locale: "en-GB" });
 
     // A result names its community only if that is not the open one.
@@ -34,7 +34,7 @@ export default async function looks({ node, open, community }) {
     await page.goto(`${node.url}/rooms/${group.id}`);
     await until(async () => (await link.boundingBox())?.width === width);
 
-    // A group shows two of its people, in the list and where it begins.
+    // A group shows two avatars, in the room list and at the start of its history.
     for (const place of [roomLink(page, /Maren/), page.getByRole("log")]) {
         await until(async () => (await place.locator("span[style*='--hue']").count()) === 2);
     }
@@ -49,7 +49,7 @@ export default async function looks({ node, open, community }) {
         assert.ok(toast.x + toast.width <= field.x || toast.y + toast.height <= field.y);
     }
 
-    // The banner moves nothing.
+    // The banner causes no layout shift.
     const title = page.getByRole("heading", { level: 1 });
     const before = await title.boundingBox();
     await composer(page).waitFor();

@@ -26,8 +26,8 @@ export default async function mail({ visit }) {
             command(["config", "check", "--mail-to", "test@lab.example"], { ...mailbox.env, ...env });
         assert.equal((await check({}))[0], 0);
         await mailbox.next("test@lab.example");
-        const [, said] = await check({ HUBBUB__MAIL__URL: mailbox.env.HUBBUB__MAIL__URL.replace("ss+w", "x") });
-        assert.match(said, /check the user and password/);
+        const [, output] = await check({ HUBBUB__MAIL__URL: mailbox.env.HUBBUB__MAIL__URL.replace("ss+w", "x") });
+        assert.match(output, /check the user and password/);
 
         await post("/v1/setup", { token: node.setupToken, name: "olga", password: PASSWORD });
         mailbox.busyFor = 1;
@@ -47,7 +47,7 @@ export default async function mail({ visit }) {
         assert.ok(invite.html.includes("Lab &lt;b&gt;") && invite.text.includes("Lab <b>"), invite.html);
         await call(node.url, greta.access_token, "POST", `/v1/invites/${invite.link.split("/").pop()}`);
 
-        // Nobody gets a link at an address that is not confirmed, and the answer does not say so.
+        // An unconfirmed address gets no reset link, and the response does not reveal that.
         await post("/v1/auth/reset-link", { email: GRETA });
         const confirmation = await mailbox.next(GRETA);
         assert.match(confirmation.subject, /^Bestätige/);

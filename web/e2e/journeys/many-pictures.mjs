@@ -6,16 +6,16 @@ import { picture, upload } from "../files.mjs";
 import { sees } from "../room.mjs";
 import { delayRequests } from "../stage.mjs";
 
-/** Scrolls up by `step`. Returns by how many pixels a message in view has then moved further or less, at worst. */
+/** Scrolls up by `step`. Returns the largest deviation of a visible message from its expected position, in pixels. */
 async function scrollUp(log, step) {
     const middle = log.getBoundingClientRect().top + log.clientHeight / 3;
     const anchor = [...log.querySelectorAll("article")].find((one) => one.getBoundingClientRect().bottom > middle);
-    const wanted = anchor.getBoundingClientRect().top + Math.min(step, log.scrollTop);
+    const expected = anchor.getBoundingClientRect().top + Math.min(step, log.scrollTop);
     log.dispatchEvent(new WheelEvent("wheel", { deltaY: -step, bubbles: true }));
     log.scrollTop -= step;
     let worst = 0;
     for (let frame = 0; frame < 6; frame++) {
-        // The newest observer runs last before a frame is painted, so it sees what people see.
+        // The newest observer runs last before a frame is painted, so it measures the painted position.
         await new Promise(requestAnimationFrame);
         const top = await new Promise((painted) => {
             new ResizeObserver((_, observer) => {
@@ -23,7 +23,7 @@ async function scrollUp(log, step) {
                 painted(anchor.getBoundingClientRect().top);
             }).observe(anchor);
         });
-        worst = Math.max(worst, Math.abs(top - wanted));
+        worst = Math.max(worst, Math.abs(top - expected));
     }
     return worst;
 }

@@ -1,4 +1,4 @@
-/** Messages are drawn as they were meant: signs stay, links end in time, headings keep the page's outline. */
+/** Markdown rendering: literal punctuation, link boundaries, heading levels and emoji sizes. */
 
 import assert from "node:assert/strict";
 import { call } from "../node.mjs";
@@ -35,6 +35,6 @@ export default async function markdown({ node, open, community: { community, peo
     const usual = await sizeOf("of us keep");
     assert.ok((await sizeOf("👋")) > 2 * usual, "an emoji by itself is large");
     assert.equal(await sizeOf(":shipit:"), usual);
-    assert.ok((await sizeOf("Ropes")) > (await sizeOf("Tides")), "a heading has the size that was written");
+    assert.ok((await sizeOf("Ropes")) > (await sizeOf("Tides")), "a heading's size follows its Markdown level");
     assert.equal(await styleOf(article(page, "Hey").getByRole("button", { name: /^@Yuki/ }), "paddingLeft"), "0px");
 }

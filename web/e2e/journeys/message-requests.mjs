@@ -18,7 +18,7 @@ export default function messageRequests({ node, open }) {
         };
         const listed = (list, name) => page.getByRole("list", { name: list }).getByRole("link", { name });
         const bar = page.getByRole("region", { name: "Message request" });
-        const look = async (name) => {
+        const openRequest = async (name) => {
             await listed("Message requests", name).click();
             await sees(page, `Hello from ${name}`);
         };
@@ -35,18 +35,18 @@ export default function messageRequests({ node, open }) {
         await roomLink(page, /^Inbox/).click();
         await page.getByRole("link", { name: "4 new message requests" }).waitFor();
 
-        await look("rosa");
+        await openRequest("rosa");
         await bar.getByText("Rosa (@rosa) wants to message you").waitFor();
         await assertAccessible(page, "a message request");
         await button(bar, "Accept").click();
         await listed("Direct messages", "Rosa").waitFor();
         await bar.waitFor({ state: "detached" });
 
-        await look("ravi");
+        await openRequest("ravi");
         await write(page, "Hello back");
         await listed("Direct messages", "Ravi").waitFor();
 
-        await look("rudi");
+        await openRequest("rudi");
         await button(bar, "Decline").click();
         await roomLink(page, "Rudi").waitFor({ state: "detached" });
         await say("rudi", "Still there?");
@@ -54,7 +54,7 @@ export default function messageRequests({ node, open }) {
         await page.getByText("Rosa sent you a message").waitFor();
         assert.equal(await page.getByText("Rudi").count(), 0);
 
-        await look("rex");
+        await openRequest("rex");
         await button(bar, "Report…").click();
         await page.getByRole("dialog").getByRole("textbox").fill("Sells coins");
         await page.getByRole("dialog").getByText("Block Rex").click();

@@ -1,12 +1,12 @@
-/** Somebody is rude: the owner deletes what was said, and then shows them the door. */
+/** The owner deletes a rude message, and then removes its author. */
 
 import { call, caller, PASSWORD } from "../node.mjs";
 import { article, choose, roomLink, sees, toEnd, write } from "../room.mjs";
 
 export default async function moderation({ node, open, community: { community, rooms } }) {
     await call(node.url, null, "POST", "/v1/auth/register", { name: "gull", password: PASSWORD, display: "Gull" });
-    const ask = await caller(node.url, "gull");
-    await ask("PUT", `/v1/communities/${community.id}/members/@me`);
+    const asGull = await caller(node.url, "gull");
+    await asGull("PUT", `/v1/communities/${community.id}/members/@me`);
     const path = `/rooms/${rooms.general}`;
     const [ana, gull] = await Promise.all([open("ana", { path }), open("gull", { path })]);
     await Promise.all([toEnd(ana), toEnd(gull)]);

@@ -26,7 +26,7 @@ const EXPORT = {
 };
 const file = (name, text) => ({ name, mimeType: "application/json", buffer: Buffer.from(text) });
 
-/** Lets only the start of the next upload's content arrive, and loses the answer. Counts the pieces that are sent. */
+/** Truncates the next upload request and drops its response. Counts the upload requests. */
 async function loseConnection(page) {
     const pieces = { count: 0 };
     await page.context().route(/\/upload\/content/, async (route) => {
@@ -44,7 +44,7 @@ export default async function moving({ node, open, as }) {
     const pieces = await loseConnection(ana);
     await ana.getByLabel("Export").setInputFiles(file("marsh.json", JSON.stringify(EXPORT)));
     await ana.getByText("1 × messages that cannot be read").waitFor();
-    assert.ok(pieces.count > 1, "the upload has continued");
+    assert.ok(pieces.count > 1, "the upload was resumed");
     assert.equal(await ana.getByLabel("Community", { exact: true }).inputValue(), "Marsh");
     await button(ana, "Import").click();
     await ana.getByText("2 messages were imported").waitFor();

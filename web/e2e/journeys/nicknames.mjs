@@ -1,4 +1,4 @@
-/** A member takes a nickname, which names them throughout the community and nowhere else; a moderator removes it. */
+/** A member sets a nickname, which shows throughout the community and nowhere else; a moderator removes it. */
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";

@@ -27,7 +27,7 @@ export default async function openCommunities({ node, open, as }) {
     const address = await olga.getByRole("textbox", { name: "Community URL" }).inputValue();
     assert.equal(address, `${node.url}/communities/${choir.id}`);
 
-    // A visitor follows the link to a message, makes an account, joins, and stands at that message.
+    // A visitor follows a link to a message, registers, joins, and arrives at that message.
     const nils = await open(null, { path: `/rooms/${choir.room}/${said.seq}` });
     await nils.getByText("Harbour Choir is open to everybody").waitFor();
     await nils.getByRole("link", { name: "Create an account" }).click();

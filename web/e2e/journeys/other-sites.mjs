@@ -1,4 +1,4 @@
-/** Another site gets a preview in a room, and gets nothing from a browser that is signed in. */
+/** Links to another site get a preview, and that site cannot use a signed-in browser's session. */
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -16,23 +16,23 @@ const HEADERS = {
     "cross-origin-resource-policy": /same-origin/,
 };
 
-/** Runs in the other site's page, and returns what it has got. */
+/** Runs in the other site's page. Returns whether each cross-origin attempt succeeded. */
 async function attempts(url) {
     const socket = new WebSocket(`${url.replace("http", "ws")}/v1/ws`, "hubbub.v1.json");
     const isOpen = new Promise((resolve) => {
         socket.onopen = () => resolve(true);
         socket.onerror = () => resolve(false);
     });
-    const ask = (path, more) =>
+    const canFetch = (path, more) =>
         fetch(url + path, { credentials: "include", ...more }).then(
             () => true,
             () => false,
         );
-    await ask("/v1/auth/logout", { method: "POST", mode: "no-cors" });
+    await canFetch("/v1/auth/logout", { method: "POST", mode: "no-cors" });
     return [
         await isOpen,
-        await ask("/v1/users/@me"),
-        await ask("/v1/auth/refresh", { method: "POST", headers: { "x-csrf": "1" } }),
+        await canFetch("/v1/users/@me"),
+        await canFetch("/v1/auth/refresh", { method: "POST", headers: { "x-csrf": "1" } }),
     ];
 }
 

@@ -1,4 +1,4 @@
-/** Somebody changes a password, which signs the phone out, and signs it out once more from afar. */
+/** Changing the password signs the phone out, and so does revoking its session from another device. */
 
 import { call, PASSWORD } from "../node.mjs";
 
@@ -9,10 +9,10 @@ export default async function passwords({ node, open }) {
     await phone.getByRole("heading", { name: "Profile" }).waitFor();
 
     const next = "quite another one";
-    const [current, wanted] = [laptop.getByLabel("Current password"), laptop.getByLabel("New password")];
+    const [current, replacement] = [laptop.getByLabel("Current password"), laptop.getByLabel("New password")];
     const change = laptop.getByRole("button", { name: "Change password" });
     await current.fill("not the password");
-    await wanted.fill(next);
+    await replacement.fill(next);
     await change.click();
     await laptop.getByText("That is not your current password.").waitFor();
     await current.fill(PASSWORD);

@@ -1,4 +1,4 @@
-/** A phone shows one thing at a time, and all of it. */
+/** A phone shows one view at a time, without horizontal overflow. */
 
 import assert from "node:assert/strict";
 import { composer, sees, toEnd } from "../room.mjs";

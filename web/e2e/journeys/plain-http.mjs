@@ -1,11 +1,11 @@
-/** A server on a plain `http://` address: links can be copied, accounts made, and a tab in the background stays connected. */
+/** Over plain HTTP, links can be copied, accounts made, and a tab in the background stays connected. */
 
 import assert from "node:assert/strict";
 import { makeCommunity } from "../community.mjs";
 import { startNode, until } from "../node.mjs";
 import { chooseFrom, composer, sees } from "../room.mjs";
 
-/** Short, but longer than a busy machine lets a page wait. */
+/** Short, but longer than a page stalls on a busy machine. */
 const HEARTBEAT_MS = 5_000;
 
 export default async function plainHttp({ visit }) {
@@ -53,12 +53,12 @@ async function stayHidden(page) {
     page.on("websocket", (socket) => socket.on("close", () => closed.push(socket.url())));
     await page.reload();
     await sees(page, "Good morning!");
-    // The worker that keeps the time starts a few seconds after the page, long before a browser would throttle it.
+    // The timer worker starts a few seconds after the page, long before a browser would throttle it.
     await until(() => page.workers().some((worker) => worker.url().includes("ticker")));
     await page.evaluate(() => {
         window.isThrottled = true;
     });
-    // A timer that was set before still runs in time, and covers the first of these.
+    // A timer set before the throttling still fires on time, and covers the first heartbeat.
     await new Promise((resolve) => setTimeout(resolve, 5 * HEARTBEAT_MS));
     assert.deepEqual(closed, []);
 }

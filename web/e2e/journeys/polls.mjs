@@ -49,7 +49,7 @@ export default function polls({ node, open }) {
         await pieter.getByRole("main").getByText("Scheduled", { exact: true }).click();
         await pieter.getByRole("main").getByText("Good morning, @Paula").waitFor();
 
-        // The form offers whole minutes; through the API both come due in a moment.
+        // The form offers only whole minutes, so the API moves both due times to a few seconds from now.
         const soon = () => new Date(Date.now() + 5_000).toISOString();
         const [{ key, text }] = (await as("pieter", "GET", "/v1/users/@me/scheduled")).items;
         await as("pieter", "PUT", `/v1/users/@me/scheduled/${key}`, { room, text, send_at: soon() });

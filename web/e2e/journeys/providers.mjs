@@ -1,4 +1,4 @@
-/** People come in through a real provider, get roles from it, are signed out by it, and outlast its move. */
+/** A real OpenID provider: sign-in, role mapping, back-channel logout and a change of issuer. */
 
 import assert from "node:assert/strict";
 import { button, confirm } from "../club.mjs";
@@ -14,8 +14,8 @@ async function signIn(page, name) {
 
 async function checkSettings(env) {
     const check = (more) => command(["config", "check"], { ...env, ...more });
-    const [code, said] = await check({});
-    assert.ok(code === 0 && said.includes("/v1/auth/oidc/company/logout"), said);
+    const [code, output] = await check({});
+    assert.ok(code === 0 && output.includes("/v1/auth/oidc/company/logout"), output);
     const issuer = env.HUBBUB__OIDC__COMPANY__ISSUER;
     for (const [more, expected] of [
         [{ HUBBUB__OIDC__COMPANY__CLIENT_SECRET: "another" }, "it refuses the client"],
@@ -23,8 +23,8 @@ async function checkSettings(env) {
         [{ HUBBUB__OIDC__COMPANY__ISSUER: issuer.replace("localhost", "127.0.0.1") }, `calls itself "${issuer}"`],
         [{ HUBBUB__OIDC__COMPANY__ISSUER: `http://127.0.0.1:${await freePort()}` }, "cannot be reached"],
     ]) {
-        const [code, said] = await check(more);
-        assert.ok(code === 2 && said.includes(expected), said);
+        const [code, output] = await check(more);
+        assert.ok(code === 2 && output.includes(expected), output);
     }
 }
 

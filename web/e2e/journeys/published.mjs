@@ -1,4 +1,4 @@
-/** An owner publishes a room, and a stranger reads it without an account or a script, as it stands now. */
+/** An owner publishes a room, and a visitor reads its current state without an account or JavaScript. */
 
 import assert from "node:assert/strict";
 import { article, choose, chooseFrom, sees, write } from "../room.mjs";
@@ -22,7 +22,7 @@ export default async function published({ open, community: { rooms } }) {
     await stranger.getByText("Tomás Rey").first().waitFor();
     assert.equal(await stranger.locator("script").count(), 0);
 
-    // What is taken back is gone at once, and so is a name.
+    // Deleted messages and hidden names disappear at once.
     await choose(tomas, "And a rope", "Delete");
     await tomas.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
     await article(tomas, "And a rope").waitFor({ state: "detached" });

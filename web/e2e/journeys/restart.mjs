@@ -1,4 +1,4 @@
-/** The node dies in the middle of a conversation and comes back: nobody reloads, and every word stands there once. */
+/** The node is killed and restarted during a conversation. Without a reload, each message appears exactly once. */
 
 import assert from "node:assert/strict";
 import { article, orderOf, sees, write } from "../room.mjs";
@@ -32,8 +32,11 @@ export default async function restart({ node, open, community: { rooms } }) {
             .first()
             .waitFor({ state: "detached" });
         orders.push(await orderOf(page, texts));
-        assert.ok(await page.evaluate(() => globalThis.isSamePage), "nobody has reloaded");
+        assert.ok(await page.evaluate(() => globalThis.isSamePage), "the page was not reloaded");
     }
-    assert.deepEqual(orders[0], orders[1], "both see one order");
-    assert.ok(orders[0].indexOf("The light is out.") < orders[0].indexOf("I have a candle."), "as it was written");
+    assert.deepEqual(orders[0], orders[1], "both pages show the same order");
+    assert.ok(
+        orders[0].indexOf("The light is out.") < orders[0].indexOf("I have a candle."),
+        "queued messages keep their order",
+    );
 }

@@ -9,8 +9,8 @@ import { call, PASSWORD, PROGRAM, startNode } from "../node.mjs";
 import { article, composer, holds, orderOf, sees } from "../room.mjs";
 import { hasStored } from "../stage.mjs";
 
-const hubbub = async (data, ...words) =>
-    JSON.parse((await execute(PROGRAM, ["--data-dir", data, ...words, "--json"])).stdout);
+const hubbub = async (data, ...args) =>
+    JSON.parse((await execute(PROGRAM, ["--data-dir", data, ...args, "--json"])).stdout);
 
 export default async function restored({ visit }) {
     const folder = await mkdtemp(join(tmpdir(), "hubbub-restored-"));
@@ -18,11 +18,11 @@ export default async function restored({ visit }) {
     try {
         const account = { name: "ana", password: PASSWORD, token: node.setupToken };
         const { access_token: token } = await call(node.url, null, "POST", "/v1/setup", account);
-        const ask = (method, path, body) => call(node.url, token, method, path, body);
-        const community = await ask("POST", "/v1/communities", { name: "Rivermouth" });
-        const path = `/rooms/${(await ask("GET", `/v1/communities/${community.id}/rooms`)).items[0].id}`;
+        const asAna = (method, path, body) => call(node.url, token, method, path, body);
+        const community = await asAna("POST", "/v1/communities", { name: "Rivermouth" });
+        const path = `/rooms/${(await asAna("GET", `/v1/communities/${community.id}/rooms`)).items[0].id}`;
         const say = async (...texts) => {
-            for (const text of texts) await ask("POST", `/v1${path}/messages`, { text });
+            for (const text of texts) await asAna("POST", `/v1${path}/messages`, { text });
         };
         const { open } = visit(node);
         const [staying, leaving] = await Promise.all([open("ana", { path }), open("ana", { path })]);

@@ -10,8 +10,8 @@ export default async function retention({ visit }) {
     try {
         const setup = { token: node.setupToken, name: "olga", password: PASSWORD };
         const { access_token: token } = await call(node.url, null, "POST", "/v1/setup", setup);
-        const ask = (method, path, body) => call(node.url, token, method, path, body);
-        const { id } = await ask("POST", "/v1/communities", { name: "Attic" });
+        const asOlga = (method, path, body) => call(node.url, token, method, path, body);
+        const { id } = await asOlga("POST", "/v1/communities", { name: "Attic" });
         const line = (at) => ({
             id: `${at}`,
             room: "boxes",
@@ -21,7 +21,7 @@ export default async function retention({ visit }) {
         });
         const archive = join(node.data, "old.jsonl");
         await writeFile(archive, [1, 2, 3].map((at) => `${JSON.stringify(line(at))}\n`).join(""));
-        const [code, said] = await command([
+        const [code, output] = await command([
             "import",
             "jsonl",
             archive,
@@ -31,9 +31,9 @@ export default async function retention({ visit }) {
             "--data-dir",
             node.data,
         ]);
-        assert.equal(code, 0, said);
-        const room = (await ask("GET", `/v1/communities/${id}/rooms`)).items.find(({ name }) => name === "boxes").id;
-        await ask("POST", `/v1/rooms/${room}/messages`, { text: "new today" });
+        assert.equal(code, 0, output);
+        const room = (await asOlga("GET", `/v1/communities/${id}/rooms`)).items.find(({ name }) => name === "boxes").id;
+        await asOlga("POST", `/v1/rooms/${room}/messages`, { text: "new today" });
 
         const olga = await visit(node).open("olga", { path: "/operator/storage" });
         await olga

@@ -1,4 +1,4 @@
-/** Who prefers rich text writes it, sends it, changes it, and finds the same words in Markdown again. */
+/** The rich text editor: writing, sending, editing, pasting, and switching to and from Markdown. */
 
 import assert from "node:assert/strict";
 import { article, composer, holds, sees, toEnd } from "../room.mjs";
@@ -9,12 +9,12 @@ export default async function richText({ open, community: { rooms } }) {
     const [sol, priya] = await Promise.all([open("sol", { path }), open("priya", { path })]);
     const { keyboard: keys } = sol;
     const field = composer(sol);
-    const way = sol.getByRole("main").getByRole("button", { name: "Rich text" });
+    const toggle = sol.getByRole("main").getByRole("button", { name: "Rich text" });
     await toEnd(priya);
 
-    // What was begun in Markdown goes on where it was.
+    // A Markdown draft carries over, with its caret.
     await field.fill("The **tide** table");
-    await way.click();
+    await toggle.click();
     await field.locator("strong", { hasText: "tide" }).waitFor();
     await keys.type(" of `May`, says @mar");
     await sol.getByRole("option", { name: /Maren/ }).waitFor();
@@ -26,15 +26,15 @@ export default async function richText({ open, community: { rooms } }) {
     }
     await keys.type("5 * 3 stays");
 
-    // The draft is Markdown, and outlives the page once it is written down.
+    // The draft is stored as Markdown, and survives a reload.
     await hasStored(sol, "3 stays");
     await sol.reload();
     await field.locator("li", { hasText: "low at 12" }).waitFor();
-    await way.click();
+    await toggle.click();
     await field.and(sol.locator("textarea")).waitFor();
     const markdown = "The **tide** table of `May`, says @maren \n- high at 6\n- low at 12\n\n5 * 3 stays";
     await holds(field, markdown);
-    await way.click();
+    await toggle.click();
     await field.locator("strong").waitFor();
     await field.press("Enter");
 
@@ -44,7 +44,7 @@ export default async function richText({ open, community: { rooms } }) {
     assert.equal(await message.locator("li").count(), 2);
     await message.getByRole("button", { name: "@Maren Lindqvist" }).waitFor();
 
-    // Arrow-up in the empty field changes the last message, in rich text as well.
+    // Arrow-up in the empty field edits the last message, also in rich text.
     await field.press("ArrowUp");
     const editor = sol.getByRole("textbox", { name: "Edit message" });
     await editor.locator("code", { hasText: "May" }).waitFor();
@@ -52,7 +52,7 @@ export default async function richText({ open, community: { rooms } }) {
     await keys.press("Enter");
     await sees(priya, "5 * 3 stays 15");
 
-    // What is pasted keeps its formats, and brings nothing else.
+    // Pasted HTML keeps only its formatting.
     await field.click();
     await field.evaluate((element) => {
         const clipboardData = new DataTransfer();

@@ -24,9 +24,9 @@ export default function roles({ node, open }) {
 
         await section(odile, "Permissions");
         await odile.getByLabel("Room or category").selectOption({ label: "#bridge" });
-        const overwrite = async (subject, right, choice) => {
+        const overwrite = async (subject, permission, choice) => {
             await chooseFrom(odile, "Add overwrite", subject);
-            await odile.getByRole("group", { name: right }).getByText(choice, { exact: true }).click();
+            await odile.getByRole("group", { name: permission }).getByText(choice, { exact: true }).click();
             await confirm(odile, "Save");
         };
         await overwrite("@everyone", "View rooms", "Deny");
@@ -50,7 +50,7 @@ export default function roles({ node, open }) {
         await odile.getByRole("dialog").getByText("@mats").click();
         await odile.getByText("The room's overwrite for the role Crew.").waitFor();
 
-        // Without the right to history, a room opens empty and still shows what is said from then on.
+        // Without the history permission, a room opens empty and still shows new messages.
         const HISTORY = "4";
         const path = `/v1/rooms/${bridge}/overwrites/${idOf("mats")}`;
         await as("odile", "PUT", path, { deny: HISTORY });

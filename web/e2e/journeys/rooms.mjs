@@ -1,4 +1,4 @@
-/** A room is made, renamed, put in order and deleted, before the eyes of somebody who is there. */
+/** A room is created, renamed, reordered and deleted while another member watches. */
 
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
@@ -11,14 +11,14 @@ export default async function rooms({ open, as, community: { community } }) {
         open("ana", { path: settings, hasServiceWorker: false }),
         open("tomas", { path: settings }),
     ]);
-    // Who may not manage the community is not offered to.
+    // A member without the permission does not see the management sections.
     await tomas.getByRole("heading", { name: "Overview" }).waitFor();
     assert.equal(await tomas.getByRole("link", { name: "Ownership" }).count(), 0);
     await tomas.getByRole("link", { name: "Back to chat" }).click();
 
     const release = await holdBack(ana, "**/assets/new-room-dialog-*.js");
     await ana.getByRole("button", { name: "New room" }).click();
-    // What is typed while the dialog is on its way is for it.
+    // Text typed while the dialog is loading goes into it.
     await ana.keyboard.type("tides\n");
     release();
     const dialog = ana.getByRole("dialog");

@@ -1,4 +1,4 @@
-/** Finding a message by its words, its author and its room, and reading it where it was said. */
+/** Searching by text, author and room, and opening a result in context. */
 
 import assert from "node:assert/strict";
 import { composer, holds, pane, sees, toEnd, write } from "../room.mjs";
@@ -10,24 +10,24 @@ export default async function search({ open, community: { rooms } }) {
     const field = pane(page).getByRole("combobox", { name: "Search messages" });
     const found = (words) => pane(page).getByRole("link", { name: words });
     const results = (count) => pane(page).getByText(count, { exact: true }).first().waitFor();
-    const ask = async (words) => {
+    const submit = async (words) => {
         await field.fill(words);
         await field.press("Enter");
     };
 
-    // One's own message is found at once, in the room that the keys search.
+    // Ctrl-F searches the current room, and finds a message that was just sent.
     await write(page, "The spare anchor is behind the boat shed.");
     await sees(page, "spare anchor");
     await composer(page).press("Control+f");
     await pane(page).getByRole("button", { name: "in: #general" }).waitFor();
-    // Nothing is asked yet, so nothing is awaited.
+    // An empty query shows hints instead of a loading state.
     await pane(page).getByRole("heading", { name: "Narrow it down" }).waitFor();
     await page.keyboard.type("anchors");
     await page.keyboard.press("Enter");
     await found("spare anchor").waitFor();
     assert.equal(await pane(page).locator("mark").first().textContent(), "anchor");
 
-    // Who types on while the search is still on its way, and the keys for it too, says nothing in the room.
+    // Text typed while the search pane and the shortcuts are loading is not sent to the room.
     const yuki = await open("yuki", { path: "/appearance.js" });
     const release = await holdBack(yuki, /\/assets\/(search-pane|soon)-.*\.js$/);
     await yuki.goto(new URL(`/rooms/${rooms.general}`, yuki.url()).href);
@@ -45,10 +45,10 @@ export default async function search({ open, community: { rooms } }) {
         0,
     );
 
-    // Without the filter there are other rooms, which open beside the results.
+    // Without the room filter, results from other rooms open beside the pane.
     await field.press("Home");
     await field.press("Backspace");
-    await ask("boots OR drill");
+    await submit("boots OR drill");
     await results("2 results");
     await found("Bring boots").click();
     await page.getByRole("heading", { level: 1, name: "tides" }).waitFor();
@@ -61,8 +61,8 @@ export default async function search({ open, community: { rooms } }) {
     await sees(page, "Bring boots");
     await results("2 results");
 
-    // A reply is read in its thread.
-    await ask("resistor drawer");
+    // A reply opens in its thread.
+    await submit("resistor drawer");
     await found("resistor").click();
     await page.getByRole("main").getByRole("heading", { name: "Thread" }).waitFor();
     await page.getByRole("main").getByText("I opened it.").waitFor();
@@ -74,13 +74,13 @@ export default async function search({ open, community: { rooms } }) {
         .waitFor();
     await field.press("Enter");
     await found("coffee machine").waitFor();
-    await ask("cake");
+    await submit("cake");
     await found("They have been in my car").waitFor({ state: "detached" });
     await pane(page).getByText("Nothing was found.").last().waitFor();
     await pane(page).getByText("Try it without").waitFor();
 
-    // What cannot be read is shown where it stands.
-    await ask("before:2026-02-31");
+    // An invalid filter is named in the error.
+    await submit("before:2026-02-31");
     await pane(page).getByRole("alert").getByText("2026-02-31").last().waitFor();
     await pane(page).getByRole("button", { name: "Close" }).click();
     await field.waitFor({ state: "detached" });

@@ -1,4 +1,4 @@
-/** What somebody sets for themselves: a name, how the page looks, and what it tells of. */
+/** Personal settings: display name, theme and notification levels. */
 
 import assert from "node:assert/strict";
 import { article, chooseFrom, holds, roomLink, toEnd } from "../room.mjs";
@@ -7,7 +7,7 @@ export default async function settings({ open, community: { rooms } }) {
     const tomas = await open("tomas", { path: "/settings" });
     const name = tomas.getByLabel("Name", { exact: true });
     await name.fill("Tomás R.");
-    // A form that one leaves keeps what was typed.
+    // A form keeps unsaved input across navigation.
     await tomas.getByRole("link", { name: "Appearance" }).click();
     await tomas.getByRole("radio", { name: "Dark" }).click();
     await tomas.getByRole("link", { name: "Profile" }).click();

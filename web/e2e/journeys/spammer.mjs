@@ -1,4 +1,4 @@
-/** On a phone, one dialog bans a spammer, deletes the spam and closes the reports: from a message, and from a report. */
+/** On a phone, one dialog bans a spammer, deletes the spam and closes the reports: from a message or a report. */
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "../axe.mjs";

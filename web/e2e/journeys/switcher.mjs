@@ -1,8 +1,8 @@
-/** Ctrl-K, pickers of people and the search field take what was typed, however fast, and however late the answers. */
+/** Ctrl-K, people pickers and the search field lose no input, even with fast typing and slow responses. */
 
 import assert from "node:assert/strict";
-import { standBetween } from "../between.mjs";
 import { call, freePort, PASSWORD, until } from "../node.mjs";
+import { startProxy } from "../proxy.mjs";
 import { chooseFrom, composer, holds, roomLink } from "../room.mjs";
 
 const PEOPLE = {
@@ -18,25 +18,25 @@ const PEOPLE = {
 export default async function switcher({ node, visit }) {
     const [ids, by] = [{}, {}];
     for (const [name, display] of Object.entries(PEOPLE)) {
-        const made = await call(node.url, null, "POST", "/v1/auth/register", { name, display, password: PASSWORD });
-        ids[name] = made.user.id;
-        by[name] = (...request) => call(node.url, made.access_token, ...request);
+        const account = await call(node.url, null, "POST", "/v1/auth/register", { name, display, password: PASSWORD });
+        ids[name] = account.user.id;
+        by[name] = (...request) => call(node.url, account.access_token, ...request);
     }
     const { id } = await by.kim("POST", "/v1/communities", { name: "Rowers" });
     const { code } = await by.kim("POST", `/v1/communities/${id}/invites`, {});
-    for (const ask of Object.values(by)) await ask("POST", `/v1/invites/${code}`);
+    for (const asUser of Object.values(by)) await asUser("POST", `/v1/invites/${code}`);
     const general = (await by.kim("GET", `/v1/communities/${id}/rooms`)).items[0].id;
     await by.samantha("POST", `/v1/rooms/${general}/messages`, { text: "Oars are in the shed" });
     const direct = (await by.kim("POST", "/v1/dms", { users: [ids.noor] })).id;
     await by.noor("POST", `/v1/rooms/${direct}/messages`, { text: "Rowing tonight?" });
 
-    const between = await standBetween(node, await freePort());
-    // Only an import makes such accounts; the server's own tests cover the mark.
+    const proxy = await startProxy(node, await freePort());
+    // Only an import creates such accounts; the server's own tests cover the flag.
     const json = (value) => {
         for (const member of value?.items ?? []) if (member.user?.name === "noor3") member.imported = true;
         return value;
     };
-    between.trouble = { json };
+    proxy.faults = { json };
     let page;
     const heading = (name) => page.getByRole("heading", { level: 1, name }).waitFor();
     const jump = async (keys) => {
@@ -44,7 +44,7 @@ export default async function switcher({ node, visit }) {
         await page.keyboard.type(keys);
     };
     const steps = {
-        async "the open conversation comes first, an imported author last"() {
+        async "open conversation ranks first, imported author last"() {
             await jump("noor");
             await page.getByRole("option", { name: /Noor Al/ }).waitFor();
             const names = await page.getByRole("option").allTextContents();
@@ -73,8 +73,8 @@ export default async function switcher({ node, visit }) {
             await keyboard.press("Escape");
             await holds(composer(page), "");
         },
-        async "Enter waits for the people of these letters, and what follows reaches nobody else"() {
-            between.trouble = { json, delayMs: 250 };
+        async "Enter waits for results, and later keys go to the chosen conversation"() {
+            proxy.faults = { json, delayMs: 250 };
             await jump("zoe\nsee you\n");
             await heading("Zoe Falk");
             await until(async () => (await composer(page).inputValue()) === "see you");
@@ -82,12 +82,12 @@ export default async function switcher({ node, visit }) {
             const { messages } = await by.kim("GET", `/v1/rooms/${direct}/messages`);
             assert.equal(messages.length, 1);
         },
-        async "a conversation in which nothing was said is in no list"() {
+        async "empty conversation is not listed"() {
             await roomLink(page, /Zoe Falk/).waitFor();
             await roomLink(page, /^general/).click();
             await roomLink(page, /Zoe Falk/).waitFor({ state: "detached" });
         },
-        async "a picker takes each name that was entered"() {
+        async "picker adds each entered name"() {
             await page.getByRole("button", { name: "New message…" }).first().click();
             await page.keyboard.type("zoe\nnobody\nsam\n");
             const dialog = page.getByRole("dialog");
@@ -96,14 +96,14 @@ export default async function switcher({ node, visit }) {
             await dialog.getByText("Not added: nobody").waitFor();
             await page.keyboard.press("Escape");
         },
-        async "the search field prefers the exact name to a longer one that it knows"() {
+        async "search prefers an exact name to a cached longer one"() {
             await page.keyboard.press("Control+f");
             await page.getByRole("combobox").waitFor();
             await page.keyboard.type("from:sam\noars\n");
             await until(() => /from:sam oars$/.test(new URL(page.url()).searchParams.get("q")));
         },
-        async "a closed conversation stays away until a new message"() {
-            between.trouble = {};
+        async "closed conversation stays hidden until a new message"() {
+            proxy.faults = {};
             await roomLink(page, /Noor Tanaka/).click();
             await heading("Noor Tanaka");
             await chooseFrom(page, "More", "Close conversation");
@@ -118,12 +118,12 @@ export default async function switcher({ node, visit }) {
         },
     };
     try {
-        page = await visit(between).open("kim", { path: `/rooms/${direct}` });
+        page = await visit(proxy).open("kim", { path: `/rooms/${direct}` });
         await heading("Noor Tanaka");
         for (const [name, step] of Object.entries(steps)) {
             await step().catch((cause) => Promise.reject(new Error(name, { cause })));
         }
     } finally {
-        await between.leave();
+        await proxy.stop();
     }
 }

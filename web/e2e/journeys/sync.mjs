@@ -1,4 +1,4 @@
-/** What a page keeps and what the server has stay the same: reactions made offline, words taken back, cleared storage. */
+/** A page's cache stays in sync with the server: offline reactions, deleted messages and cleared storage. */
 
 import assert from "node:assert/strict";
 import { WAIT_MS } from "../deadline.mjs";
@@ -12,7 +12,7 @@ export default async function sync({ node, open, community: { community, people,
     const path = `/rooms/${id}`;
     const say = (name, text) => as(name, "POST", `/v1${path}/messages`, { text });
 
-    // Whoever writes first in a room that was opened empty is shown as online.
+    // The first author in a room that was opened empty is shown as online.
     let sol = await open("sol", { path, hasServiceWorker: true });
     const yuki = await open("yuki", { path });
     for (const page of [sol, yuki]) await page.getByRole("main").getByRole("textbox").waitFor();
@@ -24,7 +24,7 @@ export default async function sync({ node, open, community: { community, people,
     await as("yuki", "PUT", `/v1${path}/messages/${seq}/reactions/${encodeURIComponent("🍵")}`);
     const tea = (page, pressed) => article(page, "Two flags").getByRole("button", { name: /🍵/, pressed });
     await tea(sol, false).waitFor();
-    await until(() => sol.evaluate(keepsAllParts), 3 * WAIT_MS);
+    await until(() => sol.evaluate(hasCachedAllChunks), 3 * WAIT_MS);
     await hasStored(sol, "4711");
     const browser = sol.context();
     await browser.setOffline(true);
@@ -40,7 +40,7 @@ export default async function sync({ node, open, community: { community, people,
     const { items } = await as("ana", "GET", `/v1${path}/events?after=${secret.seq}`);
     assert.equal(items.filter(({ by }) => by === people.sol.id).length, 1);
 
-    // Words that were deleted while the device was away leave it, though their room is not opened again.
+    // A message deleted while the page was closed leaves the cache, even if its room is not opened again.
     await Promise.all([sol.close(), second.close()]);
     await as("yuki", "DELETE", `/v1${path}/messages/${secret.seq}`);
     sol = await browser.newPage();
@@ -54,7 +54,7 @@ export default async function sync({ node, open, community: { community, people,
     await sol.goto(node.url + path);
     await roomLink(sol, "signals").waitFor();
 
-    // Asking for the cookie is no error for a stranger.
+    // Checking for a session cookie causes no error response for a visitor.
     const stranger = await open(null, { path: "/appearance.js" });
     const failed = [];
     stranger.on("response", (response) => response.status() >= 400 && failed.push(response.url()));
@@ -64,8 +64,8 @@ export default async function sync({ node, open, community: { community, people,
     await as("ana", "DELETE", `/v1${path}`);
 }
 
-/** In the page: whether the service worker has every part of it. */
-async function keepsAllParts() {
+/** Runs in the page. Whether the service worker has cached every chunk. */
+async function hasCachedAllChunks() {
     const parts = await (await fetch("/parts.json")).json();
     return navigator.serviceWorker.controller !== null && !!(await caches.match(parts.at(-1), { ignoreVary: true }));
 }

@@ -1,4 +1,4 @@
-/** Two people in two browsers: what one does, the other sees. */
+/** Two users see each other's typing, messages, reactions, edits and deletions. */
 
 import assert from "node:assert/strict";
 import { act, article, choose, composer, sees, toEnd, write } from "../room.mjs";
@@ -9,7 +9,7 @@ export default async function talking({ open, community: { rooms } }) {
     await Promise.all([toEnd(ana), toEnd(yuki)]);
 
     await composer(yuki).pressSequentially("Is the **kettle");
-    // A mark that nobody sees ends the name.
+    // An invisible bidi mark follows the name.
     await ana
         .getByText(/Yuki Tanaka.? is typing/)
         .first()
@@ -20,7 +20,7 @@ export default async function talking({ open, community: { rooms } }) {
     for (let n = 1; n <= 6; n++) await write(n % 2 ? ana : yuki, `line ${n}`);
     for (const page of [ana, yuki]) for (let n = 1; n <= 6; n++) await sees(page, `line ${n}`);
     const order = async (page) => (await page.getByRole("article").allTextContents()).join().match(/line \d/g);
-    assert.deepEqual(await order(ana), await order(yuki), "both see one order");
+    assert.deepEqual(await order(ana), await order(yuki), "both pages show the same order");
 
     await act(ana, "kettle", "React with 👍");
     await article(yuki, "kettle").getByRole("button", { name: /👍/ }).click();

@@ -1,4 +1,4 @@
-/** A mention in a thread reaches its person, says where it stands, and leads there. */
+/** A mention in a thread notifies the user, names the thread, and links to the message. */
 
 import assert from "node:assert/strict";
 import { until } from "../node.mjs";
@@ -46,7 +46,7 @@ export default async function threadMentions(journey) {
         await isAt(first);
         await badge.waitFor({ state: "detached" });
 
-        // While the page is closed. Reading the room does not read its threads.
+        // A mention arrives while the page is closed. Reading the room does not mark its threads as read.
         await page.visit("/appearance.js");
         const second = await mention();
         await page.visit(room.path);

@@ -1,20 +1,20 @@
 /** However a thread is opened, what is typed next goes into it: not into the room, and not to shortcuts. */
 
 import assert from "node:assert/strict";
-import { standBetween } from "../between.mjs";
 import { freePort } from "../node.mjs";
+import { startProxy } from "../proxy.mjs";
 import { act, article, pane, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdableSocket, holdBack, inOwnRoom } from "../stage.mjs";
 
 const PANE = "[data-region=pane]";
-/** With the letters that are shortcuts on a message. */
+/** Contains letters that are shortcuts on a focused message. */
 const REPLY = "try there";
 
 export default async function threadTyping(journey) {
-    for (const step of [byEveryWay, onPhone, withoutConnection]) await step(journey);
+    for (const step of [fromEachEntryPoint, onPhone, withoutConnection]) await step(journey);
 }
 
-export const byEveryWay = (journey) =>
+export const fromEachEntryPoint = (journey) =>
     inOwnRoom(journey, "chandlery", async (room) => {
         const topics = ["**Rope** is short", "Paint is dry", "Nails are gone"];
         const said = [];
@@ -22,7 +22,7 @@ export const byEveryWay = (journey) =>
         const page = await blankPage(journey.open, "yuki");
         const keys = page.keyboard;
         const socket = await holdableSocket(page);
-        const paneComes = await holdBack(page, "**/assets/thread-pane-*.js");
+        const releasePane = await holdBack(page, "**/assets/thread-pane-*.js");
         await page.visit(room.path);
         await page.getByRole("button", { name: "Preview" }).waitFor();
         const has = async (at, text) => room.has(text, await room.threadOf(said[at]));
@@ -31,14 +31,14 @@ export const byEveryWay = (journey) =>
             await pane(page).waitFor({ state: "detached" });
         };
 
-        // Neither the server nor the pane's script has answered.
+        // Typing starts before the server has responded and before the pane's script has loaded.
         await article(page, "Rope").click({ button: "right" });
         socket.hold();
         await page.getByRole("menuitem", { name: "Start a thread" }).click();
         await keys.type(`${REPLY}\nand `);
         await keys.insertText("pâsted ");
         socket.release();
-        paneComes();
+        releasePane();
         await hasCaret(page, PANE);
         await keys.type("more\n");
         await has(0, REPLY);
@@ -91,7 +91,7 @@ export const onPhone = (journey) =>
         await pane(page).getByRole("button", { name: "Send" }).tap();
         await room.has(REPLY, await room.threadOf(seq));
 
-        // Opened to be read, it has the caret, and the keyboard stays down until the field is touched.
+        // A thread opened for reading has the caret, but shows no on-screen keyboard until its field is tapped.
         await pane(page).getByRole("button", { name: "Close" }).tap();
         await page.getByRole("link", { name: /1 reply/ }).tap();
         await hasCaret(page, PANE);
@@ -106,9 +106,9 @@ export const onPhone = (journey) =>
 export const withoutConnection = (journey) =>
     inOwnRoom(journey, "chandlery", async (room) => {
         const { seq } = await room.say("ana", "Rope is short");
-        const between = await standBetween(journey.node, await freePort());
+        const proxy = await startProxy(journey.node, await freePort());
         try {
-            const page = await journey.visit(between).open("yuki", { path: room.path });
+            const page = await journey.visit(proxy).open("yuki", { path: room.path });
             await page.getByRole("button", { name: /^Members \(/ }).waitFor();
             await page.getByRole("button", { name: "Rich text" }).click();
             // The editor takes the focus after it appears, which would close the menu.
@@ -116,11 +116,11 @@ export const withoutConnection = (journey) =>
             await article(page, "Rope").click({ button: "right" });
             // The menu's script must have arrived before the connections are cut.
             await page.getByRole("menuitem", { name: "Start a thread" }).waitFor();
-            between.trouble = { socket: "refuse" };
-            between.cut();
+            proxy.faults = { socket: "refuse" };
+            proxy.disconnect();
             await page.getByRole("menuitem", { name: "Start a thread" }).click();
             await page.keyboard.type(`${REPLY}\n**two** `);
-            between.trouble = {};
+            proxy.faults = {};
             await hasCaret(page, PANE);
             await page.keyboard.type("coils\n");
             const thread = await room.threadOf(seq);
@@ -129,6 +129,6 @@ export const withoutConnection = (journey) =>
             assert.deepEqual(await room.texts(), ["Rope is short"]);
             await page.close();
         } finally {
-            await between.leave();
+            await proxy.stop();
         }
     });

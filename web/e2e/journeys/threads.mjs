@@ -1,4 +1,4 @@
-/** What stands beside a room: threads and pins. */
+/** The side panes for threads and pins. */
 
 import { inOwnCommunity } from "../club.mjs";
 import { act, article, choose, pane, sees, write } from "../room.mjs";

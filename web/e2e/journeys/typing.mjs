@@ -41,27 +41,27 @@ export const namesInRichText = (journey) => names(journey, "rich");
 export const names = (journey, writing = "markdown") =>
     withPage(journey, writing, async ({ page, keys, room, mention }) => {
         /** Types while the name look-up is held back. */
-        const blindly = async (letters) => {
-            const answer = await holdBack(page, MEMBERS);
+        const typeAhead = async (letters) => {
+            const release = await holdBack(page, MEMBERS);
             await keys.type(letters);
-            answer();
+            release();
         };
         await keys.type("thanks @");
         await page.getByRole("option", { name: /Ana/ }).waitFor();
-        await blindly("priya\nnext\n");
+        await typeAhead("priya\nnext\n");
         await room.has("next");
         assert.deepEqual((await room.texts()).slice(1), [`thanks ${mention("priya")}`, "next"]);
 
         // No list opens for a name that is typed without a pause.
-        await blindly("@dmitri has it\nin order\n");
+        await typeAhead("@dmitri has it\nin order\n");
         await room.has("in order");
         assert.deepEqual((await room.texts()).slice(3), [`${mention("dmitri")} has it`, "in order"]);
 
-        const answer = await holdBack(page, MEMBERS);
+        const release = await holdBack(page, MEMBERS);
         await keys.type("@tom");
         await keys.press("Tab");
         await keys.type("and @mar\ntoo\n");
-        answer();
+        release();
         await room.has(`${mention("tomas")} and ${mention("maren")} too`);
 
         await keys.type("see #t");
@@ -78,13 +78,13 @@ export const editing = (journey) =>
         await room.has("First");
 
         // Arrow-up edits a message that is still being sent, before the editor has loaded.
-        const editorComes = await holdBack(page, "**/assets/message-editor-*.js");
+        const releaseEditor = await holdBack(page, "**/assets/message-editor-*.js");
         socket.hold();
         await keys.type("Second\n");
         await keys.press("ArrowUp");
         await keys.type(" for @priya\nThird\nFou");
         socket.release();
-        editorComes();
+        releaseEditor();
         await room.has(`Second for ${mention("priya")}`);
         await keys.type("rth\n");
         await room.has("Fourth");

@@ -1,4 +1,4 @@
-/** What is new, and what is about the reader, shows until it is read; on every device. */
+/** Unread and mention badges show on every device until the room is read. */
 
 import { caller } from "../node.mjs";
 import { composer, roomLink, sees, toEnd, write } from "../room.mjs";
@@ -25,7 +25,7 @@ export default async function unread({ node, open, community: { rooms } }) {
         await shows(page, 1);
     }
 
-    // The line stands above what is new, also once it is read.
+    // The "New" marker stays above the new messages after they are read.
     await roomLink(sol, /^tides/).click();
     await sees(sol, "could you look?");
     await sol.getByRole("main").getByText("New", { exact: true }).waitFor();
@@ -34,10 +34,10 @@ export default async function unread({ node, open, community: { rooms } }) {
         await roomLink(page, /^tides$/).waitFor();
     }
 
-    // More than what is loaded at first.
-    const tell = await caller(node.url, "maren");
+    // More messages than the first page of history holds.
+    const asMaren = await caller(node.url, "maren");
     for (let n = 1; n <= 70; n++) {
-        await tell("POST", `/v1/rooms/${rooms["boat-shed"]}/messages`, { text: `Shelf ${n} is tidy.` });
+        await asMaren("POST", `/v1/rooms/${rooms["boat-shed"]}/messages`, { text: `Shelf ${n} is tidy.` });
     }
     await roomLink(sol, /^boat-shed.*unread/).click();
     await sees(sol, "Shelf 70 is tidy.");

@@ -17,9 +17,9 @@ async function record(page, seconds) {
 /** Returns a function that waits until the page has released the microphone. */
 async function watchMicrophone(page) {
     await page.evaluate(() => {
-        const ask = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
-        navigator.mediaDevices.getUserMedia = async (wanted) => {
-            window.microphone = await ask(wanted);
+        const original = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+        navigator.mediaDevices.getUserMedia = async (constraints) => {
+            window.microphone = await original(constraints);
             return window.microphone;
         };
     });

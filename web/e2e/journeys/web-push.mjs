@@ -1,6 +1,6 @@
 /**
- * Web Push from the switch in the settings to the notification. A test browser has no push service, so the journey is
- * one: it gives the page a subscription, decrypts what the node sends, and hands that to the service worker.
+ * Web Push, from the switch in the settings to the notification. A test browser has no push service, so the journey
+ * acts as one: it gives the page a subscription, decrypts the node's push, and delivers it to the service worker.
  */
 
 import assert from "node:assert/strict";

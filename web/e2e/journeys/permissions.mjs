@@ -1,9 +1,9 @@
-/** Menus follow the person's rights in the community and in the room, without a reload. */
+/** Menus follow the user's permissions in the community and the room, without a reload. */
 
 import { call, PASSWORD } from "../node.mjs";
 import { composer } from "../room.mjs";
 
-export default async function rights({ node, open }) {
+export default async function permissions({ node, open }) {
     const register = (name) => call(node.url, null, "POST", "/v1/auth/register", { name, password: PASSWORD });
     const [ida, otto] = [await register("ida"), await register("otto")];
     const as = (who, ...request) => call(node.url, who.access_token, ...request);
