@@ -118,6 +118,8 @@ install_servers() {
 
 install_chromium() {
   have chromium-browser || have google-chrome || tests/rig/apt need "${CHROMIUM:-chromium}:chromium"
+  # Optional: it makes the short journeys faster.
+  [ -n "${CHROMIUM:-}" ] || tests/rig/apt need chromium-headless-shell:chromium-headless-shell 2>/dev/null || true
   tests/rig/apt need openssl:openssl
 }
 

@@ -1,6 +1,7 @@
-/** How people find things in a room: by role and name, as who does not see the page does. */
+/** Locators and actions for a room. They go by role and name, as a screen reader does. */
 
 import assert from "node:assert/strict";
+import { WAIT_MS } from "./deadline.mjs";
 import { until } from "./node.mjs";
 
 export const composer = (page) => page.getByRole("main").getByRole("textbox", { name: /^Message / });
@@ -13,7 +14,7 @@ export async function holds(field, value) {
     assert.equal(await field.inputValue(), value);
 }
 
-/** To the newest message of #general, past the line above those that are new to this person. */
+/** Scrolls to the newest message of #general, past the unread marker. */
 export async function toEnd(page) {
     await page.getByRole("article").first().waitFor();
     await page.getByRole("main").getByRole("log").press("End");
@@ -21,7 +22,7 @@ export async function toEnd(page) {
 }
 
 export const pane = (page) => page.getByRole("complementary");
-/** A room in the list, with what its link says of news: "tides, unread". */
+/** A link in the room list. Its name includes the unread state: "tides, unread". */
 export const roomLink = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 
 export async function write(page, text, field = composer(page)) {
@@ -29,28 +30,27 @@ export async function write(page, text, field = composer(page)) {
     await field.press("Enter");
 }
 
-/** The order in which these texts stand there, each of them once. */
+/** Returns the texts in the order that the page shows them, and asserts that each appears once. */
 export async function orderOf(page, texts) {
     for (const text of texts) await sees(page, text);
     const all = (await page.getByRole("article").allTextContents()).join("\n");
-    for (const text of texts) assert.equal(all.split(text).length - 1, 1, `"${text}" stands there once`);
+    for (const text of texts) assert.equal(all.split(text).length - 1, 1, `"${text}" appears exactly once`);
     return texts.toSorted((one, other) => all.indexOf(one) - all.indexOf(other));
 }
 
-/** Points at a message and presses one of its buttons. */
+/** Hovers over a message and clicks a button of its toolbar. */
 export async function act(page, text, button) {
     const tool = page.getByRole("toolbar", { name: "Message actions" }).getByRole("button", { name: button });
-    const isShown = () =>
-        tool.waitFor({ timeout: 2_000 }).then(
-            () => true,
-            () => false,
-        );
-    // While the list still moves, a message leaves the pointer, which has to move to meet it again.
-    for (let turn = 0; turn < 5; turn++) {
-        await article(page, text).last().hover();
-        if (await isShown()) break;
+    const isShown = async () => (await tool.count()) > 0;
+    // While the list still moves, the message slides from under the pointer, which has to enter it again.
+    const pointAtMessage = async () => {
         await page.mouse.move(0, 0);
-    }
+        await article(page, text).last().hover();
+        await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+        return isShown();
+    };
+    await pointAtMessage();
+    await until(async () => (await isShown()) || pointAtMessage(), WAIT_MS, `"${text}" shows the button ${button}`);
     await tool.click();
 }
 

@@ -1,9 +1,10 @@
-/** For journeys that are about one room: a room of their own, a line that can be held up, and pages set up in advance. */
+/** Fixtures for journeys: a temporary room, held requests and frames, and access to a page's storage. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { WAIT_MS } from "./deadline.mjs";
 import { call, until } from "./node.mjs";
 
-/** Runs `play` with a new room of the community, and deletes that afterwards: other journeys count on the list of rooms. */
+/** Runs `play` in a new room, and deletes it afterwards, since other journeys rely on the room list. */
 export async function inOwnRoom({ node, community: { people, community } }, name, play) {
     const as = (who, method, path, body) => call(node.url, people[who].token, method, path, body);
     const { id } = await as("ana", "POST", `/v1/communities/${community.id}/rooms`, { name });
@@ -19,9 +20,9 @@ export async function inOwnRoom({ node, community: { people, community } }, name
             /** Waits until the server has a message with exactly this text. */
             async has(text, room) {
                 const find = async () => (await messages(room)).find((message) => message.text === text);
-                return until(find, 20_000).catch(async () => {
+                return until(find, 2 * WAIT_MS).catch(async (cause) => {
                     const texts = (await messages(room)).map((message) => message.text);
-                    throw new Error(`no message "${text}", only ${JSON.stringify(texts.slice(-5))}`);
+                    throw new Error(`no message "${text}", only ${JSON.stringify(texts.slice(-5))}`, { cause });
                 });
             },
         });
@@ -30,20 +31,19 @@ export async function inOwnRoom({ node, community: { people, community } }, name
     }
 }
 
-/** A signed-in page that has not loaded the client yet, and will load each part from the network. */
+/** A signed-in page that has not loaded the client yet, and will load each chunk from the network. */
 export async function blankPage(open, name, options = {}) {
-    const page = await open(name, { path: "/appearance.js", ...options });
-    await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
+    const page = await open(name, { path: "/appearance.js", hasServiceWorker: false, ...options });
     return Object.assign(page, { visit: (path) => page.goto(new URL(path, page.url()).href) });
 }
 
-/** Holds back the requests that match, until the result is called. */
+/** Holds matching requests until the returned function is called. */
 export async function holdBack(page, pattern) {
     const { promise, resolve } = resolvers();
     await page.route(pattern, async (route) => {
         await promise;
         await route.continue().catch(() => {
-            // The page no longer wants it.
+            // The page has cancelled the request.
         });
     });
     return resolve;
@@ -54,7 +54,7 @@ export function delayRequests(page, pattern, ms) {
     return page.route(pattern, async (route) => {
         await sleep(ms);
         await route.continue().catch(() => {
-            // The page no longer wants it.
+            // The page has cancelled the request.
         });
     });
 }
@@ -67,7 +67,7 @@ function resolvers() {
     return { promise, resolve };
 }
 
-/** Lets the journey hold back what the page says on its WebSocket: `hold()`, later `release()`. */
+/** Queues the page's outgoing WebSocket frames between `hold()` and `release()`. */
 export async function holdableSocket(page) {
     let held = null;
     await page.routeWebSocket(/./, (socket) => {
@@ -88,19 +88,27 @@ export async function holdableSocket(page) {
 export const hasCaret = (page, within) =>
     page.waitForFunction((it) => document.activeElement.matches(`${it} :is(textarea, [contenteditable=true])`), within);
 
-/** All that a page has stored, as text. */
-export const stored = (page) =>
-    page.evaluate(
-        () =>
-            new Promise((resolve) => {
-                indexedDB.open("hubbub").onsuccess = ({ target: { result: database } }) => {
-                    database.transaction("kept").objectStore("kept").getAll().onsuccess = ({ target }) => {
-                        database.close();
-                        resolve(JSON.stringify([target.result, { ...localStorage }]));
-                    };
-                };
-            }),
-    );
+/** The contents of a page's IndexedDB and local storage, as text. Waits until the page has created its database. */
+export const stored = (page) => until(() => page.evaluate(readStorage), WAIT_MS, "the page creates its database");
+
+/** Runs in the page. Returns null if there is no database yet. */
+async function readStorage() {
+    // Opening a missing database would create it without its object store, and the page could then store nothing.
+    if (!(await indexedDB.databases()).some(({ name }) => name === "hubbub")) return null;
+    const resultOf = (request) =>
+        new Promise((resolve, reject) => {
+            request.onsuccess = () => resolve(request.result);
+            request.onerror = () => reject(request.error);
+        });
+    const database = await resultOf(indexedDB.open("hubbub"));
+    try {
+        const values = await resultOf(database.transaction("kept").objectStore("kept").getAll());
+        return JSON.stringify([values, { ...localStorage }]);
+    } finally {
+        database.close();
+    }
+}
 
 /** Waits until a page has stored this text, which it does up to a second after a change. */
-export const hasStored = (page, text) => until(async () => (await stored(page)).includes(text));
+export const hasStored = (page, text) =>
+    until(async () => (await stored(page)).includes(text), WAIT_MS, `the page stores "${text}"`);

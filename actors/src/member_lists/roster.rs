@@ -32,13 +32,13 @@ pub struct Roster {
 
 /// A part of a member list.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct RosterWindow {
-    pub(crate) groups: Vec<MemberGroup>,
-    pub(crate) users: Vec<UserId>,
+pub struct RosterWindow {
+    pub groups: Vec<MemberGroup>,
+    pub users: Vec<UserId>,
 }
 
 impl Roster {
-    pub(crate) fn len(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.members.len()
     }
 
@@ -85,7 +85,7 @@ impl Roster {
     /// The positions `range` of the list of those who can see `room`, which is not a thread. A member stands under the
     /// highest role that is listed separately. `context` is that of any user, and `listed` is the room's own member
     /// list.
-    pub(crate) fn window(
+    pub fn window(
         &self,
         context: &MemberContext,
         room: &Room,

@@ -1,6 +1,7 @@
-/** The composer works before its tools have loaded, and their arrival disturbs nothing. */
+/** The composer works before its tools have loaded, and keeps its state when they load. */
 
 import assert from "node:assert/strict";
+import { withDeadline } from "../deadline.mjs";
 import { until } from "../node.mjs";
 import { composer, roomLink, sees } from "../room.mjs";
 import { blankPage, hasCaret, holdBack, inOwnRoom } from "../stage.mjs";
@@ -11,7 +12,7 @@ export default async function earlyTyping(journey) {
     for (const step of [acrossRooms, withoutTools, inRichText, endKey]) await step(journey);
 }
 
-/** Opens a new room as Yuki. `prepare` runs before the page loads; `loadTools` releases the tools and waits for them. */
+/** Opens a new room as Yuki. `prepare` runs before the page loads; `loadTools` releases and awaits the tools. */
 const withoutToolsYet = (journey, play, prepare = () => {}) =>
     inOwnRoom(journey, "drydock", async (room) => {
         await room.say("ana", "Who has the crane?");
@@ -67,7 +68,7 @@ export const sameField = (journey) =>
         assert.deepEqual(await sent(), ["```\nhoist()\n```", "I do", "It is free", "Done"]);
     });
 
-/** A message with a name waits for the tools. It keeps its room and its place in the order, and so does the draft. */
+/** A message with a mention waits for the tools, and keeps its room and order. The draft keeps its room too. */
 export const acrossRooms = (journey) =>
     withoutToolsYet(journey, async ({ page, keys, room, loadTools, sent }) => {
         await keys.type("@priya has it\nAsk her\nUnfinished");
@@ -109,7 +110,7 @@ export const inRichText = (journey) =>
             await compose(page, "つな");
             const editor = page.waitForResponse("**/assets/rich-field-*.js");
             await loadTools();
-            await (await editor).finished();
+            await withDeadline("the editor's script loads", (await editor).finished());
             await keys.insertText("綱");
             await hasCaret(page, "#composer");
             await page.locator("#composer [contenteditable=true] strong").waitFor();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { button, confirm } from "../club.mjs";
+import { timedFetch } from "../deadline.mjs";
 import { startMailbox } from "../mailbox.mjs";
 import { call, command, PASSWORD, startNode } from "../node.mjs";
 
@@ -25,8 +26,8 @@ export default async function mail({ visit }) {
             command(["config", "check", "--mail-to", "test@lab.example"], { ...mailbox.env, ...env });
         assert.equal((await check({}))[0], 0);
         await mailbox.next("test@lab.example");
-        const [, said] = await check({ HUBBUB__MAIL__URL: mailbox.env.HUBBUB__MAIL__URL.replace("ss+w", "x") });
-        assert.match(said, /check the user and password/);
+        const [, output] = await check({ HUBBUB__MAIL__URL: mailbox.env.HUBBUB__MAIL__URL.replace("ss+w", "x") });
+        assert.match(output, /check the user and password/);
 
         await post("/v1/setup", { token: node.setupToken, name: "olga", password: PASSWORD });
         mailbox.busyFor = 1;
@@ -46,7 +47,7 @@ export default async function mail({ visit }) {
         assert.ok(invite.html.includes("Lab &lt;b&gt;") && invite.text.includes("Lab <b>"), invite.html);
         await call(node.url, greta.access_token, "POST", `/v1/invites/${invite.link.split("/").pop()}`);
 
-        // Nobody gets a link at an address that is not confirmed, and the answer does not say so.
+        // An unconfirmed address gets no reset link, and the response does not reveal that.
         await post("/v1/auth/reset-link", { email: GRETA });
         const confirmation = await mailbox.next(GRETA);
         assert.match(confirmation.subject, /^Bestätige/);
@@ -63,7 +64,7 @@ export default async function mail({ visit }) {
         const second = await mailbox.next(GRETA);
         assert.ok(second.text.includes("Just for you") && !second.text.includes("look"), second.text);
         const oneClick = second.headers.find(({ key }) => key === "list-unsubscribe").value.slice(1, -1);
-        assert.equal((await fetch(oneClick, { method: "POST", body: "List-Unsubscribe=One-Click" })).status, 204);
+        assert.equal((await timedFetch(oneClick, { method: "POST", body: "List-Unsubscribe=One-Click" })).status, 204);
         assert.equal((await as("greta", "GET", "/v1/users/@me/mail")).digests, false);
         await page.goto(second.text.match(/http\S+#stop\S+/)[0]);
         await button(page, "Stop digests").click();

@@ -1,6 +1,6 @@
 /**
- * Web Push from the switch in the settings to the notification. A test browser has no push service, so the journey is
- * one: it gives the page a subscription, decrypts what the node sends, and hands that to the service worker.
+ * Web Push, from the switch in the settings to the notification. A test browser has no push service, so the journey
+ * acts as one: it gives the page a subscription, decrypts the node's push, and delivers it to the service worker.
  */
 
 import assert from "node:assert/strict";
@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { button, inOwnCommunity } from "../club.mjs";
+import { WAIT_MS, withDeadline } from "../deadline.mjs";
 import { startNode, until } from "../node.mjs";
 
 /** The receiving side of RFC 8291. */
@@ -72,11 +73,11 @@ export default async function webPush({ visit }) {
             });
             await node.kill();
             await node.restart();
-            const data = await until(() => received[0], 30_000);
+            const data = await until(() => received[0], 2 * WAIT_MS);
             const protocol = await page.context().newCDPSession(page);
             const registered = once(protocol, "ServiceWorker.workerRegistrationUpdated");
             await protocol.send("ServiceWorker.enable");
-            const [{ registrations }] = await registered;
+            const [{ registrations }] = await withDeadline("the service worker is registered", registered);
             await protocol.send("ServiceWorker.deliverPushMessage", {
                 origin: node.url,
                 registrationId: registrations[0].registrationId,
