@@ -97,7 +97,7 @@ impl Rosters {
             }
             None => {
                 let roster = self.load(community).await?;
-                entry.size.store(roster.len() as u64, Ordering::Relaxed);
+                entry.size.store(roster.count() as u64, Ordering::Relaxed);
                 let entries = self.entries.lock();
                 // An entry that was evicted meanwhile has missed changes.
                 if entries.get(&community).is_some_and(|cached| Arc::ptr_eq(&cached, &entry)) {

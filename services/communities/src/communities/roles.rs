@@ -59,7 +59,7 @@ impl Roles {
     /// `forbidden`, `not_found`, `unavailable`.
     pub async fn role_counts(&self, caller: Caller, id: CommunityId) -> Result<Vec<rest::RoleCount>, Refusal> {
         let (roles, rosters) = (self.roles(caller, id).await?, &self.shared.member_lists.rosters);
-        let (mut counts, all) = rosters.with(id, |roster| (roster.role_counts(), roster.len() as u64)).await?;
+        let (mut counts, all) = rosters.with(id, |roster| (roster.role_counts(), roster.count() as u64)).await?;
         counts.insert(id.everyone(), all);
         let count = |role: &Role| rest::RoleCount { role: role.id, members: counts.remove(&role.id).unwrap_or(0) };
         Ok(roles.iter().map(count).collect())

@@ -61,7 +61,7 @@ impl Members {
         &'a self,
         caller: Caller,
         id: CommunityId,
-        admission: Admission<'_>,
+        admission: Admission<'a>,
     ) -> BoxFuture<'a, Result<rest::Joined, Refusal>> {
         Box::pin(async move {
             let context = self
