@@ -31,7 +31,7 @@ test("concurrent calls share one refresh", async () => {
     assert.equal(stored.get(KEY), "r1");
 });
 
-test("an expired access token is renewed with the refresh token that another tab stored", async () => {
+test("expired access token is renewed with the refresh token that another tab stored", async () => {
     const { api, stored, requests } = await setUp(tokens(1, 0), Response.json(1), tokens(6), Response.json(2));
     await api.call("GET", "/a");
     stored.set(KEY, "r5");
@@ -39,19 +39,19 @@ test("an expired access token is renewed with the refresh token that another tab
     assert.deepEqual(requests.slice(2), ["/v1/auth/refresh r5", "/v1/b Bearer a6"]);
 });
 
-test("a rejected access token is renewed and the call is repeated", async () => {
+test("rejected access token is renewed and the call is repeated", async () => {
     const { api, requests } = await setUp(tokens(1), unauthorized(), tokens(2), Response.json("done"));
     assert.equal(await api.call("GET", "/a"), "done");
     assert.equal(requests.at(-1), "/v1/a Bearer a2");
 });
 
-test("a rejected refresh token signs the user out", async () => {
+test("rejected refresh token signs the user out", async () => {
     const { api } = await setUp(unauthorized());
     await assert.rejects(api.call("GET", "/a"), { code: "signed_out" });
     assert.equal(api.isSignedIn(), false);
 });
 
-test("a proxy's error page does not sign the user out", async () => {
+test("proxy's error page does not sign the user out", async () => {
     const { api } = await setUp(new Response("<h1>Bad gateway</h1>", { status: 502 }));
     await assert.rejects(api.call("GET", "/a"), { code: "offline" });
     assert.equal(api.isSignedIn(), true);
@@ -64,7 +64,7 @@ test("when storage is full, the new refresh token stays in memory and the old on
     assert.deepEqual([api.load(KEY), stored.has(KEY)], ["r1", false]);
 });
 
-test("a list is read to its last page", async () => {
+test("list is read to its last page", async () => {
     const pages = [{ items: [1], next: "c" }, { items: [2], next: null }].map((page) => Response.json(page));
     const { api, requests } = await setUp(tokens(1), ...pages);
     assert.deepEqual(await api.list("/a"), [1, 2]);

@@ -22,14 +22,14 @@ test("without a starting point, the newest page is read", async () => {
     assert.deepEqual([messages.length, messages.at(-1).seq, hasOlder, hasNewer], [PAGE_SIZE, 240, true, false]);
 });
 
-test("a range runs from its starting point to the end and reports the earliest head", async () => {
+test("range runs from its starting point to the end and reports the earliest head", async () => {
     const all = messagesOf(120);
     const { messages, head } = await readRange(room(all, 500), 4);
     assert.deepEqual(messages.map((it) => it.seq), all.slice(1).map((it) => it.seq));
     assert.equal(head, 500);
 });
 
-test("a long range is cut off and reports that newer messages exist", async () => {
+test("long range is cut off and reports that newer messages exist", async () => {
     const { messages, hasOlder, hasNewer } = await readRange(room(messagesOf(1_000)), 2);
     assert.deepEqual([messages.length, hasOlder, hasNewer], [PAGE_SIZE * PAGES_MAX, false, true]);
 });

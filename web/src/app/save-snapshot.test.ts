@@ -20,7 +20,7 @@ function show(): void {
     client.timelines.apply(ROOM, { type: "kept", messages: [message as never], applied: 9, moreBefore: false });
 }
 
-test("begins with what was on screen", () => {
+test("snapshot restores the last screen", () => {
     show();
     saveSnapshot();
     client.state.clear();
@@ -29,7 +29,7 @@ test("begins with what was on screen", () => {
     expect(client.state.users.get(me.id)?.display).toBe("Ada");
 });
 
-test("keeps no reaction that the server does not have", () => {
+test("snapshot omits unconfirmed reactions", () => {
     show();
     const confirmed = client.timelines.get(ROOM);
     const reacted = { ...message, reactions: [{ emoji: "👍", count: 1, me: true }] };
@@ -38,7 +38,7 @@ test("keeps no reaction that the server does not have", () => {
     expect(JSON.stringify(load("look", {}))).not.toContain("👍");
 });
 
-test("drops the last snapshot once there is a connection, since its words may have been taken back", () => {
+test("snapshot is dropped on connecting", () => {
     show();
     saveSnapshot();
     saveSnapshotOnHide();
@@ -49,7 +49,7 @@ test("drops the last snapshot once there is a connection, since its words may ha
     expect(load("look", {})).toMatchObject({ line: { room: ROOM } });
 });
 
-test("keeps nothing of who has signed out", () => {
+test("snapshot is not kept after sign-out", () => {
     show();
     saveSnapshot();
     save("session", { signedIn: false });

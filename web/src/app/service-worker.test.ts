@@ -63,13 +63,13 @@ function browser(filesMax: number) {
     return { server, install: () => tell("install"), ask: (path: string) => tell("fetch", path) };
 }
 
-test("a part that a full storage does not take is answered all the same", async () => {
+test("chunk is served when the cache is full", async () => {
     const { install, ask } = browser(2);
     await install();
     expect(await ask("/assets/later.js")).toBe("file /assets/later.js");
 });
 
-test("with room for one build, the new one takes the place of the old", async () => {
+test("new build evicts the old one when only one fits", async () => {
     const { server, install, ask } = browser(2);
     await install();
     server.build = "two";
@@ -81,7 +81,7 @@ test("with room for one build, the new one takes the place of the old", async ()
     ]);
 });
 
-test("a broken storage fails neither the installation nor an answer", async () => {
+test("broken cache fails neither installation nor requests", async () => {
     const { server, install, ask } = browser(10);
     server.isStorageBroken = true;
     await install();

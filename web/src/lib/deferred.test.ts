@@ -6,7 +6,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-test("a task waits for the person, and runs once however often it was given", async () => {
+test("task waits for user input and runs once", async () => {
     const { defer } = await import("./deferred.ts");
     const task = vi.fn();
     defer(task);
@@ -22,7 +22,7 @@ test("a task waits for the person, and runs once however often it was given", as
 test.each([
     ["a new page", 0, 10_000],
     ["a page that has reconnected", 60_000, 240_000],
-])("%s that nobody touches runs its tasks all the same", async (_, age, ms) => {
+])("%s runs its tasks without user input", async (_, age, ms) => {
     const { defer } = await import("./deferred.ts");
     const task = vi.fn();
     vi.advanceTimersByTime(age);
@@ -33,7 +33,7 @@ test.each([
     expect(task).toHaveBeenCalledOnce();
 });
 
-test("whoever hurries the tasks waits for them, also when one fails", async () => {
+test("`hurry` awaits all tasks, even if one fails", async () => {
     const { defer, hurry } = await import("./deferred.ts");
     const done = vi.fn();
     defer(() => Promise.reject(new Error("offline")));

@@ -2,7 +2,7 @@ import { createRoot } from "react-dom/client";
 import { expect, test, vi } from "vitest";
 import { LiveText } from "./live-text.ts";
 
-test("words age while they are shown, and no timer is left afterwards", async () => {
+test("relative time updates, and its timer stops on unmount", async () => {
     vi.useFakeTimers({ now: 0 });
     const root = createRoot(document.body);
     root.render(<LiveText words={() => `${Math.floor(Date.now() / 60_000)} minutes`} />);

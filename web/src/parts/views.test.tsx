@@ -18,7 +18,7 @@ describe("EmojiPicker", () => {
         return { field: screen.getByRole<HTMLInputElement>("combobox", { name: "Find an emoji" }), onPick, onClose };
     }
 
-    test("Enter picks the best match, which then leads the often used ones", async () => {
+    test("Enter picks the best match and ranks it first among recent emoji", async () => {
         const { field, onPick } = await showPicker();
         type(field, "anchor");
         expect(screen.getByText(":anchor:")).toBeTruthy();
@@ -38,7 +38,7 @@ describe("EmojiPicker", () => {
         expect(onPick.mock.calls).toEqual([["😂"]]);
     });
 
-    test("the open community's emoji are found by their name with colons", async () => {
+    test("open community's emoji are found by their name with colons", async () => {
         history.replaceState(null, "", "/rooms/r");
         node.on("GET /v1/communities/c/emoji", () => page([{ name: "ferris", image: "f" }]));
         const { field, onPick } = await showPicker();
@@ -58,7 +58,7 @@ describe("EmojiPicker", () => {
         expect(onClose).toHaveBeenCalledOnce();
     });
 
-    test("the chosen skin tone is applied", async () => {
+    test("chosen skin tone is applied", async () => {
         onTestFinished(() => chooseTone(0));
         const { field, onPick } = await showPicker();
         await click("button", "Skin tone: Yellow");
@@ -97,7 +97,7 @@ describe("PeoplePicker", () => {
         await screen.findByText("No one in your communities matches this name.");
     });
 
-    test("no more people can be ticked at the limit, until one is taken out", async () => {
+    test("selection stops at the limit until a person is removed", async () => {
         await showPicker(2);
         await click("checkbox", /Omar/);
         await click("checkbox", /Yuki/);
@@ -133,7 +133,7 @@ describe("PeoplePicker", () => {
     });
 });
 
-test("a command shows that it waits, then that the bot is silent, and still takes a late answer", async () => {
+test("command shows pending, then timeout, and accepts a late response", async () => {
     node.on("GET /v1/communities/c/commands", () => page([{ name: "tide", bot: "bot" }]));
     node.on("POST /v1/rooms/r/commands", () => null);
     await show(<CommandAnswer room="r" />);
@@ -146,7 +146,7 @@ test("a command shows that it waits, then that the bot is silent, and still take
     await screen.findByText("At noon");
 });
 
-test("a thread's card draws its community's emoji, also outside that community", async () => {
+test("thread's card draws its community's emoji, also outside that community", async () => {
     node.on("GET /v1/communities/c/emoji", () => page([{ name: "ferris", image: "f" }]));
     const room = { id: "t", name: "Hello :ferris:", parent: { room: "r" } };
     const thread = {
@@ -158,7 +158,7 @@ test("a thread's card draws its community's emoji, also outside that community",
     await waitFor(() => expect(screen.getAllByAltText(":ferris:")).toHaveLength(2));
 });
 
-test("an imported person's card offers a claim instead of a conversation", async () => {
+test("imported person's card offers a claim instead of a conversation", async () => {
     node.people.push(user("Bo"));
     node.list.details = { owner: "other" };
     node.on("GET /v1/communities/c/members/bo", () => ({ user: user("Bo"), roles: [], imported: true }));

@@ -16,7 +16,7 @@ function begun() {
     return { sent, ticker, timers, rung, set, ring };
 }
 
-test("the worker keeps the time, and none of the page's own timers is needed", () => {
+test("timers run in the worker, not on the page", () => {
     const { sent, timers, rung, set, ring } = begun();
     const [first, second] = [set("first", 30_000), set("second", 10)];
     timers.clear(second);
@@ -26,7 +26,7 @@ test("the worker keeps the time, and none of the page's own timers is needed", (
     expect(rung).toEqual(["first"]);
 });
 
-test("a worker that dies leaves its times to the page", () => {
+test("page timers take over when the worker dies", () => {
     const { ticker, rung, set } = begun();
     set("beat", 30_000);
     vi.advanceTimersByTime(20_000);
@@ -38,7 +38,7 @@ test("a worker that dies leaves its times to the page", () => {
     expect(rung).toEqual(["later", "beat"]);
 });
 
-test("a page without workers keeps its own time", () => {
+test("page timers are used without worker support", () => {
     const timers = backgroundTimers(() => {
         throw new ReferenceError("Worker is not defined");
     });

@@ -10,7 +10,7 @@ async function talking() {
 const THUMB = [{ emoji: "👍", count: 1, me: true }];
 const ignore = () => {};
 
-test("a reaction and a pin made without a connection are shown at once and arrive once, after a reload too", async () => {
+test("offline reactions and pins show at once and are sent once, even after a reload", async () => {
     const { world, tab } = await talking();
     await tab.cut();
     tab.client.react("r", 1, "👍").catch(ignore);
@@ -26,7 +26,7 @@ test("a reaction and a pin made without a connection are shown at once and arriv
     expect(await world.storage.entries("me/change/")).toEqual([]);
 });
 
-test("a reaction on its way is not stored as part of its message", async () => {
+test("pending reaction is not cached with its message", async () => {
     const { world, tab } = await talking();
     world.unanswered = ["react"];
     tab.client.react("r", 1, "👍").catch(ignore);
@@ -35,7 +35,7 @@ test("a reaction on its way is not stored as part of its message", async () => {
     expect(await world.storage.get("me/room/r")).toMatchObject({ messages: [{ reactions: [] }, {}] });
 });
 
-test("a refused reaction is taken back, and its caller is told", async () => {
+test("refused reaction rolls back and rejects", async () => {
     const { world, tab } = await talking();
     await tab.cut();
     const reacted = tab.client.react("r", 1, "👍").catch(({ code }) => code);
@@ -45,7 +45,7 @@ test("a refused reaction is taken back, and its caller is told", async () => {
     expect([await reacted, tab.messages()[0]?.reactions]).toEqual(["not_found", []]);
 });
 
-test("a change that is refused after a reload is reported", async () => {
+test("change that is refused after a reload is reported", async () => {
     const { world, tab } = await talking();
     await tab.cut();
     tab.client.pin("r", 1).catch(ignore);
@@ -57,7 +57,7 @@ test("a change that is refused after a reload is reported", async () => {
     ]);
 });
 
-test("two tabs show one waiting reaction, and the last word of either counts", async () => {
+test("tabs share a pending reaction, and the last change wins", async () => {
     const { world, tab } = await talking();
     await world.pass(1_500);
     const other = await world.connectedTab();
@@ -74,7 +74,7 @@ test("two tabs show one waiting reaction, and the last word of either counts", a
     for (const one of [tab, other]) expect(one.messages()).toMatchObject([{ reactions: [] }, { reactions: THUMB }]);
 });
 
-test("an edit or a deletion without a connection is refused at once, and is never sent", async () => {
+test("offline edits and deletions are refused and never sent", async () => {
     const { world, tab } = await talking();
     await tab.cut();
     await expect(tab.client.edit("r", 1, "c")).rejects.toMatchObject({ code: "disconnected" });
@@ -83,7 +83,7 @@ test("an edit or a deletion without a connection is refused at once, and is neve
     expect(world.log.events.length).toBe(2);
 });
 
-test.each(["edit", "delete"] as const)("%s whose answer is lost succeeds, and happens once", async (op) => {
+test.each(["edit", "delete"] as const)("%s with a lost response is applied once", async (op) => {
     const { world, tab } = await talking();
     world.unanswered = [op];
     const done = tab.client[op]("r", 1, "c").catch(({ code }) => code);
@@ -94,7 +94,7 @@ test.each(["edit", "delete"] as const)("%s whose answer is lost succeeds, and ha
     expect([await done, world.log.events.length]).toEqual([{ event_seq: 3 }, 3]);
 });
 
-test("an edit that a dead line has swallowed arrives after a reload", async () => {
+test("edit lost on a dead connection is resent after a reload", async () => {
     const { world, tab } = await talking();
     tab.socket().answer = null;
     tab.client.edit("r", 1, "c").catch(ignore);
@@ -103,7 +103,7 @@ test("an edit that a dead line has swallowed arrives after a reload", async () =
     expect(world.log.events.length).toBe(3);
 });
 
-test("a pin whose answer is lost does not undo a later unpinning", async () => {
+test("pin with a lost response does not undo a later unpin", async () => {
     const { world, tab } = await talking();
     world.unanswered = ["pin"];
     const pinned = tab.client.pin("r", 1).catch(({ code }) => code);
@@ -115,7 +115,7 @@ test("a pin whose answer is lost does not undo a later unpinning", async () => {
     expect([await pinned, world.log.events.length, tab.messages()[0]?.pinned]).toEqual([{ event_seq: 3 }, 4, false]);
 });
 
-test("what was read without a connection is read for the server too, after a reload", async () => {
+test("offline read marker reaches the server after a reload", async () => {
     const { world, tab } = await talking();
     await tab.cut();
     tab.client.read("r", 2);
@@ -126,7 +126,7 @@ test("what was read without a connection is read for the server too, after a rel
     expect(await world.storage.entries("me/read/")).toEqual([]);
 });
 
-test("a room that was read on another device meanwhile is read after a resume", async () => {
+test("resume applies another device's read marker", async () => {
     const { world, tab } = await talking();
     tab.closeRoom();
     await tab.cut();

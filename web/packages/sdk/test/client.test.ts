@@ -68,7 +68,7 @@ async function opened(options?: Partial<ClientOptions>) {
     return it;
 }
 
-test("what may pass is repeated with its key, and those behind it keep their order", async () => {
+test("retryable send keeps its key and the queue's order", async () => {
     const { client, timers, answers, texts, line, sent } = await opened();
     const send = answers.send as (frame: Frame) => unknown;
     const refusals = ["moving", "busy", "slow_mode"];
@@ -92,7 +92,7 @@ test("what may pass is repeated with its key, and those behind it keep their ord
     expect(sent()[1]).toMatchObject({ retry: true });
 });
 
-test("a final refusal offers retry and discard, and lets the next one go", async () => {
+test("refused message can be retried or discarded, and unblocks the queue", async () => {
     const { client, answers, line, texts } = await opened();
     const send = answers.send as (frame: Frame) => unknown;
     answers.send = (frame) =>
@@ -109,7 +109,7 @@ test("a final refusal offers retry and discard, and lets the next one go", async
     expect(texts()).toEqual(["good", "bad"]);
 });
 
-test("a message without an answer goes again after the line is back, and stands there once", async () => {
+test("unacknowledged message is resent on reconnect without a duplicate", async () => {
     const { client, timers, socket, answers, come, texts, log, sent } = await opened();
     const send = answers.send as (frame: Frame) => unknown;
     // The server takes it, and its answer is lost.
@@ -132,7 +132,7 @@ test("a message without an answer goes again after the line is back, and stands 
     expect(sent().map(({ text }) => text)).toEqual(["hello", "hello", "again"]);
 });
 
-test("a reload shows the last messages, drafts and what was not sent before the server is there", async () => {
+test("reload restores messages, drafts and outbox before connecting", async () => {
     const storage = memoryStorage();
     const before = await opened({ storage });
     before.client.send("r", "kept");
@@ -163,7 +163,7 @@ test("a reload shows the last messages, drafts and what was not sent before the 
     expect(client.state.rooms.get().size).toBe(0);
 });
 
-test("another account sees nothing of the one before", async () => {
+test("switching accounts clears the previous account's data", async () => {
     const storage = memoryStorage();
     const before = await opened({ storage });
     before.client.drafts.set("r", "secret");
@@ -178,7 +178,7 @@ test("another account sees nothing of the one before", async () => {
     expect(await storage.entries("me/")).toEqual([]);
 });
 
-test("a storage that is full or forbidden changes nothing", async () => {
+test("client works with full or blocked storage", async () => {
     const no = () => Promise.reject(new Error("QuotaExceededError"));
     const { client, texts } = await opened({ storage: { get: no, entries: no, set: no, clear: no } });
     client.drafts.set("r", "text");
@@ -189,7 +189,7 @@ test("a storage that is full or forbidden changes nothing", async () => {
     await client.signOut();
 });
 
-test("a room behind its window is read anew: too much was missed, or a backup was restored", async () => {
+test("room is reloaded after a large gap or a restore", async () => {
     const { client, log, socket, answers, timers, come, texts } = await opened();
     for (const text of ["a", "b"]) socket().say(log.say(text));
     expect(texts()).toEqual(["a", "b"]);
@@ -202,14 +202,14 @@ test("a room behind its window is read anew: too much was missed, or a backup wa
     expect([texts(), client.timelines.get("r").applied]).toEqual([["a"], 1]);
 });
 
-test("keys carry the server's time though this computer's clock is a day off", async () => {
+test("keys use server time despite local clock skew", async () => {
     const { client } = await opened();
     const key = client.send("r", "hello");
     const stamped = Number.parseInt(key.replace("-", "").slice(0, 12), 16);
     expect(Math.abs(stamped - Date.parse(HELLO.time))).toBeLessThan(1_000);
 });
 
-test("a date and the first unread message are found in a few requests", async () => {
+test("date and the first unread message are found in a few requests", async () => {
     const { client, log, sockets } = await opened();
     for (let count = 0; count < 5_000; count++) log.say(`${count}`);
     // Folded once, and not for each page.
@@ -226,7 +226,7 @@ test("a date and the first unread message are found in a few requests", async ()
     expect(await client.timelines.loadUnread("r")).toBe(101);
 });
 
-test("a server that has become another version leaves the page outdated", async () => {
+test("server version change marks the page as outdated", async () => {
     const { client, socket } = await opened();
     for (const [version, isOutdated] of [
         ["0.1.0", false],
@@ -241,7 +241,7 @@ test("a server that has become another version leaves the page outdated", async 
     }
 });
 
-test("a mention counts from the event that makes it until it is edited out or deleted", async () => {
+test("mention counts until it is edited out or deleted", async () => {
     const { client, log, socket } = await opened();
     const unread = () => {
         const { read, head, mentions } = client.state.rooms.get().get("r") ?? { read: 0, head: 0, mentions: 0 };

@@ -47,7 +47,7 @@ function world({ tokenLeftMs = 100_000 } = {}) {
     return { timers, sockets, on, token, connection, socket, come };
 }
 
-test("a socket that is closing is given nothing more, and its close ends the request", async () => {
+test("closing socket sends nothing, and its close fails the request", async () => {
     const { socket, come, connection } = world();
     await come();
     socket().readyState = 2;
@@ -57,7 +57,7 @@ test("a socket that is closing is given nothing more, and its close ends the req
     await expect(asked).rejects.toMatchObject({ code: "disconnected" });
 });
 
-test("it identifies, and resumes with its cursors after a loss", async () => {
+test("connection identifies, then resumes with cursors after a disconnect", async () => {
     const { timers, socket, come, on, connection } = world();
     await come();
     expect(connection.isReady).toBe(true);
@@ -70,7 +70,7 @@ test("it identifies, and resumes with its cursors after a loss", async () => {
     expect(on.resumed).toHaveBeenCalledOnce();
 });
 
-test("`sync` follows at once, and pushes wait for its answer", async () => {
+test("`sync` is pipelined, and pushes wait for its response", async () => {
     const { socket, come, on, connection } = world();
     socket().answer = null;
     await come();
@@ -87,7 +87,7 @@ test("`sync` follows at once, and pushes wait for its answer", async () => {
     expect(on.push.mock.invocationCallOrder[0]).toBeGreaterThan(on.identified.mock.invocationCallOrder[0] ?? Infinity);
 });
 
-test("a node that does not know `sync` is left for another try, after waits that grow", async () => {
+test("unsupported `sync` reconnects with backoff", async () => {
     const { timers, socket, come, on } = world();
     const error = { code: "bad_request", message: "unknown op", retryable: false };
     for (const ms of [250, 500]) {
@@ -100,7 +100,7 @@ test("a node that does not know `sync` is left for another try, after waits that
     expect(on.identified).toHaveBeenCalledOnce();
 });
 
-test.each([4007, 4011, 4001])("after %i it begins a session of its own", async (code) => {
+test.each([4007, 4011, 4001])("close code %i starts a new session", async (code) => {
     const { timers, socket, come } = world();
     await come();
     socket().lose(code);
@@ -109,7 +109,7 @@ test.each([4007, 4011, 4001])("after %i it begins a session of its own", async (
     expect(socket().ops()[0]).toBe("identify");
 });
 
-test("an expired token is renewed before the resume; one that is refused again and again ends it", async () => {
+test("expired token is renewed; repeated rejection ends the session", async () => {
     const { timers, socket, come, token, on } = world();
     await come();
     socket().lose(4005);
@@ -125,7 +125,7 @@ test("an expired token is renewed before the resume; one that is refused again a
     expect(on.ended).toHaveBeenCalledOnce();
 });
 
-test("signed out elsewhere is the end, unless another tab has signed in since", async () => {
+test("remote sign-out is final unless another tab has signed in", async () => {
     const { timers, socket, token, come, on } = world();
     await come();
     socket().lose(4010);
@@ -139,7 +139,7 @@ test("signed out elsewhere is the end, unless another tab has signed in since", 
     expect(on.ended.mock.calls[0]?.[0].code).toBe("signed_out");
 });
 
-test("a request ends with its socket, and a refusal reaches who asked", async () => {
+test("requests reject on socket close and on refusal", async () => {
     const { socket, come, connection } = world();
     await come();
     const refused = connection.request("send", {});
@@ -151,7 +151,7 @@ test("a request ends with its socket, and a refusal reaches who asked", async ()
     await expect(asked).rejects.toMatchObject({ code: "disconnected", retryable: true });
 });
 
-test("at most 24 requests are in flight, and a heartbeat does not wait behind them", async () => {
+test("in-flight requests are capped at 24, except heartbeats", async () => {
     const { socket, come, connection } = world();
     await come();
     const before = socket().sent.length;
@@ -165,7 +165,7 @@ test("at most 24 requests are in flight, and a heartbeat does not wait behind th
     expect(socket().sent.at(-1)).toMatchObject({ op: "typing", at: 24 });
 });
 
-test("a line that dies silently is given up for lack of a heartbeat", async () => {
+test("missed heartbeat drops a dead connection", async () => {
     const { timers, socket, sockets, come } = world();
     await come();
     socket().answer = null;
@@ -174,7 +174,7 @@ test("a line that dies silently is given up for lack of a heartbeat", async () =
     expect(sockets.length).toBeGreaterThan(1);
 });
 
-test("after a night asleep the line is doubted at once, and a new one resumes", async () => {
+test("waking from sleep probes the connection and resumes", async () => {
     const { timers, socket, sockets, come, connection } = world();
     await come();
     socket().answer = null;
@@ -186,7 +186,7 @@ test("after a night asleep the line is doubted at once, and a new one resumes", 
     expect(socket().ops()[0]).toBe("resume");
 });
 
-test("who answers nothing, or nonsense, is left for another try", async () => {
+test("missing or malformed responses cause a reconnect", async () => {
     const { timers, socket, sockets, come } = world();
     await timers.pass(6_000);
     expect(sockets.length).toBe(2);
@@ -201,7 +201,7 @@ test("who answers nothing, or nonsense, is left for another try", async () => {
     expect(socket().closed).toBe(false);
 });
 
-test("a server that goes, or has too much to do, names the time to come back", async () => {
+test("draining or overloaded server sets the reconnect delay", async () => {
     const { timers, socket, sockets, come, token } = world();
     await come();
     socket().say({ ev: "reconnect", after_ms: 3_000 });
@@ -219,7 +219,7 @@ test("a server that goes, or has too much to do, names the time to come back", a
     expect(sockets.length).toBe(3);
 });
 
-test("what would break the connection is not sent", async () => {
+test("frames that would close the connection are not sent", async () => {
     const { socket, come, connection } = world();
     await come();
     await expect(connection.request("send", { text: "語".repeat(50_000) })).rejects.toMatchObject({
@@ -229,7 +229,7 @@ test("what would break the connection is not sent", async () => {
     expect(socket().sent.at(-1)?.text).toBe("half of \ufffd");
 });
 
-test("the waits of a server that lets in and throws out grow all the same", async () => {
+test("backoff grows across short-lived connections", async () => {
     const { timers, socket, come, on } = world();
     const waits: number[] = [];
     for (let round = 0; round < 4; round++) {
@@ -241,14 +241,14 @@ test("the waits of a server that lets in and throws out grow all the same", asyn
     expect(waits).toEqual([250, 500, 1_000, 2_000]);
 });
 
-test("an open connection gets a fresh token at four fifths of the old one's life", async () => {
+test("token is renewed at four fifths of its lifetime", async () => {
     const { timers, socket, come } = world();
     await come();
     await timers.pass(81_000);
     expect(socket().ops()).toContain("reauth");
 });
 
-test("what an old socket says after its time is not heard", async () => {
+test("frames from a replaced socket are ignored", async () => {
     const { timers, sockets, socket, come, on } = world();
     await come();
     socket().lose(1006);
@@ -258,13 +258,13 @@ test("what an old socket says after its time is not heard", async () => {
     expect([on.push.mock.calls.length, on.ended.mock.calls.length]).toEqual([0, 0]);
 });
 
-test("backoff doubles up to 30 s, and close codes have their next step", () => {
+test("backoff doubles up to 30 s, and close codes select the recovery", () => {
     expect([0, 1, 2, 20].map((attempt) => backoffMs(attempt, () => 1))).toEqual([500, 1_000, 2_000, 30_000]);
     expect([4008, 4009, 4012, 1006].map(afterClose)).toEqual([{}, {}, {}, {}]);
     expect(afterClose(4005)).toEqual({ renewToken: true });
 });
 
-test("a node that stays silent is given up after 5 s, and later attempts wait longer", async () => {
+test("hello timeout starts at 5 s and grows", async () => {
     const { timers, sockets } = world();
     await timers.pass(6_000);
     expect(sockets).toHaveLength(2);

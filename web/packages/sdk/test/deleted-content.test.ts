@@ -15,7 +15,7 @@ async function withSecrets() {
     return { world, tab, takeBack };
 }
 
-test("words taken back while the device was away leave the copy of a room that is not opened again", async () => {
+test("text removed while offline is purged from a closed room's cache", async () => {
     const { world, tab, takeBack } = await withSecrets();
     await tab.close();
     takeBack();
@@ -29,7 +29,7 @@ test("words taken back while the device was away leave the copy of a room that i
     expect((await world.tab()).texts()).toEqual(["nothing", ""]);
 });
 
-test("words taken back in a room that is not on screen leave memory and storage within ten minutes", async () => {
+test("text removed in a closed room is purged within ten minutes", async () => {
     const { world, tab, takeBack } = await withSecrets();
     tab.closeRoom();
     takeBack();
@@ -39,7 +39,7 @@ test("words taken back in a room that is not on screen leave memory and storage 
     expect(await world.stored()).not.toContain("secret");
 });
 
-test("words taken back while the reader is far up in the room leave the copy of its end", async () => {
+test("text removed while scrolled up is purged from the cache", async () => {
     const { world, tab, takeBack } = await withSecrets();
     tab.client.timelines.apply("r", { type: "window", page: { ...world.log.page(), messages: [], more_after: true } });
     takeBack();
@@ -47,7 +47,7 @@ test("words taken back while the reader is far up in the room leave the copy of 
     expect(await world.stored()).not.toContain("secret");
 });
 
-test("the copy of a room that the person may no longer read is removed", async () => {
+test("cached room is removed when access is lost", async () => {
     const { world, tab } = await withSecrets();
     tab.closeRoom();
     await tab.cut();
@@ -57,7 +57,7 @@ test("the copy of a room that the person may no longer read is removed", async (
     expect([tab.texts(), (await world.stored()).includes("secret")]).toEqual([[], false]);
 });
 
-test("a thread that is named after its message loses that name with the words", async () => {
+test("thread loses its derived name when the root text is removed", async () => {
     const { world, tab, takeBack } = await withSecrets();
     world.thread = { title: "secret 1", head: 1, read: 0, mentions: 1 };
     world.tell(world.log.add("them", "thread.created", { target: 1, room: "t", title: "secret 1" }));

@@ -10,7 +10,7 @@ async function twoDevices(shared = "", isInSync = true) {
     return { world, desk: await world.device(), phone: await world.device() };
 }
 
-test("connecting, and a message that is typed and sent without a long pause, cost no request", async () => {
+test("connecting and sending without a pause make no draft request", async () => {
     const { world, desk } = await twoDevices();
     for (const text of ["Hi", "High", "High tide", ""]) await desk.type(text, IDLE - 1);
     desk.client.drafts.set("r/title", "stays here");
@@ -19,7 +19,7 @@ test("connecting, and a message that is typed and sent without a long pause, cos
     expect(world.calls).toEqual([]);
 });
 
-test("a draft is saved after a pause or a flush, and vanishes everywhere when it is sent", async () => {
+test("draft is saved on idle or flush, and cleared everywhere on send", async () => {
     const { world, desk, phone } = await twoDevices();
     await desk.type("High", IDLE);
     expect(phone.text()).toBe("High");
@@ -34,7 +34,7 @@ test("a draft is saved after a pause or a flush, and vanishes everywhere when it
     expect(await phone.storage.entries("me/draft/")).toEqual([]);
 });
 
-test("what is being typed stays, and the other device's text is offered", async () => {
+test("conflict keeps the local text and offers the remote one", async () => {
     const { world, desk, phone } = await twoDevices();
     await phone.type("Boots", 3_000);
     await desk.type("Ropes", 3_000);
@@ -44,7 +44,7 @@ test("what is being typed stays, and the other device's text is offered", async 
     expect([phone.text(), desk.conflict(), phone.conflict()]).toEqual(["Ropes\nBoots", "", ""]);
 });
 
-test("two writes that cross lose neither text", async () => {
+test("concurrent writes lose neither text", async () => {
     const { desk, phone } = await twoDevices();
     const release = desk.hold("request");
     await desk.type("Ropes", IDLE);
@@ -53,7 +53,7 @@ test("two writes that cross lose neither text", async () => {
     expect([desk.text(), phone.text(), desk.conflict()]).toEqual(["Ropes", "Ropes", "Boots"]);
 });
 
-test.each(["request", "answer"] as const)("a draft sent while its %s is under way stays gone", async (what) => {
+test.each(["request", "answer"] as const)("draft sent during its %s stays cleared", async (what) => {
     const { world, desk, phone } = await twoDevices();
     const release = desk.hold(what);
     await desk.type("High tide", IDLE);
@@ -62,7 +62,7 @@ test.each(["request", "answer"] as const)("a draft sent while its %s is under wa
     expect([desk.text(), phone.text(), world.saved(), desk.conflict()]).toEqual(["", "", undefined, ""]);
 });
 
-test("a late push does not bring a sent draft back", async () => {
+test("late push does not bring a sent draft back", async () => {
     const { world, desk } = await twoDevices();
     desk.mute();
     await desk.type("High tide", IDLE);
@@ -73,7 +73,7 @@ test("a late push does not bring a sent draft back", async () => {
     expect([echoes.length, desk.text()]).toEqual([1, ""]);
 });
 
-test("a write that timed out and is carried out after the removal is removed again", async () => {
+test("timed-out write applied after a removal is removed again", async () => {
     const { world, desk, phone } = await twoDevices();
     desk.next(() => Promise.reject());
     await desk.type("High tide", IDLE);
@@ -83,7 +83,7 @@ test("a write that timed out and is carried out after the removal is removed aga
     expect([desk.text(), phone.text(), world.saved()]).toEqual(["", "", undefined]);
 });
 
-test("a list that a removal has overtaken does not bring the draft back", async () => {
+test("stale list does not restore a removed draft", async () => {
     const { world, desk, phone } = await twoDevices("High tide", false);
     const release = desk.hold("answer");
     await desk.cut().then(desk.connect);
@@ -92,7 +92,7 @@ test("a list that a removal has overtaken does not bring the draft back", async 
     expect([desk.text(), world.saved()]).toEqual(["", undefined]);
 });
 
-test("a write that outlasts its connection is not undone by the next one", async () => {
+test("write that outlasts its connection is not undone by the next one", async () => {
     const { world, desk } = await twoDevices("High");
     const release = desk.hold("request");
     await desk.type("High tide", IDLE);
@@ -125,7 +125,7 @@ describe.each([true, false])("after a time offline and a reload (drafts in sync:
     });
 });
 
-test.each([0, LONG])("a draft saved by a closing page and sent elsewhere is gone %i ms later", async (ms) => {
+test.each([0, LONG])("draft saved on unload and sent elsewhere is gone %i ms later", async (ms) => {
     const { world, desk, phone } = await twoDevices();
     await desk.type("High tide");
     desk.hold("answer");
@@ -135,7 +135,7 @@ test.each([0, LONG])("a draft saved by a closing page and sent elsewhere is gone
     expect((await world.device(desk.storage)).text()).toBe("");
 });
 
-test.each([0, LONG])("a draft whose write a closing page has cut off is saved %i ms later", async (ms) => {
+test.each([0, LONG])("draft write aborted on unload is repeated %i ms later", async (ms) => {
     const { world, desk } = await twoDevices();
     await desk.type("High tide");
     desk.hold("request");
@@ -146,7 +146,7 @@ test.each([0, LONG])("a draft whose write a closing page has cut off is saved %i
     expect(world.saved()).toBe("High tide");
 });
 
-test("a second tab neither writes nor sees a conflict", async () => {
+test("second tab neither writes nor sees a conflict", async () => {
     const { world, desk } = await twoDevices();
     const tab = await world.device(desk.storage);
     const release = desk.hold("request");
@@ -159,7 +159,7 @@ test("a second tab neither writes nor sees a conflict", async () => {
     expect([desk.text(), tab.text(), tab.conflict(), world.calls]).toEqual(["", "", "", ["High", "Low", ""]]);
 });
 
-test("a failing write is tried six times, and again with the next connection", async () => {
+test("failing write is tried six times, and again with the next connection", async () => {
     const { world, desk } = await twoDevices();
     for (let count = 0; count < 6; count++) desk.next(() => Promise.reject());
     await desk.type("High tide", 20 * LONG);
@@ -169,7 +169,7 @@ test("a failing write is tried six times, and again with the next connection", a
     expect(world.saved()).toBe("High tide");
 });
 
-test("a refused draft stays on the device, and is not written again until it changes", async () => {
+test("refused draft stays on the device, and is not written again until it changes", async () => {
     const { world, desk } = await twoDevices();
     desk.next(async () => ({ error: { code: "not_found", message: "there is no such room" } }));
     await desk.type("High", LONG);
@@ -180,7 +180,7 @@ test("a refused draft stays on the device, and is not written again until it cha
     expect(world.saved()).toBe("High tide");
 });
 
-test("a server that was restored from a backup gets the draft again", async () => {
+test("server that was restored from a backup gets the draft again", async () => {
     const { world, desk } = await twoDevices("High tide");
     await desk.cut();
     world.put("");

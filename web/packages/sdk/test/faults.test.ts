@@ -35,14 +35,14 @@ test.each([
     ["the page of a hotel's network", new Response("<html>Welcome!")],
     ["nothing", new Response("")],
     ["no network", new TypeError("Failed to fetch")],
-])("%s instead of an answer is a server that cannot be reached", async (_, answer) => {
+])("%s as a response counts as offline", async (_, answer) => {
     const { api } = asking(answer);
     const offline = { code: "offline", retryable: true };
     expect(await refusalOf(api.call("GET", "/v1/users/@me"))).toMatchObject(offline);
     expect(await refusalOf(api.signIn({ name: "ada", password: "…" }))).toMatchObject(offline);
 });
 
-test("a proxy's refusal is understood by its status, and waited for", async () => {
+test("proxy error is mapped by status, and its retry delay is respected", async () => {
     const busy = (status: number) => new Response("<h1>Slow down", { status, headers: { "retry-after": "7" } });
     const { api } = asking(busy(429), busy(503), json({ error: "no" }, 403), json({ items: [] }));
     const get = () => refusalOf(api.call("GET", "/v1/communities"));
@@ -59,7 +59,7 @@ test("only a Hubbub server ends a session", async () => {
     expect(await api.token()).toBe("T");
 });
 
-test("a browser that forbids locks renews the session without them", async () => {
+test("session renews when Web Locks are blocked", async () => {
     const locks = { request: () => Promise.reject(new Error("SecurityError")) } as unknown as LockManager;
     const client = new Client({ url: "http://node", cookies: true, locks, fetch: async () => json(SIGNED_IN) });
     expect(await client.api.token()).toBe("T");
@@ -108,7 +108,7 @@ function tabs() {
     return { open, timers, sent, storage };
 }
 
-test("a draft reaches other tabs without overwriting their own changes", async () => {
+test("draft reaches other tabs without overwriting their own changes", async () => {
     const { open, timers } = tabs();
     const [one, other] = [await open(), await open()];
     one.client.drafts.set("r", "half a thou");
@@ -143,7 +143,7 @@ test("text typed before a slow storage has restored the draft is appended to it"
     expect(await storage.get("me/draft/r")).toBe("from yesterday\nand today");
 });
 
-test("a message that was discarded in one tab is not sent by another", async () => {
+test("message that was discarded in one tab is not sent by another", async () => {
     const { open, timers, sent } = tabs();
     const one = await open();
     one.socket().lose(1006);
@@ -181,7 +181,7 @@ test("drafts survive a sign-out by the server, but not one by the person", async
     expect(await storage.entries("")).toEqual([]);
 });
 
-test("a full storage drops cached rooms to keep a draft", async () => {
+test("full storage drops cached rooms to keep a draft", async () => {
     const storage = memoryStorage();
     const { set } = storage;
     const isFull = async () => (await storage.entries("me/room/")).length > 0;
@@ -201,7 +201,7 @@ test("a full storage drops cached rooms to keep a draft", async () => {
     client.stop();
 });
 
-test("a message that keeps breaking the connection does not block later ones", async () => {
+test("message that keeps breaking the connection does not block later ones", async () => {
     const { open, sent } = tabs();
     const { client, socket, come, unsent } = await open();
     client.send("r", "DROP TABLE");
@@ -217,7 +217,7 @@ test("a message that keeps breaking the connection does not block later ones", a
     expect(unsent()).toEqual(["DROP TABLE", "hello"]);
 });
 
-test("slow mode does not last a day because the clock was set back", async () => {
+test("setting the clock back does not prolong slow mode", async () => {
     const { open, timers } = tabs();
     const { client, socket } = await open();
     client.state.slowUntil.set("r", timers.now + 9_000);

@@ -12,13 +12,13 @@ test.each(Object.entries<string>(generate()))("gen/%s matches the contract", (na
     expect(readFileSync(join(FOLDER, name), "utf8"), remedy).toBe(source);
 });
 
-test("a schema that the generator cannot express is an error", () => {
+test("schema that the generator cannot express is an error", () => {
     const contract = readContract();
     contract.components.messages.SendRequest.payload.properties.text = { allOf: [] };
     expect(() => generate(contract)).toThrow("no TypeScript type");
 });
 
-test("a right is read from its bit, and an administrator has all rights", () => {
+test("permissions are read by bit, and administrators have all", () => {
     expect(Right).toMatchObject({ view: 0, manageCommunity: 21, manageEmoji: 22, publish: 29, administrator: 40 });
     expect([can(1n << 29n, "publish"), can(1n << 29n, "send"), can(undefined, "view")]).toEqual([true, false, false]);
     expect(can(1n << 40n, "moveMessages")).toBe(true);

@@ -13,7 +13,7 @@ function importOne(log: Log, hour: number) {
     return log.add("them", "message.created", { text: "old", files: [], mentions: NOBODY, imported });
 }
 
-test("a message that is imported into an open room keeps its own date, and is no news", async () => {
+test("imported message keeps its date and is not unread", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     world.tell(importOne(world.log, 0));
@@ -21,7 +21,7 @@ test("a message that is imported into an open room keeps its own date, and is no
     expect(tab.room()).toMatchObject({ head: 1, read: 1 });
 });
 
-test("a day is found in an archive that stands between later messages, and so are their days", async () => {
+test("date search handles an archive imported between newer messages", async () => {
     const log = new Log();
     for (let count = 0; count < 100; count++) log.say("before");
     for (let hour = 0; hour < 500; hour++) importOne(log, hour);
@@ -33,7 +33,7 @@ test("a day is found in an archive that stands between later messages, and so ar
     expect(await find(Date.parse(after[50]?.ts ?? ""))).toBe(651);
 });
 
-test("a long run of deleted messages does not push the others out of the window", () => {
+test("long run of deleted messages does not push the others out of the window", () => {
     const log = new Log();
     log.say("first");
     const [message] = log.messages();

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import EXPECTED from "./member-requests.json" with { type: "json" };
 import { World } from "./world.ts";
 
-test.each([100, 1_500])("a member of %i rooms makes the requests that the benchmark makes", async (count) => {
+test.each([100, 1_500])("member of %i rooms makes the requests that the benchmark makes", async (count) => {
     const made: Record<string, string[]> = {};
     const world = new World();
     world.rooms = Array.from({ length: count - 1 }, (_, at) => ({ id: `room${at}`, name: `room ${at}` }));

@@ -16,7 +16,7 @@ function fakeApi(answer: (path: string) => unknown) {
     return { api: { call } as unknown as Api, calls };
 }
 
-test("a message that is moved into a room is neither unread nor a mention", async () => {
+test("message that is moved into a room is neither unread nor a mention", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     world.tell(world.log.add("them", "message.created", { ...mention, moved }));
@@ -24,7 +24,7 @@ test("a message that is moved into a room is neither unread nor a mention", asyn
     expect(tab.room()).toMatchObject({ head: 1, read: 1, mentions: 0 });
 });
 
-test("moving it on says where it went, and takes no other mention away", async () => {
+test("second move records the destination and keeps other mentions", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     const moved_to = { room: "next", seq: 3 };
@@ -35,7 +35,7 @@ test("moving it on says where it went, and takes no other mention away", async (
     expect(tab.room()).toMatchObject({ mentions: 1 });
 });
 
-test("a message is followed over several moves, but not for ever", async () => {
+test("locating a message follows a bounded number of moves", async () => {
     const { api } = fakeApi((path) => {
         const seq = Number(path.split("/").at(-1));
         return seq === 3 ? { seq } : { seq, moved_to: { room: "r", seq: seq + 1 } };
@@ -44,7 +44,7 @@ test("a message is followed over several moves, but not for ever", async () => {
     expect((await locateMessage(api, { room: "r", seq: 4 })).seq).toBe(24);
 });
 
-test("a new thread in another room starts on the copy of the oldest message", async () => {
+test("new thread in another room starts on the copy of the oldest message", async () => {
     const { api, calls } = fakeApi((path) =>
         path.endsWith("thread") ? { room: "t" } : { moved: [{ room: "b", seq: 40 }] },
     );

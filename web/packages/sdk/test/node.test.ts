@@ -76,7 +76,7 @@ describe("against a node", () => {
 
     const texts = (client: Client) => client.timelines.get(room).messages.map(({ text }) => text);
 
-    test("two people talk, react and answer in a thread whose count goes up", async () => {
+    test("messages, reactions and reply counts reach the other user", async () => {
         ada.send(room, "hello");
         await until(() => texts(bob).includes("hello"));
         const message = bob.timelines.get(room).messages.at(-1);
@@ -92,7 +92,7 @@ describe("against a node", () => {
         }
     });
 
-    test("a conversation is named after its people, and a mentioned person is notified", async () => {
+    test("conversation is named after its people, and a mentioned person is notified", async () => {
         const me = ada.state.me.get()?.id ?? "";
         const told: string[] = [];
         ada.on("notify", ({ reason }) => told.push(reason));
@@ -107,7 +107,7 @@ describe("against a node", () => {
         expect(ada.state.rooms.get().get(room)?.mentions).toBe(0);
     });
 
-    test("a mention in a thread is known live, in a new session and after a resume", async () => {
+    test("mention in a thread is known live, in a new session and after a resume", async () => {
         const me = ada.state.me.get()?.id ?? "";
         const { seq } = await bob.request<{ seq: number }>("send", { room, key: newKey(Date.now()), text: "Tides" });
         const { room: thread } = await bob.thread(room, seq, "High water");
@@ -143,7 +143,7 @@ describe("against a node", () => {
         }
     }, 60_000);
 
-    test("an edit whose answer is lost in a disconnect is applied once", async () => {
+    test("edit whose answer is lost in a disconnect is applied once", async () => {
         const { seq } = await ada.request<{ seq: number }>("send", { room, key: newKey(Date.now()), text: "tpyo" });
         const makeSocket = (url: string) => {
             const line = new WebSocket(url, "hubbub.v1.json");
@@ -190,7 +190,7 @@ describe("against a node", () => {
         expect((await readDoctor(ada.api)).findings.length).toBeGreaterThan(3);
     });
 
-    test("the answer to each request matches its schema in the contract", async () => {
+    test("responses match the contract's schemas", async () => {
         const answers: [op: string, answer: unknown][] = [];
         let line: WebSocket | undefined;
         const makeSocket = (url: string) => {
@@ -222,7 +222,7 @@ describe("against a node", () => {
         expect([...new Set(answers.flatMap(([op, answer]) => differencesOf(op, answer)))]).toEqual([]);
     }, 60_000);
 
-    test("the example of the README answers", async () => {
+    test("README example replies to a message", async () => {
         const folder = await mkdtemp(join(tmpdir(), "hubbub-sdk-"));
         const scope = join(folder, "node_modules/@hubbub/sdk");
         await promisify(execFile)("npx", ["tsc", "-p", "packages/sdk", "--outDir", join(scope, "dist")], { cwd: home });

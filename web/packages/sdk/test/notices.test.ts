@@ -36,7 +36,7 @@ const lineOf = (log: RoomEvent[]): Timeline =>
 const settled = () => new Promise((resolve) => setTimeout(resolve));
 const seqsOf = (notices: Notices) => notices.get().map(({ seq }) => seq);
 
-test("the log is read only where it has something else than messages", async () => {
+test("log is read only for gaps between messages", async () => {
     const log = [said(1), said(2), joined(3), liked(4), said(5)];
     const { notices, asked } = roomOf(log);
     notices.follow(lineOf(log));
@@ -45,7 +45,7 @@ test("the log is read only where it has something else than messages", async () 
     expect(seqsOf(notices)).toEqual([3]);
 });
 
-test("what comes live is taken over without asking", async () => {
+test("live notices need no request", async () => {
     const log = [said(1)];
     const { notices, asked } = roomOf(log);
     notices.follow(lineOf(log));
@@ -56,7 +56,7 @@ test("what comes live is taken over without asking", async () => {
     expect(seqsOf(notices)).toEqual([2]);
 });
 
-test("a refusal leaves it to the next change", async () => {
+test("failed read is retried on the next timeline change", async () => {
     const log = [joined(1), said(2)];
     const { notices, api } = roomOf(log);
     const { call } = api;

@@ -74,7 +74,7 @@ test("levels are read after each connection and follow pushes", async () => {
     expect(shown()).toEqual({ c: "none" });
 });
 
-test("a push during a read overrides the read", async () => {
+test("push during a read overrides the read", async () => {
     const { list, push, shown } = await connect();
     push("a", null);
     push("b", "all");
@@ -82,7 +82,7 @@ test("a push during a read overrides the read", async () => {
     expect(shown()).toEqual({ b: "all" });
 });
 
-test("a change is shown at once, survives a read, and is rolled back to the server's level if refused", async () => {
+test("optimistic level survives a read and rolls back if refused", async () => {
     const { levels, list, answer, shown } = await connect();
     const refused = levels.set("a", "all").catch(({ code }) => code);
     expect(shown()).toEqual({ a: "all" });

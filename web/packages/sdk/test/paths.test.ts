@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Api } from "../src/api.ts";
 
-test("s12: an id from a crafted link leads to no other route", async () => {
+test("crafted id cannot traverse to another route", async () => {
     const asked: string[] = [];
     const fetch = async (address: unknown) => {
         asked.push(String(address));

@@ -20,7 +20,7 @@ test("preferences come with sync, and are kept for a resume that finds them unch
     expect(world.requests.filter((request) => request.includes("@me"))).toEqual([]);
 });
 
-test("a followed thread is listed when it is unread, and is read once another device has read it", async () => {
+test("followed thread is listed when it is unread, and is read once another device has read it", async () => {
     const world = new World();
     world.preferences.followed_threads = ["t"];
     Object.assign(world.thread, { head: 3, read: 1 });

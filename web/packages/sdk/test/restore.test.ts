@@ -22,30 +22,27 @@ function restore(world: World): string[] {
     return texts;
 }
 
-test.each(["an open page", "a reload"])(
-    "%s shows what the restored server has, and keeps nothing else",
-    async (how) => {
-        const { world, tab } = await beforeTheRestore();
-        if (how === "a reload") await tab.close();
-        const texts = restore(world);
-        const next = how === "a reload" ? await world.tab() : tab;
-        const told: string[] = [];
-        next.client.on("restored", (at) => told.push(at));
-        await next.connect();
-        expect([next.texts(), told]).toEqual([texts, [world.restoredAt]]);
-        expect(next.room()).toMatchObject({ head: 4, read: 1 });
-        await world.pass(5_000);
-        expect(await world.stored()).not.toContain("lost");
-        await next.close();
-        const last = await world.tab();
-        last.client.on("restored", (at) => told.push(at));
-        expect(last.texts()).toEqual(texts);
-        await last.connect();
-        expect(told.length).toBe(1);
-    },
-);
+test.each(["an open page", "a reload"])("%s shows and keeps only the restored server's data", async (how) => {
+    const { world, tab } = await beforeTheRestore();
+    if (how === "a reload") await tab.close();
+    const texts = restore(world);
+    const next = how === "a reload" ? await world.tab() : tab;
+    const told: string[] = [];
+    next.client.on("restored", (at) => told.push(at));
+    await next.connect();
+    expect([next.texts(), told]).toEqual([texts, [world.restoredAt]]);
+    expect(next.room()).toMatchObject({ head: 4, read: 1 });
+    await world.pass(5_000);
+    expect(await world.stored()).not.toContain("lost");
+    await next.close();
+    const last = await world.tab();
+    last.client.on("restored", (at) => told.push(at));
+    expect(last.texts()).toEqual(texts);
+    await last.connect();
+    expect(told.length).toBe(1);
+});
 
-test("a storage that is read only after the server has answered brings nothing back", async () => {
+test("storage read after connecting restores no stale data", async () => {
     const { world, tab } = await beforeTheRestore();
     await tab.close();
     const texts = restore(world);
@@ -61,7 +58,7 @@ test("a storage that is read only after the server has answered brings nothing b
     expect(await world.stored()).not.toContain("lost");
 });
 
-test.each(["an open page", "a reload"])("what waits in %s hits no other message", async (how) => {
+test.each(["an open page", "a reload"])("pending work in %s cannot affect another message", async (how) => {
     const { world, tab } = await beforeTheRestore();
     const refused: string[] = [];
     for (const seq of [1, 2]) tab.client.react("r", seq, "👍").catch(({ code }) => refused.push(code));
@@ -82,7 +79,7 @@ test.each(["an open page", "a reload"])("what waits in %s hits no other message"
     expect([world.read, next.client.drafts.of("r").get()]).toEqual([1, "a draft"]);
 });
 
-test("a cursor beyond the head drops the room, whatever the server says of restores", async () => {
+test("cursor beyond the head drops the room without a reported restore", async () => {
     const { world, tab } = await beforeTheRestore();
     Object.assign(world, { log: new Log(), read: 1 });
     world.log.say("kept");

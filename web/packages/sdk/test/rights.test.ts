@@ -5,7 +5,7 @@ import { World } from "./world.ts";
 const rightsOf = ({ state }: Client) =>
     [{ community: "c" }, { room: "r" }, { room: "t" }].map((scope) => permissionsIn(state, scope));
 
-test("a community, a room and a thread each have their own rights, which follow a change", async () => {
+test("permissions are tracked per community, room and thread", async () => {
     const world = new World();
     world.permissions = { c: "1", r: "3", t: "7" };
     world.thread = { title: "Tides", head: 1, read: 0, mentions: 1 };
@@ -22,7 +22,7 @@ test("a community, a room and a thread each have their own rights, which follow 
     expect(client.state.access.get("r")?.permissions).toBe(11n);
 });
 
-test("the rights in a room are known without opening it", async () => {
+test("room permissions are known before it is opened", async () => {
     const world = new World();
     const { client, connect, closeRoom } = await world.tab();
     closeRoom();
@@ -32,7 +32,7 @@ test("the rights in a room are known without opening it", async () => {
     expect(permissionsIn(client.state, { room: "r" })).toBe(3n);
 });
 
-test("a cache written before rights were stored opens without rights, until the server reports them", async () => {
+test("old cache without permissions gets them from the server", async () => {
     const world = new World();
     await (await world.connectedTab()).close();
     const stored = JSON.stringify(await world.storage.get("me/directory"));

@@ -5,7 +5,7 @@ import { World } from "./world.ts";
 const change = (list: object) => ({ ev: "sync", lists: [{ community: "c", cursor: "next", ...list }] });
 const lastOf = (world: World, op: string) => world.frames.findLast((frame) => frame.op === op);
 
-test("a badge moves head and marker only forward, and sets the mentions", async () => {
+test("badge moves head and marker only forward, and sets the mentions", async () => {
     const world = new World();
     const { socket, room, closeRoom } = await world.connectedTab();
     closeRoom();
@@ -14,7 +14,7 @@ test("a badge moves head and marker only forward, and sets the mentions", async 
     expect(room()).toMatchObject({ head: 9, read: 4, mentions: 1 });
 });
 
-test("a room that the answer gives no badge was read on another device", async () => {
+test("room without a badge in the response is marked as read", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     tab.closeRoom();
@@ -33,7 +33,7 @@ test("replayed messages that were read on another device leave the open room rea
     expect([tab.texts(), tab.room()]).toMatchObject([["Seen on the phone"], { head: 1, read: 1 }]);
 });
 
-test("a closed room is marked as read to its end, though its badge names an old head", async () => {
+test("closed room is read to its end despite a stale head", async () => {
     const world = new World();
     const { client, socket, closeRoom } = await world.connectedTab();
     closeRoom();
@@ -44,7 +44,7 @@ test("a closed room is marked as read to its end, though its badge names an old 
     expect(world.read).toBe(3);
 });
 
-test("roles, categories and details are pushed, and a reload asks only for what has changed", async () => {
+test("lists are pushed, and a reload requests only changes", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     const roles = [0, 1].map((position) => ({ id: `role${position}`, position }));
@@ -62,7 +62,7 @@ test("roles, categories and details are pushed, and a reload asks only for what 
     expect(lastOf(world, "sync")?.cursors).toEqual({ c: "next", conversations: "D" });
 });
 
-test("an open room is entered again when it reappears, and when its permissions change", async () => {
+test("open room resubscribes when it reappears or permissions change", async () => {
     const world = new World();
     const { client, socket, room, texts } = await world.connectedTab();
     socket().say(change({ removed: ["r"] }));
@@ -81,14 +81,14 @@ test("an open room is entered again when it reappears, and when its permissions 
     expect(texts()).toEqual(["While it was hidden"]);
 });
 
-test("a community that is left goes with its rooms and its cursor", async () => {
+test("leaving a community removes its rooms and cursor", async () => {
     const { client, socket } = await new World().connectedTab();
     socket().say({ ev: "sync", left: ["c"] });
     const { communities, rooms, lists } = client.state;
     expect([communities.get().size, rooms.get().size, lists.get().has("c")]).toEqual([0, 0, false]);
 });
 
-test("a change to a list that is not held has the whole list read", async () => {
+test("change to an unknown list triggers a full read", async () => {
     const world = new World();
     const { client, socket, room } = await world.connectedTab();
     client.directory.forget("c");
@@ -107,7 +107,7 @@ test("without a connection a list is read by REST", async () => {
     expect([room()?.name, client.state.communities.get().get("c")?.name]).toEqual(["general", "Sea"]);
 });
 
-test("conversations are named by one request for all their people, and again when those change", async () => {
+test("conversation names use one lookup, repeated when members change", async () => {
     const world = new World();
     const group = { id: "g", kind: "group" as const, name: "", permissions: "3", people: ["me", "bo", "cy"] };
     world.conversations = [group, { ...group, id: "d", kind: "dm", people: ["bo", "me"] }];
@@ -121,7 +121,7 @@ test("conversations are named by one request for all their people, and again whe
     expect(world.requests.filter((request) => request === "GET /v1/users").length).toBe(1);
 });
 
-test("a hidden client leaves its room after a while, keeps its badges, and catches up when shown", async () => {
+test("hidden client unsubscribes, keeps badges and catches up when shown", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     const { client } = tab;
@@ -143,7 +143,7 @@ test("a hidden client leaves its room after a while, keeps its badges, and catch
     expect([tab.texts(), lastOf(world, "watch")?.room]).toEqual([["Anybody there?"], "r"]);
 });
 
-test("only rooms whose every message matters stay subscribed when they are closed", async () => {
+test("closed rooms stay subscribed only at level `all`", async () => {
     const world = new World();
     world.rooms = ["a", "b"].map((id) => ({ id, name: id }));
     const tab = await world.connectedTab();
@@ -161,7 +161,7 @@ test("only rooms whose every message matters stay subscribed when they are close
     expect(await setLevel("c", null)).toEqual({});
 });
 
-test("the threads of a room are followed for as long as it is, also in a new session", async () => {
+test("thread subscriptions follow their room's, across sessions", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     world.tell(world.log.say("Tides"));
@@ -176,7 +176,7 @@ test("the threads of a room are followed for as long as it is, also in a new ses
     expect(world.subscribed.size).toBe(0);
 });
 
-test("replies are counted again when a thread has moved, but not when a resume tells of it once more", async () => {
+test("replies are recounted on new activity, but not on a repeat after resume", async () => {
     const world = new World();
     world.log.say("Tides");
     world.log.add("them", "thread.created", { target: 1, room: "t", title: "Tides" });

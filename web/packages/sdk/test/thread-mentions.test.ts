@@ -17,7 +17,7 @@ const NOTIFY = { ev: "notify", room: "t", seq: 3, reason: "mention" };
 const BADGE = { ev: "sync", badges: { t: [3, 0, 2] } };
 
 test.each([[[BADGE]], [[NOTIFY, BADGE]], [[BADGE, NOTIFY]]])(
-    "a thread with a badge is looked up once, and counts towards its room until it is read",
+    "thread with a badge is looked up once, and counts towards its room until it is read",
     async (pushes) => {
         const world = new World();
         const { client, socket, room } = await world.connectedTab();
@@ -33,7 +33,7 @@ test.each([[[BADGE]], [[NOTIFY, BADGE]], [[BADGE, NOTIFY]]])(
     },
 );
 
-test("a reply in a followed thread makes it known as unread", async () => {
+test("reply marks a followed thread as unread", async () => {
     const world = new World();
     const { client, socket } = await world.connectedTab();
     world.thread = { ...MENTIONED, mentions: 0 };
@@ -41,7 +41,7 @@ test("a reply in a followed thread makes it known as unread", async () => {
     expect(await client.findRoom("t")).toMatchObject({ head: 3, read: 2, mentions: 0 });
 });
 
-test("mentions in a thread are known in a new session, and from the storage before it", async () => {
+test("thread mentions load from storage and in a new session", async () => {
     const world = new World();
     world.thread = MENTIONED;
     const tab = await world.connectedTab();
@@ -50,7 +50,7 @@ test("mentions in a thread are known in a new session, and from the storage befo
     expect((await world.tab()).room("t")).toMatchObject(ENTRY);
 });
 
-test("a mention made in a thread while the line was gone is known after the resume", async () => {
+test("resume delivers thread mentions missed while offline", async () => {
     const world = new World();
     const tab = await world.connectedTab();
     await tab.cut();
@@ -60,7 +60,7 @@ test("a mention made in a thread while the line was gone is known after the resu
     expect(world.subscribed.has("t")).toBe(false);
 });
 
-test("a thread goes with its room, and one that cannot be seen is not found", async () => {
+test("thread is removed with its room, and a hidden one is not found", async () => {
     const world = new World();
     world.thread = MENTIONED;
     const { client } = await world.connectedTab();

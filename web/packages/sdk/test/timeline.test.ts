@@ -8,7 +8,7 @@ const after = (line: Timeline, ...actions: TimelineAction[]) => actions.reduce(r
 const event = (event: RoomEvent): TimelineAction => ({ type: "event", event });
 const texts = (line: Timeline) => line.messages.map(({ text }) => text);
 
-test("an event behind a hole waits until the hole is filled", () => {
+test("event after a gap is buffered until the gap is filled", () => {
     const log = new Log();
     log.say("a");
     const line = after(emptyTimeline("me"), { type: "window", page: log.page() });
@@ -21,7 +21,7 @@ test("an event behind a hole waits until the hole is filled", () => {
     expect(healed.missing).toBeNull();
 });
 
-test("an own reaction is shown at once, counted once, and taken back when it is refused", () => {
+test("own reaction shows at once, counts once and rolls back if refused", () => {
     const log = new Log();
     log.say("a");
     const line = after(emptyTimeline("me"), { type: "window", page: log.page() });
@@ -33,7 +33,7 @@ test("an own reaction is shown at once, counted once, and taken back when it is 
     expect(after(shown, { ...reacting, on: false }).messages[0]?.reactions).toEqual([]);
 });
 
-test("a message is shown once: on its way, then from the log, whatever comes first", () => {
+test("sent message appears once in any order of response and event", () => {
     const log = new Log();
     const at = "2026-11-22T12:00:00.000Z";
     const begun = after(emptyTimeline("me"), { type: "window", page: log.page() });
@@ -53,7 +53,7 @@ test("a message is shown once: on its way, then from the log, whatever comes fir
     expect(after(refused, { type: "discarded", key: "k" }).outgoing).toEqual([]);
 });
 
-test("memory stays flat while 50,000 messages arrive, wherever the reader is", () => {
+test("memory is bounded over 50,000 messages at any scroll position", () => {
     for (const following of [true, false]) {
         const log = new Log();
         let line = after(
@@ -74,7 +74,7 @@ test("memory stays flat while 50,000 messages arrive, wherever the reader is", (
     }
 }, 60_000);
 
-test("a node that was restored from a backup is believed", () => {
+test("timeline accepts a restored node's state", () => {
     const log = new Log();
     for (const text of ["a", "b", "c"]) log.say(text);
     const line = after(emptyTimeline("me"), { type: "window", page: log.page() });
@@ -85,7 +85,7 @@ test("a node that was restored from a backup is believed", () => {
     expect(texts(after(anew, event(restored.say("other"))))).toEqual(["a", "other"]);
 });
 
-test("any order of pages, events, gaps and lost lines ends as a fresh read", () => {
+test("any order of pages, events, gaps and disconnects converges", () => {
     for (let seed = 0; seed < 60; seed++) live(seed);
 }, 60_000);
 

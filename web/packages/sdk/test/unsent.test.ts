@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
-test("a message written before the storage is read survives a reload", async () => {
+test("message written before the storage is read survives a reload", async () => {
     const world = new World();
     await (await world.connectedTab()).close();
     let readStorage = () => {};

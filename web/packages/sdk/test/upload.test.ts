@@ -26,18 +26,18 @@ function uploadWith(statuses: number[], onResume = () => {}) {
     };
 }
 
-test("an upload goes on with the missing parts, and its pauses start again after progress", async () => {
+test("upload resumes with missing parts, and progress resets backoff", async () => {
     const { stored, pauses, done } = uploadWith([200, 0, 0, 200, 503]);
     expect(await done).toMatchObject({ state: "ready" });
     expect(stored).toEqual(["aa", "bb", "cc"]);
     expect(pauses).toEqual([500, 1_000, 500]);
 });
 
-test("a storage that keeps refusing ends the upload with a remedy", async () => {
+test("repeated storage errors fail the upload with advice", async () => {
     await expect(uploadWith([413, 413, 413, 413]).done).rejects.toThrow("ask the operator to raise its limit");
 });
 
-test("the node's sentence about its storage ends the upload at once", async () => {
+test("storage error reported by the node fails the upload at once", async () => {
     const { pauses, done } = uploadWith([507], () => {
         throw new Refusal({ code: "file_storage_failed", message: "it is full", retryable: true });
     });

@@ -6,12 +6,12 @@ const told = (rooms: readonly Placed[]) => rooms.map(({ id, category }) => (cate
 
 const HARBOUR = [room("a", "", 0), room("b", "", 1), room("c", "Boats", 2), room("d", "Boats", 3), room("e", "Sea", 4)];
 
-test("a category stands where its first room does, and rooms without one come first", () => {
+test("categories sort by first room, after uncategorised rooms", () => {
     const rooms = [room("x", "Sea", 0), room("y", "", 5), room("z", "Boats", 1), room("w", "Sea", 9)];
     expect(told(arranged(rooms))).toEqual(["y", "Sea/x", "Sea/w", "Boats/z"]);
 });
 
-test("a room goes through its category and then on to the next", () => {
+test("room moves through its category, then into the next", () => {
     const once = stepped(HARBOUR, "c", 1);
     expect(told(once)).toEqual(["a", "b", "Boats/d", "Boats/c", "Sea/e"]);
     const twice = stepped(once, "c", 1);
@@ -21,7 +21,7 @@ test("a room goes through its category and then on to the next", () => {
     expect(told(stepped(HARBOUR, "e", 1))).toEqual(told(HARBOUR));
 });
 
-test("where there is room between two positions, one room alone changes", () => {
+test("move into a gap between positions updates one room", () => {
     const wanted = stepped(HARBOUR, "b", -1);
     const all = positioned(wanted, "b");
     expect(all.map(({ position }) => position)).toEqual([0, 10, 20, 30, 40]);
@@ -30,7 +30,7 @@ test("where there is room between two positions, one room alone changes", () => 
     expect(next.filter((one) => all.find(({ id }) => id === one.id)?.position !== one.position)).toHaveLength(1);
 });
 
-test("whatever is moved, the server's order is the one that was asked for", () => {
+test("any move yields the requested order on the server", () => {
     let rooms: readonly Placed[] = HARBOUR;
     for (let turn = 0; turn < 200; turn++) {
         const id = "abcde"[(turn * 7) % 5] ?? "a";

@@ -52,7 +52,7 @@ describe("RoomOrder", () => {
         await waitFor(() => expect(saved.map(({ body }) => body)).toEqual([{ category: "Work", position: 40 }]));
     });
 
-    test("a move that the server refuses is taken back", async () => {
+    test("refused move rolls back", async () => {
         node.on("PATCH /v1/rooms/h", () => refusal(403, "forbidden", "you may not move rooms"));
         await showOrder();
         move("harbour", "ArrowUp");
@@ -71,14 +71,14 @@ describe("RoomOrder", () => {
         expect(textsOf("listitem")).toEqual(ORDER);
     });
 
-    test("a category can be renamed", async () => {
+    test("category can be renamed", async () => {
         const onRename = await showOrder();
         await click("button", "Rename Work");
         expect(onRename.mock.calls).toEqual([["Work"]]);
     });
 });
 
-test("a private category whose first room is refused is not created twice, nor is its role", async () => {
+test("retrying a private category duplicates neither it nor its role", async () => {
     node.list.details = { permissions: String(bitOf("administrator")) };
     const roles = node.on("POST /v1/communities/c/roles", () => ({ id: "crew", name: "Crew" }));
     const categories = node.on("POST /v1/communities/c/categories", () => ({}));
@@ -100,7 +100,7 @@ test("a private category whose first room is refused is not created twice, nor i
     expect(rooms[1]?.body).toEqual({ name: "bridge", category: "Staff" });
 });
 
-describe("a move into a category", () => {
+describe("moving a room into a category", () => {
     const HIDDEN = [{ id: "c", kind: "role" as const, allow: "0", deny: String(bitOf("view")) }];
 
     function setUp(own: object[] = [], permissions = bitOf("administrator")) {
@@ -113,7 +113,7 @@ describe("a move into a category", () => {
     }
     const QUESTION = { kind: "category-permissions", community: "c", category: "Staff", rooms: ["r"] };
 
-    test("by the room's settings finds the category in any case, and asks about its permissions", async () => {
+    test("room settings match the category case-insensitively and prompt for permissions", async () => {
         const saved = setUp();
         await show(<RoomSettingsDialog room="r" onClose={() => {}} />);
         type(screen.getByLabelText("Category"), " sTAFF");
@@ -122,7 +122,7 @@ describe("a move into a category", () => {
         expect(saved[0]?.body.category).toBe("Staff");
     });
 
-    test("by the list of rooms asks", async () => {
+    test("room list prompts for permissions", async () => {
         setUp();
         await show(<div />);
         render(<RoomOrder community="c" rooms={[...client.state.rooms.get().values()]} onRename={() => {}} />);
@@ -134,7 +134,7 @@ describe("a move into a category", () => {
     test.each([
         ["asks", [], QUESTION],
         ["does not ask about a room that has the same overwrites", HIDDEN, null],
-    ])("by merging categories %s", async (_, own, asked) => {
+    ])("merging categories %s", async (_, own, asked) => {
         setUp(own);
         Object.assign(node.rooms[0] ?? {}, { category: "Work" });
         await show(<div />);

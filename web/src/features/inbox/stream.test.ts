@@ -4,7 +4,7 @@ import { headAt, shownOf } from "./shown-messages.ts";
 import { type Item, Stream } from "./stream.ts";
 import { byUrgency, lastRead, unreadRooms } from "./unread-rooms.ts";
 
-describe("the stream", () => {
+describe("unread stream", () => {
     function streamOf(rooms: string) {
         const marker = { read: vi.fn(), unread: vi.fn() };
         const stream = new Stream(marker);
@@ -18,7 +18,7 @@ describe("the stream", () => {
         return { stream, marker, update, shown, first: stream.state.get().current as Item };
     }
 
-    test("each command marks the next room, as far as that was drawn", () => {
+    test("each command marks the next room up to its last rendered message", () => {
         const { stream, marker, shown, first } = streamOf("abc");
         stream.seen.set(first, 7);
         stream.markRead();
@@ -27,7 +27,7 @@ describe("the stream", () => {
         expect(shown()).toBe("C");
     });
 
-    test("a key too many does not mark a room that was skipped", () => {
+    test("extra key press does not mark a skipped room", () => {
         const { stream, shown } = streamOf("ab");
         stream.skip(1);
         stream.markRead();
@@ -43,14 +43,14 @@ describe("the stream", () => {
         expect(shown()).toBe("Bcd");
     });
 
-    test("a room stays while the reader replies in it", () => {
+    test("room stays while the reader replies in it", () => {
         const { stream, update, shown, first } = streamOf("ab");
         stream.reply(first);
         update("b");
         expect(shown()).toBe("Ab");
     });
 
-    test("undo puts rooms back in their places, also one that has joined again", () => {
+    test("undo restores the order, even of a room that was re-added", () => {
         const { stream, marker, update, shown } = streamOf("abc");
         stream.skip(1);
         stream.markRead();
@@ -86,7 +86,7 @@ describe("unread rooms", () => {
         expect(lastRead(marked, marks)).toBe(3);
     });
 
-    test("what addresses the reader comes first", () => {
+    test("rooms that address the user sort first", () => {
         const rooms = [
             room("plain"),
             room("starred"),
@@ -99,7 +99,7 @@ describe("unread rooms", () => {
     });
 });
 
-describe("a room's messages", () => {
+describe("room's messages", () => {
     const message = (seq: number) => ({ seq, ts: new Date(seq * 1_000).toISOString() }) as TimelineMessage;
     const messages = [5, 6, 7, 8, 9].map(message);
 
@@ -120,7 +120,7 @@ describe("a room's messages", () => {
         expect([hasEarlier(3), hasEarlier(4)]).toEqual([true, false]);
     });
 
-    test("the end at an earlier time leaves out what came since", () => {
+    test("end at a past time excludes later messages", () => {
         expect([4_000, 7_500, 9_000].map((time) => headAt({ head: 11, messages }, time))).toEqual([0, 7, 11]);
     });
 });

@@ -15,12 +15,12 @@ const grow = (by: number) => {
     autoScroll.stay();
 };
 
-it("follows the end however fast it grows", () => {
+it("follows the end at any growth rate", () => {
     for (let message = 0; message < 50; message++) grow(400);
     expect(list.scrollTop).toBeGreaterThanOrEqual(list.scrollHeight - list.clientHeight);
 });
 
-it("lets go when the reader goes up, and not because rows got smaller", () => {
+it("stops following on scroll up, but not when rows shrink", () => {
     (list as { scrollHeight: number }).scrollHeight = 950;
     list.scrollTop = 840;
     autoScroll.scrolled();
@@ -31,13 +31,13 @@ it("lets go when the reader goes up, and not because rows got smaller", () => {
     expect(list.scrollTop).toBe(scrollTop);
 });
 
-it("lets go when the browser goes to what it found further up", () => {
+it("stops following when find-in-page scrolls up", () => {
     list.scrollTop = 500;
     autoScroll.scrolled();
     expect(autoScroll.isFollowing.get()).toBe(false);
 });
 
-it("takes up again when the reader comes down to the end", () => {
+it("resumes following on scroll to the end", () => {
     autoScroll.release();
     list.scrollTop = 890;
     autoScroll.scrolled();
@@ -47,14 +47,14 @@ it("takes up again when the reader comes down to the end", () => {
     expect(autoScroll.isFollowing.get()).toBe(true);
 });
 
-it("does not follow the end of a window that ends before the room", () => {
+it("does not follow while newer messages are unloaded", () => {
     autoScroll.release();
     autoScroll.moreAfter = true;
     autoScroll.scrolled();
     expect(autoScroll.isFollowing.get()).toBe(false);
 });
 
-it("moves nothing under a pressed mouse", () => {
+it("does not scroll while the mouse is pressed", () => {
     autoScroll.press(true);
     grow(400);
     expect(list.scrollTop).toBe(900);

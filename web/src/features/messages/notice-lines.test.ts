@@ -8,11 +8,11 @@ const notice = (type: string, by: string, data: object, ts = "2026-12-01T10:00:0
 const joined = (user: string, by = user, ts?: string) => notice("member.joined", by, { user }, ts);
 const said = (notices: Notice[]) => linesOf(notices).map(({ what, who, whom }) => [what, who.join(), whom.join()]);
 
-test("people who come one after the other stand in one line", () => {
+test("consecutive joins share a line", () => {
     expect(said([joined("ana"), joined("yuki"), joined("ana")])).toEqual([["joined", "ana,yuki", ""]]);
 });
 
-test("whom one person added stands in one line, whom another added in the next", () => {
+test("added members are grouped by who added them", () => {
     const added = [joined("yuki", "ana"), joined("sol", "ana"), joined("noa", "yuki")];
     expect(said(added)).toEqual([
         ["added", "ana", "yuki,sol"],
@@ -20,16 +20,16 @@ test("whom one person added stands in one line, whom another added in the next",
     ]);
 });
 
-test("another day begins another line", () => {
+test("new day starts a new line", () => {
     expect(said([joined("ana"), joined("yuki", "yuki", "2026-12-03T10:00:00.000Z")])).toHaveLength(2);
 });
 
-test("a change of a room says each thing that people see, and nothing of its place in a list", () => {
+test("room update lists visible changes and omits position", () => {
     const changes = notice("room.updated", "ana", { name: "quay", topic: "", position: 4 });
     expect(said([changes]).map(([what]) => what)).toEqual(["renamed", "noTopic"]);
 });
 
-test("a run of messages that were moved to one place is one line, which leads to the first", () => {
+test("moves to one destination share a line that links to the first", () => {
     const moved = (at: number, room: string) =>
         ({ seq: at, ts: `2026-12-0${at}T10:00:00.000Z`, moved_to: { room, seq: at + 10 } }) as Message;
     const lines = linesOf([moved(1, "a"), moved(2, "a"), moved(3, "b")]);

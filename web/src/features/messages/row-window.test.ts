@@ -80,7 +80,7 @@ beforeEach(() => {
     draw();
 });
 
-it("begins with what fills the screen at the end, and draws more when that was seen", () => {
+it("renders one screen first, and more after the paint", () => {
     expectCovered();
     expect(onScreen().has("1499")).toBe(true);
     expect(box.children.length).toBeLessThan(35);
@@ -88,7 +88,7 @@ it("begins with what fills the screen at the end, and draws more when that was s
     expect(box.children.length).toBeGreaterThan(onScreen().size + 8);
 });
 
-it("keeps still what is on screen while one scrolls up and down", () => {
+it("visible rows do not shift during scrolling", () => {
     rows.seen();
     autoScroll.release();
     for (const px of [...Array(120).fill(-150), ...Array(60).fill(170)]) {
@@ -100,7 +100,7 @@ it("keeps still what is on screen while one scrolls up and down", () => {
     }
 });
 
-it("can be pressed while it moves by itself, and soon after somebody has scrolled", () => {
+it("rows are clickable during auto-scroll and soon after user scroll", () => {
     vi.useFakeTimers();
     const isPressed = () => box.style.pointerEvents !== "none";
     entries = rowsFrom(1_000, 1_501);
@@ -115,7 +115,7 @@ it("can be pressed while it moves by itself, and soon after somebody has scrolle
     vi.useRealTimers();
 });
 
-it("keeps still what is on screen while older messages come above it", () => {
+it("prepending older messages does not shift visible rows", () => {
     autoScroll.release();
     scrollBy(-100_000);
     expect(onScreen().has("1000")).toBe(true);
@@ -135,7 +135,7 @@ it("stays at the end of a busy room with few rows", () => {
     }
 });
 
-it("goes to a row that was not drawn", () => {
+it("scrolls to an unrendered row", () => {
     rows.jump(40, "center");
     expect(onScreen().get("1040")).toBeGreaterThan(SCREEN_PX * 0.3);
     expect(onScreen().get("1040")).toBeLessThan(SCREEN_PX * 0.6);

@@ -15,7 +15,7 @@ const selected = () => selection.get().map(({ seq }) => seq);
 
 beforeEach(() => endSelection("r"));
 
-test("a range skips deleted messages, and can shrink without losing earlier choices", () => {
+test("range skips deleted messages, and can shrink without losing earlier choices", () => {
     toggleSelected(message(1));
     toggleSelected(message(3));
     selectRangeTo(message(7));
@@ -25,20 +25,20 @@ test("a range skips deleted messages, and can shrink without losing earlier choi
     expect(selected()).toEqual([1, 5]);
 });
 
-test("a range beyond the limit keeps the messages nearest to where it began", () => {
+test("range beyond the limit keeps the messages nearest to where it began", () => {
     toggleSelected(message(150));
     selectRangeTo(message(1));
     expect([selected().length, selected()[0]]).toEqual([100, 51]);
 });
 
-test("a message that is deleted meanwhile leaves the selection, and one that is no longer loaded stays", () => {
+test("selection drops deleted messages and keeps unloaded ones", () => {
     for (const seq of [1, 2, 5]) toggleSelected(message(seq));
     refreshSelection([{ ...message(2), deleted: true }]);
     selectRangeTo(message(6));
     expect(selected()).toEqual([1, 5, 6]);
 });
 
-test("selecting in another room starts anew", () => {
+test("selecting in another room resets the selection", () => {
     toggleSelected({ ...message(1), room: "other" });
     selectRangeTo(message(3));
     expect(selected()).toEqual([3]);

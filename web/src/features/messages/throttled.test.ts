@@ -5,7 +5,7 @@ import { Throttled } from "./throttled.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it("passes on a busy value twenty times a second, and the last one in the end", () => {
+it("emits twenty times a second, ending with the last value", () => {
     const source = createStore(0);
     const throttled = new Throttled(
         source,

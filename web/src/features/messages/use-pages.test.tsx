@@ -43,7 +43,7 @@ function startPaging() {
     };
 }
 
-test("paging continues when a jump has made the page in flight useless", async () => {
+test("paging continues after a jump discards the page in flight", async () => {
     const { requests, jumpBefore, respond } = startPaging();
     jumpBefore(151);
     await respond();

@@ -24,12 +24,12 @@ describe("MessageList", () => {
     const rowOf = async (text: string) => (await screen.findByText(text)).closest("article") as HTMLElement;
     const showsName = (row: HTMLElement, name: string) => within(row).queryByRole("button", { name }) !== null;
 
-    test("an empty room invites a first message", async () => {
+    test("empty room invites a first message", async () => {
         const list = await showRoom();
         expect(list.textContent).toContain("No messages yet.");
     });
 
-    test("a refused message can be edited, and is sent with its reply", async () => {
+    test("refused message can be edited, and is sent with its reply", async () => {
         node.log.say("first", "yuki");
         node.refusedText = "buy coins";
         await showRoom();
@@ -54,7 +54,7 @@ describe("MessageList", () => {
         expect(showsName(await rowOf("third"), "Omar")).toBe(true);
     });
 
-    test("the New line is above the first unread message, which repeats the author's name", async () => {
+    test("New line is above the first unread message, which repeats the author's name", async () => {
         node.log.say("seen", "yuki");
         node.log.say("unseen", "yuki");
         node.read = 1;
@@ -63,7 +63,7 @@ describe("MessageList", () => {
         expect(showsName(await rowOf("unseen"), "Yuki")).toBe(true);
     });
 
-    test("a jump is offered when the first unread message is not loaded, until it is dismissed", async () => {
+    test("jump is offered when the first unread message is not loaded, until it is dismissed", async () => {
         fillRoom();
         node.read = 3;
         await showRoom();
@@ -81,7 +81,7 @@ describe("MessageList", () => {
         await waitFor(() => expect(screen.queryByText("wrong room")).toBeNull());
     });
 
-    test("a notice is shown between the messages it happened between", async () => {
+    test("notice is shown between the messages it happened between", async () => {
         node.log.say("before", "yuki");
         node.log.add("omar", "message.pinned", { target: 1 });
         node.log.say("after", "yuki");
@@ -90,13 +90,13 @@ describe("MessageList", () => {
         await waitFor(() => expect(list.textContent).toMatch(/before.*Omar pinned.*after/));
     });
 
-    test("a URL beyond the end of the room opens its end", async () => {
+    test("URL beyond the end of the room opens its end", async () => {
         node.log.say("last", "yuki");
         const list = await showRoom(999);
         await waitFor(() => expect(list.querySelector("[data-flashed]")?.textContent).toContain("last"));
     });
 
-    test("a URL follows an earlier move that the list learns of late", async () => {
+    test("message URL follows a move discovered after loading", async () => {
         const moved_to = { room: "other", seq: 7 };
         node.rooms.push({ id: "other", name: "ropes" });
         node.on("GET /v1/rooms/other/messages/7", () => moved_to);
@@ -110,7 +110,7 @@ describe("MessageList", () => {
         await waitFor(() => expect(location.pathname).toBe("/rooms/other/7"));
     });
 
-    test("a URL opens the list at its message, and sending a message returns to the present", async () => {
+    test("URL opens the list at its message, and sending a message returns to the present", async () => {
         fillRoom();
         await showRoom(10);
         await rowOf("message 10");
@@ -163,7 +163,7 @@ describe("Calendar", () => {
         expect(focusedDay()).toBe("Tuesday, May 19, 2026");
     });
 
-    test("a click picks the start of a day, and blocks further clicks while it loads", async () => {
+    test("click picks the start of a day, and blocks further clicks while it loads", async () => {
         const onPick = await showCalendar();
         await click("button", "Previous month");
         await click("button", /April 30/);
@@ -171,7 +171,7 @@ describe("Calendar", () => {
         expect(button("Jump to first message").disabled).toBe(true);
     });
 
-    test("a failed jump says why, and another day can be picked", async () => {
+    test("failed jump says why, and another day can be picked", async () => {
         await showCalendar(vi.fn().mockRejectedValue(new Refusal({ code: "offline", message: "" })));
         await click("button", "Jump to first message");
         expect((await screen.findByRole("alert")).textContent).toContain("The server cannot be reached.");

@@ -41,7 +41,7 @@ describe("Accounts", () => {
         expect(screen.queryByRole("button", { name: "Show more" })).toBeNull();
     });
 
-    test("the search matches part of a listed name, or the whole name of any account", async () => {
+    test("search matches part of a listed name, or the whole name of any account", async () => {
         await showAccounts();
         const field = screen.getByLabelText("Find an account");
         type(field, "MAR");
@@ -50,7 +50,7 @@ describe("Accounts", () => {
         await waitFor(() => expect(listed()).toEqual(["Zoe"]));
     });
 
-    test("an account is disabled with a successor, and can be enabled again", async () => {
+    test("account is disabled with a successor, and can be enabled again", async () => {
         const disabled = node.on(`POST ${USERS}/yuki/disable`, () => ({ ...account("Yuki"), disabled: true }));
         node.on(`POST ${USERS}/yuki/enable`, () => account("Yuki"));
         await showAccounts();
@@ -65,7 +65,7 @@ describe("Accounts", () => {
         await waitFor(() => expect(screen.queryByText("Disabled")).toBeNull());
     });
 
-    test("a refusal to list more accounts is shown", async () => {
+    test("refusal to list more accounts is shown", async () => {
         await showAccounts();
         render(<ToastList />);
         node.on(`GET ${USERS}`, () => refusal(403, "forbidden", "only owners may list accounts"));
@@ -73,7 +73,7 @@ describe("Accounts", () => {
         await screen.findByText("Only owners may list accounts.");
     });
 
-    test("a refusal to enable an account is shown", async () => {
+    test("refusal to enable an account is shown", async () => {
         node.on(`GET ${USERS}`, () => page([{ ...account("Yuki"), disabled: true }]));
         node.on(`POST ${USERS}/yuki/enable`, () => refusal(403, "forbidden", "only owners may enable accounts"));
         await show(<Accounts />);
@@ -83,7 +83,7 @@ describe("Accounts", () => {
         await screen.findByText("Only owners may enable accounts.");
     });
 
-    test("a new account needs a free name, and ends with a link for choosing the password", async () => {
+    test("new account needs a free name, and ends with a link for choosing the password", async () => {
         node.on(`POST ${USERS}`, ({ body }) =>
             body.name === "yuki" ? refusal(409, "conflict", "taken", { field: "name" }) : account("Lena"),
         );
@@ -121,7 +121,7 @@ describe("Backups", () => {
         return show(<Backups />);
     }
 
-    test("a server without backups or a schedule is warned about both", async () => {
+    test("server without backups or a schedule is warned about both", async () => {
         await showBackups({ ...NONE, scheduled: false });
         await screen.findByText("The folder is empty.");
         expect(screen.getByText("No backups yet")).toBeTruthy();
@@ -139,7 +139,7 @@ describe("Backups", () => {
         expect(screen.queryByText(/every = "24h"/)).toBeNull();
     });
 
-    test("a backup that is started shows its progress, and then its result", async () => {
+    test("backup that is started shows its progress, and then its result", async () => {
         const running = { ...NONE, running: { rows: 1, rows_total: 4, since: CUT } };
         node.on(`POST ${BACKUPS}/run`, () => {
             node.on(`GET ${BACKUPS}`, () => running);
@@ -156,7 +156,7 @@ describe("Backups", () => {
         expect(screen.queryByRole("progressbar")).toBeNull();
     });
 
-    test("a backup too soon after the last one is explained", async () => {
+    test("backup too soon after the last one is explained", async () => {
         node.on(`POST ${BACKUPS}/run`, () => refusal(429, "rate_limited", "too soon"));
         await showBackups(MADE);
         await click("button", "Back up now");
@@ -199,7 +199,7 @@ describe("NodeTable", () => {
         expect(row("isle")).toContain("Down");
     });
 
-    test("draining a node asks first", async () => {
+    test("draining a node requires confirmation", async () => {
         const drained = node.on(`${NODES}/2/drain`, () => ({}));
         const onChange = await showTable({ name: "east" });
         await choose("east", "Drain");
@@ -224,7 +224,7 @@ describe("NodeTable", () => {
         await waitFor(() => expect(removed).toHaveLength(1));
     });
 
-    test("a refusal is shown in the dialog, which stays open", async () => {
+    test("refusal is shown in the dialog, which stays open", async () => {
         node.on(`${NODES}/2/undrain`, () => refusal(409, "conflict", "the cluster has no leader"));
         const onChange = await showTable({ name: "east", state: "draining" });
         await choose("east", "Return to service");
@@ -235,7 +235,7 @@ describe("NodeTable", () => {
 });
 
 describe("Jobs", () => {
-    test("a job that was given up is shown with its reason until it is retried", async () => {
+    test("abandoned job shows its error until retried", async () => {
         const counts = { waiting: 0, oldest_s: 0, done_total: 7, failed_total: 1, given_up_total: 1 };
         const kind = { kind: "mail", shape: "queue", error: null, given_up: 1, ...counts };
         const since = "2026-11-22T12:00:00.000Z";

@@ -24,20 +24,20 @@ const wordsOf = (rows: MemberRow[]) =>
               : `${row.kind === "role" ? row.role : row.name} ${row.count}`,
     );
 
-test("who is there comes first, each group by name", () => {
+test("online members come first, sorted by name", () => {
     expect(wordsOf(rowsOf(users, "", presenceOf))).toEqual(["online 1", "Yuki", "offline 2", "Ana", "Sol"]);
 });
 
-test("a search leaves out groups without a match", () => {
+test("search leaves out groups without a match", () => {
     expect(wordsOf(rowsOf(users, "an", presenceOf))).toEqual(["offline 1", "Ana"]);
     expect(rowsOf(users, "nobody", presenceOf)).toEqual([]);
 });
 
-test("names that several people have are told", () => {
+test("duplicate names are detected", () => {
     expect([...namesakesOf([...users, { ...user("Ana"), id: "another" }])]).toEqual(["Ana"]);
 });
 
-test("a short list has its roles first, then the others by presence", () => {
+test("short list has its roles first, then the others by presence", () => {
     const groups = [
         { role: "crew", count: 2 },
         { role: null, count: 1 },
@@ -51,7 +51,7 @@ test("a short list has its roles first, then the others by presence", () => {
     ]);
 });
 
-test("a long list has gaps for those who were not read, and a bounded number of rows", () => {
+test("long list has placeholders and a bounded row count", () => {
     const groups = [
         { role: "crew", count: 1 },
         { role: null, count: 999_999 },

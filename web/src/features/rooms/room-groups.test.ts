@@ -24,7 +24,7 @@ const room = (id: string, fields: Partial<RoomEntry> = {}): RoomEntry => ({
     ...fields,
 });
 
-test("categories stand where their first room does, after rooms without one", () => {
+test("categories sort by first room, after uncategorised rooms", () => {
     const rooms = [
         room("late", { category: "B", position: 3 }),
         room("early", { category: "A", position: 4 }),
@@ -41,14 +41,14 @@ test("categories stand where their first room does, after rooms without one", ()
     ]);
 });
 
-test("a muted room tells of mentions alone", () => {
+test("muted room reports only mentions", () => {
     const rooms = [room("loud", { read: 4 }), room("muted", { community: "d", read: 1, mentions: 2 })];
     const news = newsOf(rooms, { muted: "none" });
     expect(news.get("c")).toEqual({ mentions: 0, isUnread: true });
     expect(news.get("d")).toEqual({ mentions: 2, isUnread: false });
 });
 
-test("the conversation that grew last comes first", () => {
+test("conversations sort by latest activity", () => {
     const direct = (id: string, head: number) => room(id, { community: null, kind: "dm", head });
     const first = noteHeads({}, [direct("1", 5), direct("2", 5)], 100);
     expect(sortDirect([direct("1", 5), direct("2", 5)], first).map(({ id }) => id)).toEqual(["2", "1"]);

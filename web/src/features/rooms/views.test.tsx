@@ -19,7 +19,7 @@ describe("RoomList", () => {
         );
     }
 
-    test("a manager adds a room to a category from its menu", async () => {
+    test("manager adds a room to a category from its menu", async () => {
         await showList(1n << BigInt(Right.manageRoom));
         fireEvent.contextMenu(await screen.findByRole("button", { name: "Shore" }));
         await click("menuitem", "New room…");
@@ -27,13 +27,13 @@ describe("RoomList", () => {
         openDialog(null);
     });
 
-    test("a member can only mark a category as read", async () => {
+    test("member can only mark a category as read", async () => {
         await showList(0n);
         fireEvent.contextMenu(await screen.findByRole("button", { name: "Shore" }));
         expect(textsOf("menuitem")).toEqual(["Mark as read"]);
     });
 
-    test("the notification levels in a room's menu have a heading", async () => {
+    test("notification levels in a room's menu have a heading", async () => {
         await showList(0n);
         fireEvent.contextMenu(await screen.findByRole("link", { name: "harbour" }));
         expect(screen.getByRole("group", { name: "Notifications" }).textContent).toContain("Every message");
@@ -57,7 +57,7 @@ describe("InviteDialog", () => {
             ),
         );
 
-    test("an existing invite is reused if it is the user's own, unlimited and not about to end", async () => {
+    test("existing invite is reused if it is the user's own, unlimited and not about to end", async () => {
         const unfit = [
             invite("theirs", { by: "yuki" }),
             invite("limited", { max_uses: 5 }),
@@ -72,7 +72,7 @@ describe("InviteDialog", () => {
         expect(await navigator.clipboard.readText()).toBe(`${location.origin}/invite/good`);
     });
 
-    test("a new link lasts a week, unless other limits are chosen", async () => {
+    test("new link lasts a week, unless other limits are chosen", async () => {
         const created = node.on(`POST ${INVITES}`, ({ body }) =>
             body.max_uses ? invite("second", { max_uses: 5, expires_at: null }) : invite("first"),
         );
@@ -86,7 +86,7 @@ describe("InviteDialog", () => {
         expect(screen.getByText("The link never expires. It works 5 times.")).toBeTruthy();
     });
 
-    test("a refusal replaces the link until another try succeeds", async () => {
+    test("error replaces the link until a retry succeeds", async () => {
         node.on(`POST ${INVITES}`, () => refusal(403, "forbidden", "you may not invite people"));
         await showDialog();
         expect((await screen.findByRole("alert")).textContent).toContain("You may not invite people.");
@@ -95,7 +95,7 @@ describe("InviteDialog", () => {
         await linkIs("late");
     });
 
-    test("another try keeps the chosen limits", async () => {
+    test("retry keeps the chosen limits", async () => {
         node.on(`GET ${INVITES}`, () => page([invite("first")]));
         node.on(`POST ${INVITES}`, () => refusal(403, "forbidden", "you may not invite people"));
         await showDialog();
@@ -123,7 +123,7 @@ describe("QuickSwitcher", () => {
 
     const selected = () => screen.getByRole("option", { selected: true }).textContent;
 
-    test("the rooms are listed, and the arrow keys wrap around", async () => {
+    test("rooms are listed, and the arrow keys wrap around", async () => {
         await showSwitcher();
         const rooms = textsOf("option");
         expect(rooms.toSorted()).toEqual(["generalSea", "harbourSea", "weatherSea"]);

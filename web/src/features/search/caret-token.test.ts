@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { filterIn, tokenAt } from "./caret-token.ts";
 
-test("the piece at the caret ends at blanks, but for those in quotes", () => {
+test("caret token ends at unquoted spaces", () => {
     expect(tokenAt("high ti", 7)).toEqual({ from: 5, to: 7, text: "ti" });
     expect(tokenAt("high tide low", 7).text).toBe("tide");
     expect(tokenAt("high ", 5).text).toBe("");
@@ -9,7 +9,7 @@ test("the piece at the caret ends at blanks, but for those in quotes", () => {
     expect(tokenAt('"high tide" lo', 14).text).toBe("lo");
 });
 
-test("a filter is known by its name, with or without a value", () => {
+test("filter is recognised with or without a value", () => {
     expect(filterIn("from:")).toEqual({ operator: "from", asked: "", isExcluded: false });
     expect(filterIn('-in:"#Bóat sh')).toEqual({ operator: "in", asked: "boat sh", isExcluded: true });
     expect(["tide", "https://a", "form:ana"].map(filterIn)).toEqual([null, null, null]);

@@ -39,7 +39,7 @@ function serverOf(pages: Record<string, SearchAnswer | Refusal>): Ask & { asked:
 
 const seqs = (search: Search) => search.state.get().results?.hits.map(({ seq }) => seq);
 
-test("older results follow, and none stands there twice", async () => {
+test("next page appends without duplicates", async () => {
     const ask = serverOf({ first: answer([hit(3), hit(2)], "older"), older: answer([hit(2), hit(1)]) });
     const search = new Search(ask);
     await search.again();
@@ -49,7 +49,7 @@ test("older results follow, and none stands there twice", async () => {
     expect(ask.asked).toEqual([null, "older"]);
 });
 
-test("what was found stays when more is refused, and can be asked for again", async () => {
+test("failed page keeps the results and can be retried", async () => {
     const pages: Record<string, SearchAnswer | Refusal> = {
         first: answer([hit(3)], "older"),
         older: new Refusal({ code: "busy", message: "busy" }),
@@ -64,7 +64,7 @@ test("what was found stays when more is refused, and can be asked for again", as
     expect(search.state.get().refusal).toBeNull();
 });
 
-test("an answer that was overtaken is dropped", async () => {
+test("stale response is dropped", async () => {
     const waiting: ((answer: SearchAnswer) => void)[] = [];
     const search = new Search(() => new Promise((resolve) => waiting.push(resolve)));
     const [slow, fast] = [search.again(), search.again()];
@@ -74,7 +74,7 @@ test("an answer that was overtaken is dropped", async () => {
     expect(seqs(search)).toEqual([2]);
 });
 
-test("results stand together by room and day", () => {
+test("results are grouped by room and day", () => {
     const later = "2026-05-07T12:00:00.000Z";
     expect(isContinued(hit(9), hit(8))).toBe(true);
     expect(isContinued(hit(9), hit(8, "other"))).toBe(false);
@@ -82,13 +82,13 @@ test("results stand together by room and day", () => {
     expect(isContinued(undefined, hit(8))).toBe(false);
 });
 
-test("a message that was deleted is no result any more", () => {
+test("deleted message is removed from the results", () => {
     const results = resultsOf(answer([hit(3), hit(2)]));
     expect(withoutDeleted(results, ({ seq }) => seq === 3)).toMatchObject({ hits: [{ seq: 2 }], total: 2 });
     expect(withoutDeleted(results, () => false)).toBe(results);
 });
 
-test("a message that was edited is shown as it stands", () => {
+test("edited message shows its current text", () => {
     const results = resultsOf(answer([hit(3), hit(2)]));
     expect(withEdited(results, "R/3", "changed").hits.map(({ text }) => text)).toEqual(["changed", "message 2"]);
     expect(withEdited(results, "other/3", "changed")).toBe(results);

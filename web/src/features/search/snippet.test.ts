@@ -25,7 +25,7 @@ const draw = (text: string, found: Ranges) =>
         })
         .join("");
 
-test("marks are left out, and what was found stays in its place", () => {
+test("stripping markup keeps highlights aligned", () => {
     expect(shown("Good **morning**, 🦦! See `morning.py` and *mornings*", "morning")).toBe(
         "Good [morning], 🦦! See [morning].py and [morning]s",
     );
@@ -33,25 +33,25 @@ test("marks are left out, and what was found stays in its place", () => {
     expect(shown("see https://example.org/tides.", "tides")).toBe("see https://example.org/[tides].");
 });
 
-test("each line stands by itself", () => {
+test("lines stay separate", () => {
     expect(shown("# Ropes\n\n> long\n> ropes\n\n- blue ropes\n- red\n\n```sh\nls ropes\n```", "ropes")).toBe(
         "Ropes\nlong\n[ropes]\nblue [ropes]\nred\nls [ropes]",
     );
     expect(shown("| a | b |\n|---|---|\n| tides | x |", "tides")).toContain("[tides]");
 });
 
-test("names are to be looked up, and covered words stay covered", () => {
+test("mentions are kept for lookup, and spoilers stay hidden", () => {
     expect(shown("<@0AWXJ91Y80400> wrote ||the gardener|| :wave:", "gardener")).toBe("<user> wrote <spoiler> <emoji>");
 });
 
-test("of a long message the part with the most of it is shown", () => {
+test("long message shows the part with the most matches", () => {
     const filler = "nothing of note here ".repeat(30);
     const snippet = shown(`ropes ${filler}blue ropes and more ropes ${filler}`, "ropes");
     expect(snippet).toMatch(/^….*blue \[ropes\] and more \[ropes\].*…$/);
     expect(snippet.length).toBeLessThan(260);
 });
 
-test("a message without a blank, or without anything found, is cut all the same", () => {
+test("message without spaces or matches is still truncated", () => {
     for (const text of ["x".repeat(8_000), "🦦".repeat(4_000), "a ".repeat(4_000)]) {
         const snippet = draw(text, []);
         expect(snippet.length).toBeLessThan(260);

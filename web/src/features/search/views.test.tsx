@@ -30,7 +30,7 @@ describe("SearchField", () => {
 
     const chip = (name: string) => screen.getByRole("button", { name: new RegExp(`^${name}`) });
 
-    test("a typed filter becomes a chip, and Enter searches for the chip and the words", async () => {
+    test("typed filter becomes a chip, and Enter searches for the chip and the words", async () => {
         const { field, searches } = await showField();
         type(field, "has:link ");
         expect(chip("has: link")).toBeTruthy();
@@ -62,7 +62,7 @@ describe("SearchField", () => {
         expect(chip("from: Yuki Sato")).toBeTruthy();
     });
 
-    test("the keyboard reaches the chips and removes them", async () => {
+    test("keyboard reaches the chips and removes them", async () => {
         const { field, searches } = await showField("has:link is:pinned is:reply");
         field.focus();
         press("ArrowLeft", "ArrowLeft");
@@ -74,7 +74,7 @@ describe("SearchField", () => {
         expect(document.activeElement).toBe(field);
     });
 
-    test("a date filter takes its day from the day picker", async () => {
+    test("date filter takes its day from the day picker", async () => {
         const { field, searches } = await showField();
         type(field, "tide -before:");
         await click("option", "Choose a day…");
@@ -85,7 +85,7 @@ describe("SearchField", () => {
         expect(document.activeElement).toBe(field);
     });
 
-    test("a rejected query is marked until it is edited", async () => {
+    test("rejected query is marked until it is edited", async () => {
         const { field } = await showField("tide OR", { wrong: { from: 5, to: 7 } });
         expect(field.getAttribute("aria-invalid")).toBe("true");
         type(field, "tide OR ebb");
@@ -101,7 +101,7 @@ describe("SearchField", () => {
         expect(chip("has: link")).toBeTruthy();
     });
 
-    test("a shortcut focuses the field, which takes the keys that were typed in the meantime", async () => {
+    test("shortcut focuses the field, which takes the keys that were typed in the meantime", async () => {
         const { field, searches } = await showField();
         typeAhead();
         press(..."ebb", "Enter");
@@ -110,7 +110,7 @@ describe("SearchField", () => {
         expect(document.activeElement).toBe(field);
     });
 
-    test("the down arrow leads to the results, and Clear empties the search", async () => {
+    test("down arrow leads to the results, and Clear empties the search", async () => {
         const { field, searches, onLeave } = await showField("has:link tide");
         field.focus();
         press("ArrowDown");
@@ -172,7 +172,7 @@ describe("SearchPane", () => {
         await waitFor(() => expect(document.activeElement).toBe(field));
     });
 
-    test("a search without results offers to drop a filter", async () => {
+    test("search without results offers to drop a filter", async () => {
         node.on("GET /v1/search", ({ query }) => answer(query.q === "canoe" ? ["a red canoe"] : []));
         await showSearch("has:link canoe");
         await screen.findByText("Try it without");
@@ -184,7 +184,7 @@ describe("SearchPane", () => {
         expect(location.search).toBe("?q=canoe");
     });
 
-    test("a query that the server rejects is explained at the field", async () => {
+    test("query that the server rejects is explained at the field", async () => {
         node.on("GET /v1/search", () =>
             refusal(400, "bad_request", "`OR` needs two words", { field: "q", at: [5, 7] }),
         );
@@ -194,7 +194,7 @@ describe("SearchPane", () => {
         expect(screen.getByRole("combobox").getAttribute("aria-describedby")).toBe(alert.id);
     });
 
-    test("a failed search can be tried again", async () => {
+    test("failed search can be tried again", async () => {
         node.on("GET /v1/search", () => refusal(500, "internal", "broken"));
         await showSearch("buoy");
         await screen.findByRole("alert");
@@ -204,7 +204,7 @@ describe("SearchPane", () => {
         expect(screen.queryByRole("alert")).toBeNull();
     });
 
-    test("a message that is deleted leaves the results", async () => {
+    test("message that is deleted leaves the results", async () => {
         node.on("GET /v1/search", () => answer(["old anchor", "new anchor"]));
         await showSearch("anchor");
         await result("old anchor");

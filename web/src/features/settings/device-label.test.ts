@@ -24,7 +24,7 @@ test("browsers are recognised by their user agent, even a truncated one", () => 
     ]);
 });
 
-test("this browser is called by all that it says", () => {
+test("current browser is labelled from its full user agent", () => {
     const agent =
         "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140 Safari/537.36";
     expect(deviceLabel(agent.slice(0, 64), agent).name).toBe("Chrome on Windows");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { nextUrl, withNext } from "./next-url.ts";
 
-test("signing in leads to what was asked for, and never to another site", () => {
+test("sign-in redirects to the requested page, never off-site", () => {
     expect(nextUrl("?next=%2Frooms%2FA%2F12")).toBe("/rooms/A/12");
     expect(["", "?next=https://evil.example", "?next=//evil.example", "?next=/%5Cevil.example"].map(nextUrl)).toEqual([
         "/",

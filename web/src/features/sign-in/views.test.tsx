@@ -13,7 +13,7 @@ vi.mock("wouter/use-browser-location", () => ({
 test.each([
     ["confirm", "/v1/mail/confirm", "Confirm address", "Your email address is confirmed"],
     ["stop", "/v1/mail/stop/t", "Stop digests", "No more digests"],
-])("a mail's link to %s does nothing until its button is clicked", async (kind, path, button, done) => {
+])("mail's link to %s does nothing until its button is clicked", async (kind, path, button, done) => {
     const calls = node.on(`POST ${path}`, () => null);
     history.replaceState(null, "", `/mail#${kind}.t`);
     await show(<MailLinkPage />);
@@ -24,7 +24,7 @@ test.each([
     expect(calls).toHaveLength(1);
 });
 
-test("a claim link waits for a click too, and then says that it has expired", async () => {
+test("claim link waits for a click too, and then says that it has expired", async () => {
     node.on("POST /v1/claims/mail/open", () => refusal(404, "not_found", "expired"));
     history.replaceState(null, "", "/mail#claim.t");
     await show(<MailLinkPage />);
@@ -32,7 +32,7 @@ test("a claim link waits for a click too, and then says that it has expired", as
     await screen.findByRole("heading", { name: "This link no longer works" });
 });
 
-test("a provider that refuses the server's settings is not blamed on cookies", async () => {
+test("provider that refuses the server's settings is not blamed on cookies", async () => {
     history.replaceState(null, "", "/signed-in#error=unauthorized&field=provider");
     await show(<ProviderCallback />);
     await screen.findByText(/contact its administrator/);

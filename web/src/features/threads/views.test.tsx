@@ -11,7 +11,7 @@ function post(name: string, more: Partial<ListedThread> = {}): ListedThread {
     return { room, message: node.log.messages().at(-1), following: false, read: 0, ...more } as ListedThread;
 }
 
-test("a new post keeps its title when it is closed", async () => {
+test("new post keeps its title when it is closed", async () => {
     const form = () => <NewPost forum={{ id: "r" } as Room} />;
     await show(form());
     type(screen.getByLabelText("Title"), "Which knot?");
@@ -28,13 +28,13 @@ test("similar posts are looked up once typing pauses", async () => {
     expect(calls.map(({ query }) => query.title)).toEqual(["Which knot"]);
 });
 
-test("a forum that requires a tag asks for one", async () => {
+test("forum with required tags prompts for one", async () => {
     await show(<NewPost forum={{ id: "r", tags: ["bug"], require_tag: true } as Room} />);
     await click("button", "Post");
     expect(await screen.findByText("Choose at least one tag.")).toBeTruthy();
 });
 
-test("cards mark posts since the last visit, and new replies only where one has been reading", async () => {
+test("cards mark new posts, and new replies only in visited posts", async () => {
     const posts = [post("ignored", { new_replies: 7 }), post("opened", { read: 4, new_replies: 2 }), post("fresh")];
     node.read = 2;
     node.on("GET /v1/rooms/r/threads", () => page(posts));

@@ -12,7 +12,7 @@ function after(change: Change, text: string): string {
     return `${words.slice(0, next.from)}‹${words.slice(next.from, next.to)}›${words.slice(next.to)}`;
 }
 
-test("marks are put around the words, and taken away again", () => {
+test("inline formats toggle around the selection", () => {
     expect(after(marked("**"), "a ‹bold › word")).toBe("a **‹bold›**  word");
     expect(after(marked("**"), "a **‹bold›** word")).toBe("a ‹bold› word");
     expect(after(marked("*"), "a **‹bold›** word")).toBe("a ***‹bold›*** word");
@@ -25,7 +25,7 @@ test("code of several lines becomes a block", () => {
     expect(after(coded, "see ‹a\nb› c")).toBe("see \n```\n‹a\nb›\n```\n c");
 });
 
-test("a link asks for what it misses", () => {
+test("inserted link selects its missing part", () => {
     expect(after(linked, "the ‹docs›")).toBe("the [docs](https://|)");
     expect(after(linked, "‹https://example.org›")).toBe("[|](https://example.org)");
     expect(after(linkedTo("https://example.org"), "the ‹docs›.")).toBe("the [docs](https://example.org)|.");
@@ -38,7 +38,7 @@ test("lines are quoted and unquoted together", () => {
     expect(after(prefixed("- "), "- |")).toBe("|");
 });
 
-test("a list goes on with the next line, until an item stays empty", () => {
+test("Enter continues a list until an item is empty", () => {
     expect(after(continued, "- a|")).toBe("- a\n- |");
     expect(after(continued, "  9. a|b")).toBe("  9. a\n  10. |b");
     expect(after(continued, "- [x] a|")).toBe("- [x] a\n- [ ] |");

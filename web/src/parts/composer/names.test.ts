@@ -14,7 +14,7 @@ const names: Names = {
     ],
 };
 
-test("names become ids and names again", () => {
+test("mentions round-trip between names and ids", () => {
     const cases = [
         ["@ada, see #old", "<@0AXT000000001>, see <#0AXT000000003>"],
         ["(@b.bob)", "(<@0AXT000000002>)"],
@@ -34,6 +34,6 @@ test("names become ids and names again", () => {
     expect(toShown("<@0AXT000000009>", names)).toBe("<@0AXT000000009>");
 });
 
-test("names that nobody is known by are looked up, each once and not those in code", () => {
+test("unknown names are looked up once, except in code", () => {
     expect(unknownNames("@ada, @Priya. @priya @everyone `@types` me@example.org", names)).toEqual(["priya"]);
 });

@@ -44,20 +44,20 @@ function fieldWith(latency: number) {
 
 const PACES = [0, 40, 200, 1_000].flatMap((pause) => [0, 250, 3_000].map((latency) => [pause, latency] as const));
 
-test.each(PACES)("keys %i ms apart mean the same with a latency of %i ms", async (pause, latency) => {
+test.each(PACES)("keys %i ms apart give the same result at %i ms latency", async (pause, latency) => {
     const { area, sent, type } = fieldWith(latency);
     await type("thanks @priya\n@ana\nand @pr\tgo\n@nobody\nnext", pause);
     expect(sent).toEqual(["thanks @priya", "@ana and @priya go", "@nobody"]);
     expect(area.value).toBe("next");
 });
 
-test("Enter takes what is known when the server does not answer", async () => {
+test("Enter uses local suggestions when the server times out", async () => {
     const { area, type } = fieldWith(60_000);
     await type("@anat\nhi", 40);
     expect(area.value).toBe("@anatol hi");
 });
 
-test("an item that was selected with the arrows is taken at once", async () => {
+test("item that was selected with the arrows is taken at once", async () => {
     const { area, type } = fieldWith(250);
     await type([..."@ana", "ArrowDown", "\n"], 0);
     expect(area.value).toBe("@anatol ");

@@ -19,7 +19,7 @@ test("/me leaves further lines alone", () => {
     expect(applyTextCommand("/me packs:\n- boots")).toBe("_packs:_\n- boots");
 });
 
-test("a shrug keeps its arms", () => {
+test("/shrug survives Markdown parsing", () => {
     expect(readInline(applyTextCommand("/shrug"))).toEqual(["¯\\_(ツ)_/¯"]);
     expect(readInline(applyTextCommand("/shrug no idea"))).toEqual(["no idea ¯\\_(ツ)_/¯"]);
     expect(applyTextCommand("/shrug ```\nx\n```")).toMatch(/```\n¯/);

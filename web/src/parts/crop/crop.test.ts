@@ -4,7 +4,7 @@ import { centred, dragged, zoomed } from "./crop.ts";
 const WIDE = { width: 600, height: 200 };
 const START = centred(WIDE);
 
-test("the crop starts as the largest square in the middle", () => {
+test("crop starts as the largest square in the middle", () => {
     expect(START).toEqual({ left: 200, top: 0, side: 200 });
     expect(centred({ width: 100, height: 300 })).toEqual({ left: 0, top: 100, side: 100 });
 });

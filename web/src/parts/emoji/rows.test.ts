@@ -17,7 +17,7 @@ test("sections become rows, empty ones are left out", () => {
     expect(rowAt(rows, 6)).toBe(4);
 });
 
-test("arrows move over the titles, and up out of the first row to the field", () => {
+test("arrow keys skip headings and leave the first row for the field", () => {
     const path = [
         "ArrowDown",
         "ArrowRight",

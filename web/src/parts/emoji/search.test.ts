@@ -5,7 +5,7 @@ import { withTone } from "./tones.ts";
 
 const find = (query: string) => findEmoji(query, 8).map(({ emoji }) => emoji);
 
-test("an emoji is found by its name, by words of it, and by what it is about", () => {
+test("emoji are found by name, partial name and keyword", () => {
     expect(find("wave")[0]).toBe("👋");
     expect(find("+1")[0]).toBe("👍");
     expect(find("heart eyes")).toContain("😍");
@@ -14,7 +14,7 @@ test("an emoji is found by its name, by words of it, and by what it is about", (
     expect(find("  ")).toEqual([]);
 });
 
-test("a tone is put where Unicode has it", () => {
+test("skin tone modifier is placed as Unicode specifies", () => {
     const tone = (name: string) => withTone(emojiList.find(({ names }) => names.includes(name)) as never, 3);
     expect([tone("wave"), tone("v"), tone("woman_technologist"), tone("rocket")]).toEqual([
         "👋🏽",

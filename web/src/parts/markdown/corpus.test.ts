@@ -40,12 +40,12 @@ test.each([...new Set(corpus.map(({ about }) => about))])("%s", (about) => {
     }
 });
 
-test("code is found where it stands in the text", () => {
+test("code spans report their source positions", () => {
     const text = "> a `b\n> c` d\n\n- ```\n  e\n  ```\n`` f` ``";
     expect(codeRanges(text).map(([from, to]) => text.slice(from, to))).toEqual(["`b\n> c`", "e", "`` f` ``"]);
 });
 
-test("URLs are found where they stand in the text", () => {
+test("URLs report their source positions", () => {
     const text = "> https://a.example/?u=@ada, @bob\n\n[@eve](https://b.example/-#tides) `c`";
     expect(verbatimRanges(text).map(([from, to]) => text.slice(from, to))).toEqual([
         "https://a.example/?u=@ada",
@@ -54,7 +54,7 @@ test("URLs are found where they stand in the text", () => {
     ]);
 });
 
-test("any mixture of signs is read, in whichever order it stands", () => {
+test("random markup parses without error", () => {
     const signs = [
         ..."*_~|`[](){}<>@#:!\\-+=.&\"'/ \t\n\r\u200d\ufe0f\u202e\ud83d\ude00é漢",
         "```",
@@ -78,7 +78,7 @@ test("any mixture of signs is read, in whichever order it stands", () => {
 });
 
 /** One text that is eight times as long takes as long as eight texts, whatever they hold, and however busy the machine is. */
-test("a text that was made to be slow takes no longer than others", () => {
+test("pathological input parses in bounded time", () => {
     const parts = [
         "`",
         "**a ",

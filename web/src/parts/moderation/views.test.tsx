@@ -20,7 +20,7 @@ async function showClosed() {
     onTestFinished(followRestrictions());
 }
 
-test("a timeout shows its reason, until the permissions are back", async () => {
+test("timeout shows its reason, until the permissions are back", async () => {
     node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: [], timed_out_until: inMs(0) }));
     node.on(`GET ${C}/timeouts/@me`, () => ({ until: inMs(0), reason: "Cool off" }));
     await showClosed();
@@ -30,7 +30,7 @@ test("a timeout shows its reason, until the permissions are back", async () => {
     await screen.findByText("No permission.");
 });
 
-test("a newcomer with a self-assigned role is told about raid mode, without a request for a timeout", async () => {
+test("newcomer with a self-assigned role is told about raid mode, without a request for a timeout", async () => {
     const timeouts = node.on(`GET ${C}/timeouts/@me`, () => null);
     node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(60_000), joined_after: inMs(-60_000) }));
     node.on(`GET ${C}/members/me`, () => ({ user: ME, roles: ["rower"], joined_at: inMs(0) }));
@@ -40,7 +40,7 @@ test("a newcomer with a self-assigned role is told about raid mode, without a re
     expect(timeouts).toEqual([]);
 });
 
-test("the banner of raid mode goes away when its time is up, without a push", async () => {
+test("raid mode banner expires without a push", async () => {
     node.list.details = { permissions: String(bitOf("timeout")) };
     node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(1_500), joined_after: inMs(-60_000) }));
     await show(<ModerationBanners community="c" />);
@@ -49,7 +49,7 @@ test("the banner of raid mode goes away when its time is up, without a push", as
     await waitFor(() => expect(screen.queryByText(/^Raid mode in Sea/)).toBeNull());
 });
 
-test("a block from another device is followed, and its signal is not stored in the account", async () => {
+test("block from another device applies without changing the account", async () => {
     const blocked: object[] = [];
     const reads = node.on("GET /v1/users/@me/blocks", () => page(blocked));
     await show(<p />);

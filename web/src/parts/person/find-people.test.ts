@@ -10,7 +10,7 @@ const person = (name: string, display: string, isImported = false): Person => ({
     isImported,
 });
 
-test("the exact name comes first, and imported authors last", () => {
+test("exact name comes first, and imported authors last", () => {
     const people = [
         person("sam-gitter", "Sam", true),
         person("samantha", "Anne Samantha"),

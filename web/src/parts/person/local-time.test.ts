@@ -12,6 +12,6 @@ test.each([
     expect(localTimeIn(zone, Date.parse(now), "de", "Europe/Berlin")).toEqual({ time, hoursAhead });
 });
 
-test("an unknown zone has no time", () => {
+test("unknown zone has no time", () => {
     expect(localTimeIn("Moon/Tycho", 0, "en")).toBeNull();
 });

@@ -42,7 +42,7 @@ test.each(["light", "dark"] as const)(
     30_000,
 );
 
-test("a legible colour is kept, and another keeps its hue", () => {
+test("legible colour is kept, and another keeps its hue", () => {
     expect(legible("#0000ff", "light")).toBe("#0000ff");
     expect(legible("#ffff00", "dark")).toBe("#ffff00");
     expect(legible("#ffff00", "light")).toMatch(/^#(5.)\1(00)$/);

@@ -17,7 +17,7 @@ const role = (id: string, position: number, colour: string | null) => ({
     permissions: "0",
 });
 
-test("a nickname applies only in the rooms of its community, and follows a change", async () => {
+test("nickname applies only in the rooms of its community, and follows a change", async () => {
     node.people.push({ ...user("Bo"), nicknames: { c: "Bosun" } });
     const nameIn = (room: string) => (
         <SourceRoom value={room}>
@@ -64,7 +64,7 @@ test("names outside the open room get their colours by one request", async () =>
     expect(lookUps.map(({ query }) => query.ids)).toEqual(["ines,jo"]);
 });
 
-test("a role that the server refuses is unticked again, with the reason", async () => {
+test("role that the server refuses is unticked again, with the reason", async () => {
     node.on("GET /v1/communities/c/members/me", () => ({ user: ME, roles: [] }));
     node.on("PUT /v1/communities/c/members/me/roles/crew", () => refusal(403, "forbidden", "you are timed out"));
     await show(<OwnRoles community="c" roles={[role("crew", 1, null)]} />);

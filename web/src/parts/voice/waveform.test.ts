@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { clockOf, resample, waveformOf } from "./waveform.ts";
 
-test("a recording of any length has 64 bars, scaled to the loudest", () => {
+test("recording of any length has 64 bars, scaled to the loudest", () => {
     const halves = (count: number, one: number, other: number) => [one, other].flatMap((it) => Array(count).fill(it));
     for (const count of [1, 7_500]) expect(waveformOf(halves(count, 0.1, 0.5))).toEqual(halves(32, 51, 255));
 });

@@ -25,7 +25,7 @@ async function showMembers(count: number, search = "") {
     return reads;
 }
 
-test("filters survive the URL, become a query, and fall back if they make no sense", () => {
+test("filters round-trip through the URL and default when invalid", () => {
     const filters = { q: "a&b 5%", sort: "name", role: "7", joined: "lastHour", status: "registered" } as const;
     expect(readFilters(writeFilters(filters))).toEqual(filters);
     expect(queryOf(filters, Date.parse("2030-01-01T12:00Z"))).toEqual({
@@ -59,7 +59,7 @@ test("selecting all of 100,000 matches stops after ten pages", async () => {
     expect(reads).toHaveLength(11);
 });
 
-test("a ban goes in batches, resumes at the one that failed, and names who was refused", async () => {
+test("bulk ban resumes at the failed batch and lists refusals", async () => {
     let calls = 0;
     const batches = node.on(`POST ${C}/member-actions`, ({ body }) => {
         const users = body.users as string[];

@@ -30,7 +30,7 @@ async function showSanction(action: SanctionAction, reports: string[] = [], perm
     return () => waitFor(() => expect(onClose).toHaveBeenCalled());
 }
 
-test("one press bans for good, deletes a day of messages and the quoted one, and closes the reports", async () => {
+test("one click bans permanently, purges messages and closes the reports", async () => {
     const bans = node.on(`PUT ${C}/bans/bo`, () => null);
     const deletions = node.on("POST /v1/rooms/r/deletions", () => null);
     const closed = await showSanction("ban");
@@ -40,7 +40,7 @@ test("one press bans for good, deletes a day of messages and the quoted one, and
     expect(deletions[0]?.body).toEqual({ seqs: [4] });
 });
 
-test("a ban can keep all messages, and sends its reason and invite choice", async () => {
+test("ban can keep all messages, and sends its reason and invite choice", async () => {
     const bans = node.on(`PUT ${C}/bans/bo`, () => null);
     const deletions = node.on("POST /v1/rooms/r/deletions", () => null);
     const closed = await showSanction("ban");
@@ -53,7 +53,7 @@ test("a ban can keep all messages, and sends its reason and invite choice", asyn
     expect(deletions).toEqual([]);
 });
 
-test("a ban by someone who cannot manage messages leaves the reports alone", async () => {
+test("ban without permission to manage messages leaves reports open", async () => {
     const bans = node.on(`PUT ${C}/bans/bo`, () => null);
     const closed = await showSanction("ban", [], bitOf("ban"));
     await click("button", "Ban and delete");
@@ -61,7 +61,7 @@ test("a ban by someone who cannot manage messages leaves the reports alone", asy
     expect(bans[0]?.body).toEqual({ purge_s: 86_400, revoke_invite: false });
 });
 
-test("a warning is given once, even if closing its reports takes a second attempt", async () => {
+test("warning is given once, even if closing its reports takes a second attempt", async () => {
     const warnings = node.on(`POST ${C}/members/bo/warnings`, () => ({}));
     node.on(`POST ${C}/reports/1/resolve`, () => refusal(403, "forbidden", "not now"));
     const closed = await showSanction("warn", ["1", "2"]);
@@ -75,7 +75,7 @@ test("a warning is given once, even if closing its reports takes a second attemp
     expect(resolved[0]?.body).toEqual({ outcome: "upheld", also: ["2"] });
 });
 
-test("a ban is lifted with a reason", async () => {
+test("ban is lifted with a reason", async () => {
     node.on(`GET ${C}/timeouts`, () => page([]));
     node.on(`GET ${C}/bans`, () => page([{ user: user("Bo"), by: null, reason: null, created_at: TS, until: null }]));
     const lifted = node.on(`DELETE ${C}/bans/bo`, () => null);
@@ -88,7 +88,7 @@ test("a ban is lifted with a reason", async () => {
 });
 
 // The queue waited with the deferred requests, for minutes if the page was reached without pointer or keys.
-test("the reports are read at once on a page that nobody has touched", async () => {
+test("reports load without waiting for user input", async () => {
     node.on(`GET ${C}/reports`, () => page([]));
     node.list.details = { permissions: String(bitOf("administrator")) };
     const { rerender } = await show(<div />);
@@ -98,7 +98,7 @@ test("the reports are read at once on a page that nobody has touched", async () 
     await screen.findByText("No open reports.");
 });
 
-test("a new report appears as plain text without a reload, and leaves the queue when dismissed", async () => {
+test("new report appears as plain text without a reload, and leaves the queue when dismissed", async () => {
     const queue: object[] = [];
     node.on(`GET ${C}/reports`, () => page(queue));
     const resolved = node.on(`POST ${C}/reports/1/resolve`, () => void queue.pop());
@@ -123,7 +123,7 @@ test("a new report appears as plain text without a reload, and leaves the queue 
     expect(resolved[0]?.body).toEqual({ outcome: "dismissed" });
 });
 
-test("the result of a dry run goes away when the rule is changed", async () => {
+test("editing a rule clears its dry run result", async () => {
     node.on(`GET ${C}/automod`, () => page([]));
     const trials = node.on(`POST ${C}/automod/trial`, () => ({ checked: 40, matched: 2, samples: [] }));
     await showSection("automod");
@@ -154,7 +154,7 @@ test("raid mode can be started and ended", async () => {
     expect(started[0]?.body).toEqual({ for_s: 3_600, newcomers_s: 3_600 });
 });
 
-test("the audit log names added and removed permissions, and shows unknown actions as they are", async () => {
+test("audit log names added and removed permissions, and shows unknown actions as they are", async () => {
     const entry = { ts: TS, by: null, target: "x", name: "Crew", reason: null };
     const changes = { name: { old: "Hands", new: "Crew" }, permissions: { old: "3", new: String(1n | bitOf("ban")) } };
     const overwrites = { old: null, new: [{ id: "me", kind: "member", allow: "1", deny: "2" }] };
@@ -181,11 +181,11 @@ test.each([
     ["nickname", "Skipper", null, "Nickname: was Skipper"],
     ["purge_s", null, 86_400, "Their messages from the last 24 hours were deleted."],
     ["sail_area", 1, 2, "Sail area: 1 → 2"],
-])("the audit log words a change of %s from %j to %j", (field, old, now, line) => {
+])("audit log describes a change of %s from %j to %j", (field, old, now, line) => {
     expect(linesOf({ [field]: { old, new: now } }, () => undefined)).toEqual([line]);
 });
 
-test("a preset is saved with an exempt room, chosen by keyboard among those that are not archived", async () => {
+test("preset is saved with an exempt room, chosen by keyboard among those that are not archived", async () => {
     node.rooms.push({ id: "o", name: "games-old", archived: true }, { id: "g", name: "games" });
     node.on(`GET ${C}/automod`, () => page([]));
     const saved = node.on(`POST ${C}/automod`, () => ({}));
@@ -199,7 +199,7 @@ test("a preset is saved with an exempt room, chosen by keyboard among those that
     expect(saved[0]?.body).toMatchObject({ name: "Block spam", repeats_max: 3, exempt_rooms: ["g"] });
 });
 
-test("a new rule is saved switched on", async () => {
+test("new rule is saved as enabled", async () => {
     node.on(`GET ${C}/automod`, () => page([]));
     const saved = node.on(`POST ${C}/automod`, () => ({}));
     await showSection("automod");
@@ -234,7 +234,7 @@ test("reports are grouped by person, and deleting a message closes those about i
     expect(deletions[0]?.body).toEqual({ seqs: [4] });
 });
 
-test("a report about a banned person says so, and offers no ban", async () => {
+test("report about a banned person says so, and offers no ban", async () => {
     node.on(`GET ${C}/reports`, () => page([reportOf("1", "bo")]));
     node.on(`GET ${C}/bans`, () => page([{ user: user("Bo") }]));
     await showSection("reports");
@@ -242,7 +242,7 @@ test("a report about a banned person says so, and offers no ban", async () => {
     expect(screen.queryByRole("button", { name: "Ban…" })).toBeNull();
 });
 
-test("a person in a conversation is reported to a community, and blocked", async () => {
+test("person in a conversation is reported to a community, and blocked", async () => {
     node.on("GET /v1/users/@me/blocks", () => page([]));
     const blocks = node.on("PUT /v1/users/@me/blocks/bo", () => null);
     const reports = node.on(`POST ${C}/reports`, () => null);

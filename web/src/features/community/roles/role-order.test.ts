@@ -8,11 +8,11 @@ function swap(positions: number[], at: number) {
     return Object.fromEntries(swapped(roles, roles[at] as Role, roles[at + 1] as Role));
 }
 
-test("neighbours exchange their positions, and no other role moves", () => {
+test("swapping neighbours moves no other role", () => {
     expect(swap([9, 5, 2, 1], 1)).toEqual({ b: 2, c: 5 });
 });
 
-test("a role rises above its peer, and pushes up only the roles that it would catch up with", () => {
+test("raising a tied role shifts only colliding roles", () => {
     expect(swap([1, 1], 0)).toEqual({ b: 2 });
     expect(swap([9, 2, 1, 1], 2)).toEqual({ b: 3, d: 2 });
 });

@@ -23,7 +23,7 @@ async function showSection(section: string, permissions = MINE) {
     await show(<CommunitySettings id="c" section={section} />);
 }
 
-test("a member without permissions is offered no section for managing or moderating", async () => {
+test("member without permissions is offered no section for managing or moderating", async () => {
     await showSection("explain", "3");
     expect(textsOf("listitem")).toEqual(["Overview", "Members", "Check permissions"]);
 });
@@ -55,14 +55,14 @@ test("every permission is in exactly one group", () => {
     expect(Object.values(GROUPS).flat().sort()).toEqual(Object.keys(Right).sort());
 });
 
-test("a preset is offered only to those who have all of its permissions", async () => {
+test("preset requires all of its permissions", async () => {
     await showSection("roles");
     await click("button", "New role");
     const presets = within(screen.getByRole("group", { name: "Start from a preset" })).getAllByRole("button");
     expect(presets.map((preset) => preset.firstChild?.textContent)).toEqual(["Interest group"]);
 });
 
-test("a role that becomes self-assignable keeps only its basic permissions, and says so", async () => {
+test("role that becomes self-assignable keeps only its basic permissions, and says so", async () => {
     const saved = node.on(`PATCH ${C}/roles/crew`, () => ({}));
     await showSection("roles");
     await click("button", "Edit Crew");
@@ -75,7 +75,7 @@ test("a role that becomes self-assignable keeps only its basic permissions, and 
     await waitFor(() => expect(saved[0]?.body).toMatchObject({ self_assignable: true, permissions: "1" }));
 });
 
-test("a refused role keeps its dialog open and says why", async () => {
+test("refused role keeps its dialog open and says why", async () => {
     node.on(`POST ${C}/roles`, () => refusal(409, "conflict", "a community has at most 250 roles"));
     await showSection("roles");
     await click("button", "New role");
@@ -84,7 +84,7 @@ test("a refused role keeps its dialog open and says why", async () => {
     await screen.findByText("A community has at most 250 roles.");
 });
 
-test("members can be removed only from above", async () => {
+test("removing a member requires a higher rank", async () => {
     node.on(`GET ${C}/members`, () =>
         page([
             { user: user("Bo"), roles: ["crew"] },
@@ -100,7 +100,7 @@ test("members can be removed only from above", async () => {
     expect(textsOf("menuitem")).toEqual(["Notes and history", "Roles…"]);
 });
 
-test("an overwrite never allows and denies the same permission, and a changed room is no longer synced", async () => {
+test("overwrite never allows and denies the same permission, and a changed room is no longer synced", async () => {
     let overwrite = { id: "crew", kind: "role" as const, allow: "2", deny: "0" };
     node.list.categories = [{ name: "Work", overwrites: [overwrite] }];
     node.on("GET /v1/rooms/r/overwrites", () => page([overwrite]));
@@ -116,7 +116,7 @@ test("an overwrite never allows and denies the same permission, and a changed ro
     expect(overwrite).toMatchObject({ allow: "0", deny: "2" });
 });
 
-test("the explanation names the deciding rule and role", async () => {
+test("explanation names the deciding rule and role", async () => {
     const decisions = [{ right: "manage_roles", allowed: true, rule: "role", role: "steward", role_name: "Steward" }];
     node.on(`GET ${C}/permissions/me/explain`, () => ({ decisions }));
     await showSection("explain");

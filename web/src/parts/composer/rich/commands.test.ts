@@ -21,7 +21,7 @@ function after(text: string, ...steps: (string | Command)[]): EditorState {
 const written = (...given: Parameters<typeof after>): string => markdownOf(after(...given).doc);
 const format = (name: string) => FORMATTING[`composer.${name}` as Key] as Command;
 
-test("a new line goes on with what it comes from, and an empty one leaves it", () => {
+test("new line continues its block, and an empty line exits it", () => {
     expect(written("a", breakLine, "b")).toBe("a\nb");
     expect(written("- a", breakLine, "b", breakLine, breakLine, "c")).toBe("- a\n- b\n\nc");
     expect(written("- [x] a", breakLine, "b")).toBe("- [x] a\n- [ ] b");
@@ -30,7 +30,7 @@ test("a new line goes on with what it comes from, and an empty one leaves it", (
     expect(written("```\na\n```", breakLine, breakLine, breakLine, breakLine, "b")).toBe("```\na\n```\nb");
 });
 
-test("blocks begin as they are typed in Markdown", () => {
+test("typed Markdown prefixes start blocks", () => {
     expect(written("a", breakLine, "```js", breakLine, "b", breakLine, "```", breakLine, "c")).toBe(
         "a\n```js\nb\n```\nc",
     );
@@ -38,7 +38,7 @@ test("blocks begin as they are typed in Markdown", () => {
     expect(written("a", breakLine, "---", breakLine, "b")).toBe("a\n\n---\nb");
 });
 
-test("formats take the lines that are selected, and give them back", () => {
+test("block formats toggle on the selected lines", () => {
     expect(written("a\nb", format("list"))).toBe("a\n- b");
     expect(written("a\nb", selectWords, format("list"))).toBe("- a\n- b");
     expect(written("a\nb", selectWords, format("list"), format("numbers"))).toBe("1. a\n2. b");
@@ -49,10 +49,10 @@ test("formats take the lines that are selected, and give them back", () => {
     expect(written("a b", selectWords, format("strong"), format("emphasis"))).toBe("***a b***");
 });
 
-test("Backspace at the beginning takes the look of a block away first", () => {
+test("Backspace at a block's start removes its format first", () => {
     expect(written("- a", breakLine, becomePlain, "b")).toBe("- a\n\nb");
 });
 
-test("buttons know what holds at the caret", () => {
+test("active formats follow the caret", () => {
     expect(heldIn(after("> - **a**"))).toEqual(["composer.strong", "composer.quote", "composer.list"]);
 });

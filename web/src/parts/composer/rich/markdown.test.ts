@@ -24,7 +24,7 @@ const random = seeded(7);
 const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
 const several = <T>(most: number, make: () => T): T[] => Array.from({ length: 1 + random() * most }, make);
 
-test("what messages can say passes through the rich field unchanged", () => {
+test("message syntax round-trips through the rich field", () => {
     for (const text of corpus) {
         const doc = open(text);
         if (doc) expect(parse(markdownOf(doc)), text).toEqual(parse(text));
@@ -34,7 +34,7 @@ test("what messages can say passes through the rich field unchanged", () => {
     expect(corpus.filter((text) => !open(text))).toEqual([spaced, "*(*inner*)*", "\\:wave:"]);
 });
 
-test("any mixture of texts is unchanged, or is not opened", () => {
+test("random texts round-trip or are not opened", () => {
     const texts = several(200, () => several(4, () => pick(corpus)).join(pick(["\n", " ", "\n\n", "", "\n> "])));
     const opened = texts.filter((text) => {
         const doc = open(text);
@@ -44,7 +44,7 @@ test("any mixture of texts is unchanged, or is not opened", () => {
     expect(opened.length / texts.length).toBeGreaterThan(0.95);
 });
 
-test("no word and no sign is lost, whatever somebody writes", () => {
+test("serialising any document loses no text", () => {
     const SIGNS = [
         "a",
         "b c",
@@ -98,7 +98,7 @@ test("no word and no sign is lost, whatever somebody writes", () => {
     }
 });
 
-test("signs that mean nothing get no backslash, others do", () => {
+test("only significant punctuation is escaped", () => {
     const written = (text: string, ...marks: Mark[]) =>
         markdownOf(schema.node("doc", null, [schema.node("paragraph", null, [schema.text(text, marks)])]));
     for (const text of [
