@@ -1,5 +1,5 @@
-// Runs before everything else, so that a page in the dark never flashes white, and asks for what the page's own script will
-// want first (src/lib/prefetched.ts), while that is on its way.
+// Runs first, so that a dark page never flashes white. Also starts the first script's initial requests while that
+// script is still loading (src/lib/prefetched.ts).
 let mark = {};
 try {
     const kept = (name) => JSON.parse(localStorage.getItem(`hubbub.${name}`) ?? "{}");
@@ -11,18 +11,18 @@ try {
     if (mark.signedIn) askAhead();
     else loadSignIn();
 } catch {
-    // Storage is forbidden here: the system's choice holds.
+    // Storage is blocked, so the system theme applies.
 }
 
-// Browsers clear the mark of the last visit (Safari after a week) or keep none, while the cookie is good. No script can
-// see that cookie, so the server is asked, by a call that is no error for a stranger (src/lib/session.ts).
+// Browsers may clear the session flag (Safari after a week) while the cookie is still valid. Scripts cannot read the
+// cookie, so check with the server, by a request that also succeeds when signed out (src/lib/session.ts).
 if (mark?.signedIn === undefined) {
     globalThis.hasCookie = fetch("/v1/auth/cookie")
         .then((answer) => answer.json())
         .catch(() => false);
 }
 
-/** A new token, and the messages of the room that the address names, unless they are kept here or nobody looks. */
+/** Prefetches a token, and the messages of the URL's room unless they are cached or the page is hidden. */
 function askAhead() {
     const signal = AbortSignal.timeout(30_000);
     const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];
@@ -45,7 +45,7 @@ function askAhead() {
         }
         return answer;
     };
-    // One tab after the other, as in the SDK: they share the cookie.
+    // Tabs share the cookie, so they take the same lock as the SDK.
     const renewed = navigator.locks ? navigator.locks.request("hubbub.refresh", { signal }, renew) : renew();
     renewed.catch(() => {});
     asked.set("/v1/auth/refresh", renewed);
@@ -59,7 +59,7 @@ function loadSignIn() {
     }
 }
 
-// The page's own script may not come, or not run in this browser. Then a sentence says so.
+// Shows an error message if the first script fails to load or run.
 addEventListener(
     "error",
     ({ target }) => {

@@ -1,24 +1,23 @@
 /**
- * Lets the page start without a connection, and brings its parts from the disk.
+ * The service worker: starts the page offline, and serves its chunks from the cache.
  *
- * What is kept follows the page itself: when the server gives another one than before, its files are fetched and kept
- * beside those of the last, which open tabs may still ask for. So no version waits to be let in, and none gets stuck.
- * Nothing of `/v1` passes through here.
+ * When the server returns a new page, its files are cached beside those of the previous build, which open tabs may
+ * still request. Updates therefore never wait for a new worker. Requests to `/v1` are not intercepted.
  *
- * Failure: a storage that is full, broken or forbidden keeps nothing. No answer waits for it or fails with it.
+ * Failure: a full, broken or blocked cache stores nothing, and never delays or fails a response.
  */
 
 const PAGE = "/";
 /** Builds whose files are kept: the newest, and the one before. */
 const BUILDS_MAX = 2;
-/** A server that is slower than this is taken for one that is away. */
+/** A server that is slower than this counts as unreachable. */
 const PATIENCE_MS = 4_000;
 const NO_ADDRESS = /^\/(v1|first|c)(\/|$)|\.\w+$/;
 const FILE = /^\/([\w-]+\.\w+|assets\/.+)$/;
 
 self.addEventListener("install", (event) => {
     self.skipWaiting();
-    // Where browsers can, they ask the network and their own cache at once, without waiting for this worker to wake up.
+    // Where static routing is supported, browsers start these requests without waiting for this worker to wake.
     const condition = { or: [{ requestMode: "navigate" }, { urlPattern: "/assets/*" }] };
     event.addRoutes?.({ condition, source: "race-network-and-fetch-handler" }).catch(() => {});
     event.waitUntil(fetch(PAGE, { cache: "no-cache" }).then(keepIfPossible));
@@ -39,7 +38,7 @@ self.addEventListener("fetch", (event) => {
     }
 });
 
-/** A notification that this worker has shown leads to the address in its `data`. */
+/** Clicking a notification opens the URL in its `data`. */
 // An open page uses the same tag, so a message is shown once. The server has no texts, so there are only names.
 self.addEventListener("push", (event) => {
 const { reason, room, seq, room_name, author, text } = event.data?.json() ?? {};
@@ -69,7 +68,7 @@ async function page(event) {
     return (await kept(PAGE)) ?? answer;
 }
 
-/** A part's name changes with its content, so a kept one is right for ever. */
+/** Chunk names contain a content hash, so a cached chunk never goes stale. */
 async function part(event) {
     const found = await kept(event.request);
     if (found) return found;
@@ -106,15 +105,15 @@ async function kept(request) {
             if (found) return found;
         }
     } catch {
-        // Then the server is asked.
+        // Fall back to the network.
     }
     return undefined;
 }
 
-/** A worker whose installation fails leaves the one before in charge, so this never fails. */
+/** Never rejects, because a failed installation would leave the previous worker active. */
 const keepIfPossible = (answer) => keep(answer).catch(() => {});
 
-/** Keeps a page and its files, unless they are kept already. The names of its scripts are the name of the build. */
+/** Caches a page and its files, unless they are cached already. Its script names identify the build. */
 async function keep(answer) {
     if (!answer.ok || !answer.headers.get("content-type")?.startsWith("text/html")) return;
     const copy = answer.clone();
@@ -124,7 +123,7 @@ async function keep(answer) {
     if (!files.length || (await caches.has(name))) return;
     const build = await keepBuild(name, files, copy.clone()).catch(async (error) => {
         if (error.name !== "QuotaExceededError") throw error;
-        // Older builds make room: otherwise the page would start without a connection as the old one for ever.
+        // Evict older builds, or the page would always start offline with an old one.
         for (const old of await caches.keys()) await caches.delete(old);
         return keepBuild(name, files, copy);
     });
@@ -139,13 +138,13 @@ async function keepBuild(name, files, page) {
         await build.put(PAGE, page);
         return build;
     } catch (error) {
-        // Half a page is none.
+        // A partly cached build is unusable.
         await caches.delete(name);
         throw error;
     }
 }
 
-/** What is loaded when it is needed, so that it is there when the connection is not. */
+/** Caches the lazily loaded chunks for offline use. */
 async function keepParts(build) {
     if (navigator.connection?.saveData) return;
     const answer = await fetch("/parts.json").catch(() => null);

@@ -1,7 +1,7 @@
 /**
- * `node tools/bundled.mjs`: the packages that the built page has something of, for `deploy/licences`.
+ * `node tools/bundled.mjs`: lists the packages bundled into the page, for `deploy/licences`.
  *
- * One a line: name and version, licence, where it is from, the folder with its licence.
+ * One per line: name and version, licence, source URL, and the folder with the licence text.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -9,9 +9,9 @@ import { fileURLToPath } from "node:url";
 
 const web = fileURLToPath(new URL("..", import.meta.url));
 const read = (folder) => JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
-/** They build the page, and are not in it. */
+/** Build tools, which are not bundled. */
 const BUILDERS = ["terser", "vite"];
-/** What was written from a package, and stands in our sources with its licence. */
+/** Packages whose data is copied into our sources, with its licence. */
 const COPIED = { emojilib: "src/parts/emoji" };
 
 const found = new Map();

@@ -1,4 +1,4 @@
-/** `node tools/emoji-words.mjs`: writes the words by which emoji are found, beside their names, from `emojilib`. */
+/** `node tools/emoji-words.mjs`: generates the emoji search keywords from `emojilib`. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -14,7 +14,7 @@ const words = groups.flat().map((row) => {
     const found = new Set();
     for (const word of (known[emoji] ?? []).flatMap((name) => name.toLowerCase().split(/[\s_]+/))) {
         const plain = word.replace(/[^\p{L}\p{N}]/gu, "");
-        // What begins one of its names is found by that name.
+        // Skip prefixes of the emoji's own names, which already match.
         if (plain.length > 1 && !own.some((name) => name.startsWith(plain))) found.add(plain);
     }
     return [...found].slice(0, WORDS_MAX).join(" ");

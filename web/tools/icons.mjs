@@ -6,7 +6,7 @@ import { chromium } from "playwright-core";
 
 const folder = fileURLToPath(new URL("../public/", import.meta.url));
 const svg = readFileSync(`${folder}icon.svg`, "utf8");
-/** Without round corners and with a wider edge: for systems that cut icons to a shape of their own. */
+/** Square and with more padding, for systems that apply their own mask. */
 const whole = svg.replace('rx="18"', 'x="-8" y="-8"').replace(/(width|height)="64"/g, '$1="80"').replace("0 0 64 64", "-7 -7 78 78");
 
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium" });

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 const web = fileURLToPath(new URL("..", import.meta.url));
 const packages = (file) => JSON.parse(readFileSync(web + file, "utf8")).packages;
 
-/** Packages that are missing or of another version. Those for other machines only are npm's own affair. */
+/** Packages that are missing or at the wrong version. Platform-specific ones are left to npm. */
 function missing(withTools) {
     const there = existsSync(`${web}node_modules/.package-lock.json`) ? packages("node_modules/.package-lock.json") : {};
     return Object.entries(packages("package-lock.json")).filter(

@@ -1,4 +1,4 @@
-/** `node tools/sizes.mjs [FOLDER]`: says how large a build is for who loads it, and fails when it is more than allowed. */
+/** `node tools/sizes.mjs [FOLDER]`: prints a build's download sizes, and fails if one exceeds its limit. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const manifest = JSON.parse(readFileSync(join(folder, ".vite/manifest.json"), "u
 const size = (file) => (file.endsWith(".woff2") ? readFileSync(join(folder, file)) : gzipSync(readFileSync(join(folder, file)))).length / 1000;
 const sum = (files) => [...files].reduce((total, file) => total + size(file), 0);
 
-/** A chunk and all that it imports at once. */
+/** A chunk and its static imports, recursively. */
 function withImports(key, found = new Set()) {
     if (found.has(key)) return found;
     found.add(key);

@@ -1,6 +1,6 @@
-/** What the page does once it is drawn. */
+/** Set-up that runs after the first paint. */
 
-// Code is read in the computer's own font until this one is there: it is as large as half of the first script.
+// This font is large, so code uses the system's monospace font until it loads.
 import "@fontsource-variable/geist-mono/index.css";
 import { session } from "@/lib/session.ts";
 import { settleSignOut } from "@/lib/sign-out.ts";
@@ -15,13 +15,13 @@ saveSnapshotOnHide();
 showRefusedChanges();
 if (session.get() !== "signed-in") void settleSignOut();
 
-/** Lets `sw.js` keep the page. Not while developing: it would show yesterday's files. */
+/** Registers `sw.js`, except in development, where it would serve stale files. */
 async function keepPage(): Promise<void> {
     if (import.meta.env.PROD) await navigator.serviceWorker?.register("/sw.js");
 }
-// Storing all parts takes as much processor time as showing the page, so it waits until that is done.
+// Caching all chunks costs as much CPU as rendering the page, so it is delayed.
 setTimeout(() => {
     keepPage().catch(() => {
-        // Forbidden here: then the page needs its server.
+        // Service workers are blocked, so the page cannot start offline.
     });
 }, KEEP_AFTER_MS);

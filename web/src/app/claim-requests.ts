@@ -4,7 +4,7 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 
-/** Tells a community's owner that somebody asks for an imported person's history. */
+/** Notifies a community's owner of requests to claim an imported person's history. */
 export function followClaimRequests(): () => void {
     return client.on("push", (push) => {
         if (push.ev !== "community" || !push.claim_requested) return;

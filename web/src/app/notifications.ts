@@ -42,7 +42,7 @@ export function useNotifications(): void {
 function onPush(push: Push): void {
     if (push.ev === "reminder") remind(push.room, push.seq);
     if (push.ev === "thread" && client.state.notificationLevels.get()[push.room] !== "mentions") {
-        // A mention in the same message says more, and has arrived before.
+        // A mention in the same message arrives first and takes precedence.
         void tell(push.room, push.seq, "news");
     }
     const isUnread = push.ev === "unread";
@@ -98,7 +98,7 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     offerOnce();
 }
 
-/** A hidden page is told of no presence, not even of a status that the person has chosen on another device. */
+/** A hidden page gets no presence pushes, not even for a status that the user sets on another device. */
 async function isUndisturbed(): Promise<boolean> {
     const me = client.state.me.get()?.id ?? "";
     if (document.hidden || !client.state.presence.get(me)) await client.people.glance([me]).catch(() => {});

@@ -1,4 +1,4 @@
-/** Takes links to messages on the platforms that communities come from to the same messages here. */
+/** Redirects other platforms' message links to the imported messages. */
 
 import { movedMessage } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
@@ -7,7 +7,7 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 
-/** Slack, Discord, Zulip, Matrix, Rocket.Chat and Gitter. The node decides; this only saves asking about every link. */
+/** Slack, Discord, Zulip, Matrix, Rocket.Chat and Gitter. Only a prefilter: the node resolves the link. */
 const OLD =
     /\/archives\/\w+\/p\d|\/channels\/[^/]+\/\d+\/\d|#narrow\/.*\/(near|with)\/\d|matrix\.to\/#\/.*\/(\$|%24)|[?&](msg|at)=\w/;
 

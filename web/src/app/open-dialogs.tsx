@@ -1,4 +1,4 @@
-/** The dialog that `openDialog` asked for, loaded when it is. */
+/** Lazily loads and renders the dialog requested by `openDialog`. */
 
 import { type ComponentType, lazy } from "react";
 import { useValue } from "@/lib/client.ts";
@@ -8,7 +8,7 @@ import { Boundary } from "@/ui/boundary.tsx";
 import { toast } from "@/ui/toasts.tsx";
 
 const loadSwitcher = () => import("@/features/rooms/quick-switcher.tsx");
-// Who opens it by its keys types on at once. Where it cannot be loaded now, it may be when it is opened.
+// Preloaded, because users type right after its shortcut. A failed load is retried on opening.
 loadSwitcher().catch(() => {});
 
 const dialogs = {

@@ -147,7 +147,7 @@ function useThreadBesideItsRoom(room: RoomId, entry: RoomEntry | undefined, seq:
     const parent = entry?.parent?.room;
     useEffect(() => {
         if (parent) navigate(routes.thread(parent, room, seq), { replace: true });
-        // The session usually includes the room, which saves loading the look-up script.
+        // The session usually includes the room, which saves a lookup.
         else if (!isKnown) void client.ready().then(() => client.state.rooms.get().get(room) ?? client.findRoom(room));
     }, [isKnown, parent, room, seq]);
 }

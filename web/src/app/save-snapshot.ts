@@ -4,12 +4,12 @@ import { clearSnapshot, SNAPSHOT_VERSION, type Snapshot } from "@/lib/snapshot.t
 import { load, save } from "@/lib/storage.ts";
 
 const MESSAGES_KEPT = 60;
-/** Longer ones would take longer to read than the browser's database. */
+/** A larger snapshot would be slower to read than IndexedDB. */
 const CHARACTERS_MAX = 200_000;
 
 /**
- * Writes down what is on screen whenever the page is put away, which may be for good. Until then the last one is dropped
- * as soon as it may hold words that were taken back: with an edit or a deletion, and with each new connection.
+ * Saves a snapshot of the screen whenever the page is hidden, since it may then be closed. The previous snapshot is
+ * dropped as soon as it may contain removed text: on an edit, a deletion or a new connection.
  */
 export function saveSnapshotOnHide(): void {
     let stopWatching: (() => void) | undefined;
@@ -23,7 +23,7 @@ export function saveSnapshotOnHide(): void {
             .of(room)
             .subscribe(() => client.timelines.isLive(room) || clearSnapshot());
     });
-    // A page that is hidden already is told nothing else when it is closed.
+    // Closing a page that is already hidden fires no `visibilitychange`.
     addEventListener("pagehide", saveSnapshot);
     client.on("push", (push) => {
         if (push.ev === "room" && /^messages?\.(edited|deleted|purged)$/.test(push.type)) clearSnapshot();
@@ -53,11 +53,11 @@ export function saveSnapshot(): void {
         users: [...seen].map((id) => client.state.users.get(id)).filter((user) => !!user),
         line,
     };
-    // An old one is worse than none.
+    // Remove the stale snapshot if the new one cannot be saved.
     if (JSON.stringify(snapshot).length > CHARACTERS_MAX || !save("look", snapshot)) clearSnapshot();
 }
 
-/** The end of a room, if that is what is shown of it. */
+/** The room's last messages, if its end is shown. */
 function lineOf(room: RoomId): Snapshot["line"] {
     const shown = client.state.timelines.get(room);
     const line = shown?.confirmed ?? shown;

@@ -47,7 +47,7 @@ function browser(filesMax: number) {
     const self = { addEventListener: listeners.set.bind(listeners), skipWaiting() {} };
     runInNewContext(SOURCE, { self, caches, fetch, URL, setTimeout() {}, location: { origin: ORIGIN }, navigator: {} });
 
-    /** Gives the text of the answer, once all work is done. Fails if any of it does. */
+    /** Dispatches an event, awaits all of its work, and returns the response's text. */
     async function tell(type: string, path = "/") {
         const work: Promise<unknown>[] = [];
         let answer: Promise<Response> | undefined;

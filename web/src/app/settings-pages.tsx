@@ -1,4 +1,4 @@
-/** The pages that take the whole window: the settings of a person and of a community, and the operator's. */
+/** Full-window pages: user settings, community settings and the operator's console. */
 
 import { lazy } from "react";
 import { Route, Switch } from "wouter";

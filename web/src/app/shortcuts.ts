@@ -31,19 +31,19 @@ function onKeyDown(event: KeyboardEvent): void {
     else catchLetter(event);
 }
 
-/** A letter that is typed outside any control goes to the nearest field, where it arrives by itself. */
+/** Focuses the nearest composer when a letter is typed outside any control. The browser then inserts it. */
 function catchLetter({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): void {
     if (key.length > 1 || key === " " || ctrlKey || metaKey || altKey) return;
     const thread = document.querySelector<HTMLElement>("[data-region=pane] [data-composer]");
     const focused = document.activeElement;
     const isAtThread = focused === thread?.closest("section") || focused?.matches("a[href*='/thread/']");
     if (focused !== document.body && !(thread && isAtThread)) return;
-    // Beside an open thread the room's field is never guessed: a reply would go to everybody.
+    // Prefer the open thread's composer, so that a reply does not go to the whole room.
     if (thread) focusComposer(thread.dataset.composer ?? "");
     else if (!tempField.get() && !location.pathname.includes("/thread/")) focusRoomComposer();
 }
 
-/** Does what the key is for. Says whether it was for anything. */
+/** Runs the key's shortcut. Returns whether there was one. */
 function follow(event: KeyboardEvent): boolean {
     const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
     if (opensSwitcher(event)) toggleDialog("switcher");
@@ -63,7 +63,7 @@ function toggleDialog(kind: "switcher" | "help"): void {
     else if (!document.querySelector("dialog:modal")) openDialog({ kind });
 }
 
-/** The rooms are taken as the list shows them, so that the order is the one that is seen. */
+/** Reads the rooms from the DOM, to follow their visible order. */
 function moveToRoom(step: number, isForUnread: boolean): void {
     const links = [...document.querySelectorAll<HTMLAnchorElement>("[data-region=rooms] a[href^='/rooms/']")];
     const at = links.findIndex((link) => link.ariaCurrent === "page");
@@ -85,7 +85,7 @@ function unreadElsewhere(): string | null {
     return room ? routes.room(room.id) : null;
 }
 
-/** What gets the focus in a region, the best first. */
+/** Focus targets within a region, in order of preference. */
 const ENTRIES = [
     "[aria-current=page]",
     "textarea, [contenteditable=true]",

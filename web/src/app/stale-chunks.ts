@@ -1,6 +1,6 @@
 /**
- * After an update the server has no parts of the old page any more. Who needs one gets the new page: once, and only where
- * there is a new one.
+ * After an upgrade, the server no longer has the old build's chunks. If one fails to load and a new build exists, the
+ * page reloads once.
  */
 
 import { load, save } from "@/lib/storage.ts";
@@ -12,10 +12,10 @@ addEventListener("vite:preloadError", async () => {
         (answer) => answer.text(),
         () => "",
     );
-    // Every page names its first script, and this is ours.
+    // The build is new if its page does not reference this script.
     const isNew = page.includes('src="/assets/') && !page.includes(new URL(import.meta.url).pathname);
     const at = Date.now();
     const isLongAgo = Math.abs(at - load("reloaded", { at: 0 }).at) > RELOAD_MS_MIN;
-    // What cannot be noted could go on in a ring.
+    // Reload only if the time was saved, to prevent a reload loop.
     if (isNew && isLongAgo && save("reloaded", { at })) location.reload();
 });

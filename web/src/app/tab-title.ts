@@ -5,7 +5,7 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { useLevels } from "@/lib/notification-levels.ts";
 import { pageTitle } from "@/lib/page-title.ts";
 
-/** "(3) general · Rivermouth": how much waits for the reader, and what is open. */
+/** Shows the mention count and the open page in the tab's title: "(3) general · Rivermouth". */
 export function useTabTitle(): void {
     const title = useValue(pageTitle);
     const rooms = useListedRooms();

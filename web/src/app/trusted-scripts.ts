@@ -1,7 +1,7 @@
 /**
- * The page's policy lets no text become markup or the URL of a script. The exceptions: workers from this server, and
- * markup for who asks for it by name, as the field for rich text does to read what is pasted, in a document of its own.
- * To be imported before everything else.
+ * The Trusted Types policy: strings cannot become markup or script URLs. The exceptions are same-origin workers and
+ * explicit calls, which the rich text field makes to parse pasted HTML in a separate document. Import this module
+ * first.
  */
 
 interface TrustedTypes {
@@ -17,6 +17,6 @@ interface TrustedTypes {
 const { trustedTypes } = globalThis as { trustedTypes?: TrustedTypes };
 trustedTypes?.createPolicy("default", {
     createScriptURL: (url) => (new URL(url, location.href).origin === location.origin ? url : null),
-    // The browser names the place when a text is put there without having asked.
+    // The browser passes a sink only for implicit conversions, which are rejected.
     createHTML: (markup, ...sink) => (sink.length ? null : markup),
 });

@@ -1,11 +1,11 @@
-/** The way that led here, so that "back" and "close" are a step back in the browser's history where they can be. */
+/** Tracks in-app navigation, so that "back" and "close" use the browser's history where possible. */
 
 import { navigate } from "wouter/use-browser-location";
 
 const here = () => location.pathname;
 let trail = [here()];
 
-// wouter tells of its own steps by these events.
+// wouter dispatches these events when it navigates.
 addEventListener("pushState", () => {
     trail = [...trail.slice(-50), here()];
 });
@@ -18,8 +18,8 @@ addEventListener("popstate", () => {
 });
 
 /**
- * Goes to the view that this one stands in: back where one came from there, or from another of its kind; else in place
- * of this view.
+ * Goes to the parent view: back in history if the previous entry is `path` or matches `kind`, otherwise by replacing
+ * the current entry.
  */
 export function goUp(path: string, kind?: RegExp): void {
     const before = trail.at(-2);

@@ -1,4 +1,4 @@
-/** The one client of the page, and how views watch what it knows. */
+/** The page's client instance, and hooks that subscribe to its state. */
 
 import {
     backgroundTimers,
@@ -34,18 +34,18 @@ export const client = new Client({
     timers,
 });
 
-/** Whether the room of the URL is kept in the text that snapshot.ts reads at once. */
+/** Whether the snapshot (snapshot.ts) contains the URL's room. */
 function hasSnapshot(): boolean {
     const { line } = load<{ line: { room: RoomId } | null }>("look", { line: null });
     return !!line && location.pathname === `/rooms/${line.room}`;
 }
 
-/** Then the browser's database has nothing yet. */
+/** On a first visit, IndexedDB is still empty. */
 function isFirstVisit(): boolean {
     return !load<{ ids: RoomId[] }>("recent-rooms", { ids: [] }).ids.length;
 }
 
-/** A page that is not shown draws no frames, and is told all the same. */
+/** A hidden page gets no animation frames, but must still be notified. */
 function nextFrame(flush: () => void): void {
     if (document.visibilityState === "visible") requestAnimationFrame(flush);
     else timers.set(flush, 250);

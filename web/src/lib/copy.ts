@@ -1,4 +1,4 @@
-/** Puts text on the clipboard, also on pages without HTTPS, where browsers have only the old way. */
+/** Copies text to the clipboard. Falls back to `execCommand` without HTTPS. */
 export async function copy(words: string): Promise<void> {
     if (navigator.clipboard) return navigator.clipboard.writeText(words);
     const field = document.createElement("textarea");

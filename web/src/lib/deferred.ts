@@ -1,6 +1,6 @@
 /**
- * Requests that the first screen does not need. They wait until the person touches the page: a tab that is left alone
- * has little use for them, and a crowd that reconnects does not ask all at once.
+ * Requests that the first screen does not need. They wait for user input: an idle tab has little use for them, and the
+ * delay spreads the load when many clients reconnect.
  */
 
 /** After an input, the person counts as present for this long. */
@@ -26,7 +26,7 @@ function run(): Promise<unknown> {
     return running;
 }
 
-/** Runs a task now if the person is present, or else later; once, however often it is given meanwhile. */
+/** Runs a task now if the user is active, or else later. A task that is queued repeatedly runs once. */
 export function defer(task: () => unknown): void {
     waiting.add(task);
     const now = performance.now();
@@ -37,7 +37,7 @@ export function defer(task: () => unknown): void {
 
 export const deferred = (): Promise<void> => new Promise((resolve) => defer(resolve));
 
-/** Ends the wait, for something that depends on these requests. Settles when they have been answered. */
+/** Runs the queued tasks now, and resolves when they have settled. */
 export function hurry(): Promise<unknown> {
     presentAt = performance.now();
     return run();

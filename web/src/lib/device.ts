@@ -14,7 +14,7 @@ const SYSTEMS: readonly (readonly [RegExp, string])[] = [
     [/Linux/, "Linux"],
 ];
 
-/** What the list of sessions calls this browser: "Firefox on Linux". */
+/** This browser's name in the session list: "Firefox on Linux". */
 export function deviceName(userAgent: string): string {
     const find = (names: typeof BROWSERS) => names.find(([pattern]) => pattern.test(userAgent))?.[1];
     const [browser, system] = [find(BROWSERS) ?? "Browser", find(SYSTEMS)];

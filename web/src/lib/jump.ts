@@ -1,4 +1,4 @@
-/** Going to a message from elsewhere: a quoted line, a pin, a result. */
+/** Jumps to a message from a quote, a pin or a search result. */
 
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
@@ -6,14 +6,14 @@ import { routes } from "./routes.ts";
 
 export interface Jump {
     seq: Seq;
-    /** A day or what is unread is read from its start on; a single message stands in the middle, and flashes. */
+    /** `start` for a date or the first unread message; `center` for a single message, which is also highlighted. */
     align: "start" | "center";
 }
 
-/** The lists that are there, by room. Each says whether it could go. */
+/** The jump handlers of mounted lists, by room. Each returns whether it could jump. */
 export const jumpers = new Map<RoomId, (jump: Jump) => boolean>();
 
-/** Shows a message in the list of its room, and opens that where it is not on screen. */
+/** Scrolls to a message, opening its room if necessary. */
 export function jumpTo(room: RoomId, seq: Seq, align: Jump["align"] = "center"): void {
     if (!jumpers.get(room)?.({ seq, align })) navigate(routes.message(room, seq));
 }

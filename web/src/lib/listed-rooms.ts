@@ -6,7 +6,7 @@ type Rooms = ReadonlyMap<RoomId, RoomEntry>;
 
 let listed: Rooms = new Map();
 let source: Rooms | null = null;
-/** The URL that is looked at; empty while the page is hidden. */
+/** The current URL; empty while the page is hidden. */
 let view = "";
 const inThreads = new Map<RoomId, number>();
 
@@ -18,7 +18,7 @@ const shownOf = (room: RoomEntry): RoomEntry =>
         ? { ...room, read: room.head, mentions: 0 }
         : room;
 
-/** Whether a list would draw them alike. Of conversations the latest stands first, so there each message counts. */
+/** Whether a list would render both alike. Conversations sort by activity, so every message changes them. */
 function looksSame(one: RoomEntry, other: RoomEntry): boolean {
     if (one === other) return true;
     if (isUnread(one) !== isUnread(other) || (one.community === null && one.head !== other.head)) return false;
@@ -58,7 +58,7 @@ export const useThreadMentions = (id: RoomId): number =>
     });
 
 /**
- * All rooms, for lists and badges. In a busy room `useRooms` draws anew for every message, this only when something
- * becomes unread, read or different.
+ * All rooms, for lists and badges. Unlike `useRooms`, which renders for every message, this renders only when a room's
+ * unread state or settings change.
  */
 export const useListedRooms = (): Rooms => useSyncExternalStore(client.state.rooms.subscribe, read);

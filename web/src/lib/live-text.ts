@@ -1,4 +1,4 @@
-/** Keeps words that depend on the time of day current: "3 minutes ago", "Today". */
+/** Keeps relative times current: "3 minutes ago", "Today". */
 
 import { useSyncExternalStore } from "react";
 

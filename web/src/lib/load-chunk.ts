@@ -1,6 +1,6 @@
 /**
- * Loads a part of the page together with its styles, in place of Vite's own helper (vite.config.ts). That one asks for the
- * script only when the styles are there, and is three times as long.
+ * Loads a chunk and its styles in parallel. Replaces Vite's helper (see vite.config.ts), which imports the script only
+ * after the styles have loaded.
  */
 
 const styles = new Map<string, Promise<unknown>>();
@@ -10,14 +10,14 @@ function loadStyle(file: string): Promise<unknown> {
     if (known) return known;
     const url = `/${file}`;
     const loading = new Promise<void>((resolve, reject) => {
-        // The page begins with some.
+        // The page may already link to this stylesheet.
         if (document.querySelector(`link[rel=stylesheet][href="${url}"]`)) return resolve();
         const link = document.createElement("link");
         link.rel = "stylesheet";
         link.href = url;
         link.onload = () => resolve();
         link.onerror = () => {
-            // The next try asks again.
+            // Let the next attempt request it again.
             styles.delete(file);
             link.remove();
             reject(new Error(`could not import ${url}`));

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from "react";
 
-/** A phone shows one thing at a time: the lists, a room, or what stands beside it. */
+/** A phone shows one view at a time: the lists, a room or a pane. */
 const PHONE = matchMedia("(max-width: 720px)");
 
 export const isPhone = (): boolean => PHONE.matches;

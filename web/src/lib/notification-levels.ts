@@ -15,7 +15,7 @@ export const LEVELS_COPY = "notification-levels-copy";
 const { notificationLevels } = client.state;
 notificationLevels.set(load<Levels>(LEVELS_COPY, load(LOCAL_LEVELS, {})));
 
-/** The level of a room, or else of what it belongs to. */
+/** A room's own level, or else the inherited one. */
 export function levelOf(id: RoomId, known: Levels = notificationLevels.get()): Level {
     const room = client.state.rooms.get().get(id);
     return known[id] ?? known[room?.parent?.room ?? ""] ?? known[room?.community ?? ""] ?? "mentions";

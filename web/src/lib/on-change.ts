@@ -1,10 +1,10 @@
-/** Tells when something that the server keeps for the person may have changed. */
+/** Detects possible changes to the user's data on the server. */
 
 import type { Push, UserList } from "@hubbub/sdk";
 import { useEffect, useRef } from "react";
 import { client } from "./client.ts";
 
-/** Calls `read` for each push that `concerns`, and after each connection, since pushes may have been missed. */
+/** Calls `read` for each push that passes `concerns`, and after each connection, since pushes may have been missed. */
 export function onChange(concerns: (push: Push) => unknown, read: () => unknown): () => void {
     const { connection } = client.state;
     let readSince: number | null = null;
@@ -27,7 +27,7 @@ export const changes =
 /** A burst of pushes leads to one read after this time. */
 const SETTLE_MS = 400;
 
-/** Reloads a view's data after the pushes that `concerns`, and after a lost connection. */
+/** Reloads a view's data after pushes that pass `concerns`, and after a reconnect. */
 export function useReload(concerns: (push: Push) => unknown, reload: () => unknown): void {
     const newest = useRef({ concerns, reload });
     newest.current = { concerns, reload };

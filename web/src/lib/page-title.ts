@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { createStore } from "./store.ts";
 
-/** What the page shows, for the browser's tab. The shell puts the number of mentions before it. */
+/** The title for the browser's tab. The shell prefixes the mention count. */
 export const pageTitle = createStore("");
 
 export function usePageTitle(title: string): void {

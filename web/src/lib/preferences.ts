@@ -1,4 +1,4 @@
-/** How this browser shows things: the person's choice, kept here and not on the server. */
+/** Display preferences, stored in this browser only. */
 
 import { useSyncExternalStore } from "react";
 import { load, save } from "./storage.ts";
@@ -12,7 +12,7 @@ export interface Preferences {
     language: string;
     /** Ask the browser to show notifications. */
     notify: boolean;
-    /** Markdown that is formatted as it is typed, Markdown as it is, or text without any. */
+    /** The composer's mode: highlighted Markdown, plain Markdown or rich text. */
     writing: "markdown" | "plain" | "rich";
     /** Width of the pane beside the messages. */
     paneWidth: number;

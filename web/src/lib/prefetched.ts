@@ -1,15 +1,15 @@
-/** Takes over what `public/appearance.js` has asked the server for while the page's own script was on its way. */
+/** Reuses the requests that `public/appearance.js` started while the first script was loading. */
 
-/** Older answers are not worth having. */
+/** Older responses are discarded. */
 const GOOD_MS = 10_000;
 
-/** Another tab may be asking, and has its turn first. */
+/** The longest wait for the prefetch to start, since another tab may hold the lock. */
 const TURN_MS_MAX = 100;
 
-/** By URL, and by whom it was asked for. Each is taken once. */
+/** Prefetched responses, keyed by URL and authorisation. Each is used once. */
 const { asked, isAsking } = globalThis as { asked?: Map<string, Promise<Response>>; isAsking?: Promise<void> };
 
-/** Settled when the first question is on its way: drawing the page would hold it up. */
+/** Resolves once the first request is sent. Rendering earlier would delay it. */
 export const prefetchStarted = () =>
     Promise.race([isAsking, new Promise((resolve) => setTimeout(resolve, TURN_MS_MAX))]);
 

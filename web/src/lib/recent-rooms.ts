@@ -1,4 +1,4 @@
-/** The rooms that were open last, the newest first: where a community is entered, and what is offered to jump to. */
+/** Recently opened rooms, newest first. Used to choose a community's initial room, and by the quick switcher. */
 
 import type { RoomId } from "@hubbub/sdk";
 import { load, save } from "./storage.ts";

@@ -10,8 +10,8 @@ const isSame = (one: RoomEntry, other: RoomEntry): boolean =>
     );
 
 /**
- * A room for views that do not show what is unread: its name, kind and settings. In a busy room `useRoom` draws anew for
- * every message, and this does not; `head`, `read` and `mentions` are those of an earlier moment.
+ * A room's name, kind and settings. Unlike `useRoom`, this does not render for every message, so `head`, `read` and
+ * `mentions` may be stale.
  */
 export function useRoomMetadata(id: RoomId): RoomEntry | undefined {
     const last = useRef<RoomEntry | undefined>(undefined);

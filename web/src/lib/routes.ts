@@ -1,4 +1,4 @@
-/** Every view is a URL. Paths are made here and nowhere else. */
+/** Builds the URLs of all views. */
 
 import type { CommunityId, RoomId, Seq } from "@hubbub/sdk";
 
@@ -17,10 +17,10 @@ export const routes = {
     /** A thread beside its room, or one message in it. */
     thread: (room: RoomId, thread: RoomId, seq: Seq | null = null) =>
         `/rooms/${room}/thread/${thread}${seq ? `/${seq}` : ""}`,
-    /** Its page on the web, which the node draws. */
+    /** A room's public page, rendered by the node. */
     published: (community: CommunityId, room: RoomId) => `/c/${community}/${room}`,
     community: (community: CommunityId) => `/communities/${community}`,
-    /** Without a section a phone shows the list of them, a wider screen the first. */
+    /** Without a section, a phone lists the sections and a wider screen opens the first. */
     communitySettings: (community: CommunityId, section?: string) =>
         `/communities/${community}/settings${section ? `/${section}` : ""}`,
     settings: (section?: string) => `/settings${section ? `/${section}` : ""}`,

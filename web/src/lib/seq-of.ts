@@ -1,4 +1,4 @@
 import type { Seq } from "@hubbub/sdk";
 
-/** The number of a message in a part of a URL; null for anything else. Ids of rooms have 13 characters. */
+/** Parses a URL segment as a seq; null for anything else, such as a 13-character room id. */
 export const seqOf = (part: string | undefined): Seq | null => (part && /^\d{1,12}$/.test(part) ? Number(part) : null);

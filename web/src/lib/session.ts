@@ -1,4 +1,4 @@
-/** Whether somebody is signed in. Known at once from a mark of the last visit; the server has the last word. */
+/** The sign-in state. It starts from a flag stored on the last visit, until the server confirms or corrects it. */
 
 import { client, useValue } from "@/lib/client.ts";
 import { clearSnapshot, restoreSnapshot } from "@/lib/snapshot.ts";
@@ -6,7 +6,7 @@ import { mayLoadMore } from "@/lib/soon.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
 
-/** `ended` by the server, and not by the person. */
+/** `ended` means that the server ended the session. */
 type Session = "signed-in" | "signed-out" | "ended";
 
 export const session = createStore<Session>(load("session", { signedIn: false }).signedIn ? "signed-in" : "signed-out");
@@ -21,10 +21,10 @@ client.setHidden(document.hidden);
 client.on("ended", () => set("ended"));
 if (session.get() === "signed-in") {
     restoreSnapshot();
-    // Not within the page's first script, which tools that watch the line would read once more to say where it began.
+    // Deferred, or network inspectors would parse the first script again to record the request's initiator.
     queueMicrotask(() => client.start());
 }
-// Without a mark, `public/appearance.js` has asked whether the cookie is still there.
+// Without the flag, `public/appearance.js` has checked whether the cookie is still valid.
 void (globalThis as { hasCookie?: Promise<unknown> }).hasCookie?.then((isThere) => isThere === true && signedIn());
 addEventListener("online", () => client.wake());
 document.addEventListener("visibilitychange", () => {
@@ -35,7 +35,7 @@ document.addEventListener("visibilitychange", () => {
 
 export const useSession = (): Session => useValue(session);
 
-/** To be called when the server has let somebody in. */
+/** Call after a successful sign-in. */
 export function signedIn(): void {
     client.start();
     set("signed-in");

@@ -1,13 +1,13 @@
 /**
- * What was on screen when the page was left, as one text that can be read before the first frame: the next visit begins
- * with it. The browser's database, which has more, answers some frames later.
+ * A snapshot of the last screen, read synchronously so that the next visit can show it in the first frame. IndexedDB
+ * holds more, but responds a few frames later.
  */
 
 import type { Community, HeldList, Me, RoomEntry, RoomId, TimelineMessage, User } from "@hubbub/sdk";
 import { client } from "./client.ts";
 import { load, save } from "./storage.ts";
 
-/** Another number for another shape. */
+/** Increment this when the format changes. */
 export const SNAPSHOT_VERSION = 2;
 
 export interface Snapshot {
@@ -19,7 +19,7 @@ export interface Snapshot {
     rooms: RoomEntry[];
     /** Missing in the snapshots of earlier releases. */
     lists?: [string, HeldList][];
-    /** Those who are seen. */
+    /** The users shown on that screen. */
     users: User[];
     line: { room: RoomId; messages: readonly TimelineMessage[]; applied: number; moreBefore: boolean } | null;
 }

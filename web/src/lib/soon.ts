@@ -1,34 +1,34 @@
-/** Parts of the page that wait until the messages of a room can be read: loaded at once, they would keep them waiting. */
+/** Defers parts of the page until a room's messages are readable, so that they do not delay the messages. */
 
 import { lazy } from "react";
 import { load } from "./storage.ts";
 
-/** A room that is not there by then may not come at all, and who has not signed in by then may want a hint. */
+/** Deferred parts load after this time even if no room appears, as on the sign-in page. */
 const WAIT_MS_MAX = 4_000;
 
 const isAwaited = () => location.pathname.startsWith("/rooms/") || !load("session", { signedIn: false }).signedIn;
 
-/** Ends the wait. */
+/** Resolves `isReadable`. */
 export let mayLoadMore = () => {};
-/** Settled when messages are on screen, or where none are to be. */
+/** Resolves when messages are on screen, or at once on a signed-in page without a room. */
 export const isReadable = new Promise<void>((resolve) => {
     mayLoadMore = resolve;
     setTimeout(resolve, isAwaited() ? WAIT_MS_MAX : 0);
 });
 
-/** To be called when the messages are drawn. They are measured in the next frame, and seen in the one after. */
+/** Call when the messages are rendered. They are measured in the next frame, and visible in the one after. */
 export function roomIsReadable(): void {
     requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(mayLoadMore)));
 }
 
 let lastTurn: Promise<unknown> = isReadable;
 
-/** Settles in a task of its own, after those that asked before. */
+/** Resolves in a separate task, after all earlier callers. */
 function nextTurn(): Promise<unknown> {
     lastTurn = lastTurn.then(
         () =>
             new Promise((resolve) => {
-                // Not a timer: those are slowed down in tabs that are hidden.
+                // Timers would be throttled in a hidden tab.
                 const { port1, port2 } = new MessageChannel();
                 port1.onmessage = resolve;
                 port2.postMessage(0);
@@ -38,7 +38,7 @@ function nextTurn(): Promise<unknown> {
 }
 
 /**
- * Like `lazy`. Its modules come in one file, which tools/chunks.ts makes. Each part is drawn in a task of its own: all in
- * one would keep a slow device from answering keys and taps.
+ * Like `lazy`, but waits until the room is readable. tools/chunks.ts puts these modules into one chunk. Each view
+ * renders in its own task, to keep slow devices responsive.
  */
 export const soon: typeof lazy = (load) => lazy(() => isReadable.then(load).finally(nextTurn));

@@ -1,4 +1,4 @@
-/** `localStorage` that may be full, forbidden or written by another release: then a value is simply not there. */
+/** A `localStorage` wrapper. If storage is full or blocked, or a value is unreadable, the value counts as absent. */
 
 export function load<T extends object>(name: string, fallback: T): T {
     try {
@@ -9,7 +9,7 @@ export function load<T extends object>(name: string, fallback: T): T {
     }
 }
 
-/** Says whether it is kept. If not, it holds until the page is closed. */
+/** Returns whether the value was persisted. */
 export function save(name: string, value: object | null): boolean {
     try {
         if (value === null) localStorage.removeItem(`hubbub.${name}`);
@@ -20,5 +20,5 @@ export function save(name: string, value: object | null): boolean {
     }
 }
 
-/** Whether this browser keeps anything for the page. */
+/** Whether `localStorage` is writable. */
 export const isKept = (): boolean => save("trial", {}) && save("trial", null);

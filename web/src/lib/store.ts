@@ -1,4 +1,4 @@
-/** One value that views can watch with `useValue`, for what the page itself decides. */
+/** An observable value for the page's local state. Views subscribe with `useValue`. */
 
 import type { Readable } from "@hubbub/sdk";
 

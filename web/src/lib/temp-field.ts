@@ -1,22 +1,22 @@
 /**
- * A plain field that holds the caret while the real one is on its way: a thread's, or the editor of a message.
+ * A temporary textarea that holds the focus while a thread's composer or a message editor loads.
  *
- * Without it, letters would act as shortcuts or go to the room's field, where Enter sends them to the wrong people. Being
- * a real textarea, it also takes pasted text, input methods and on-screen keyboards. It shows once it holds something.
+ * Without it, letters would act as shortcuts or go to the room's composer, where Enter sends them to the wrong people.
+ * As a real textarea, it supports pasting, input methods and on-screen keyboards. It is hidden while empty.
  */
 
 import { createStore } from "./store.ts";
 import css from "./temp-field.module.css";
 
 export interface TempField {
-    /** Names the field that it waits for. */
+    /** Identifies the real field. */
     place: string;
     readonly area: HTMLTextAreaElement;
     /** What had the focus before. */
     readonly opener: HTMLElement | null;
     /** The person has moved on, so the real field must not take the focus. */
     readonly isLeft: boolean;
-    /** Called when it closes before the real field has come. */
+    /** Called if it closes before the real field has mounted. */
     onDrop?: () => void;
     /** The texts that were ended with Enter, then the unfinished rest. */
     parts(): string[];
@@ -74,5 +74,5 @@ export function takeTempField(place: string | undefined): TempField | null {
     return taken;
 }
 
-/** The awaited field will not come. */
+/** Closes the temporary field when the real one will not appear. */
 export const dropTempField = (place = tempField.get()?.place): void => takeTempField(place)?.onDrop?.();

@@ -3,7 +3,7 @@ import { useEffect, useState } from "react";
 /** The pause between two checks, plus up to as much at random. */
 const PAUSE_MS = 10_000;
 
-/** Whether the server runs but waits for its database. It is asked while `isInDoubt`, until it is ready. */
+/** Whether the server is up but its database is unreachable. Polls while `isInDoubt`, until the server is ready. */
 export function useIsStoreAway(isInDoubt: boolean): boolean {
     const [isAway, setAway] = useState(false);
     useEffect(() => {

@@ -33,7 +33,7 @@ export class FakeNode {
     readonly rooms: Partial<Room>[] = [{ id: "r", name: "general" }];
     /** The other members of the community. */
     readonly people: User[] = [];
-    /** What `sync` tells of the community besides its rooms. */
+    /** The community's data in `sync`, other than its rooms. */
     readonly list: { details?: object; roles?: Role[]; categories?: Category[] } = {};
     /** A message with this text is refused. */
     refusedText: string | undefined;
@@ -63,7 +63,7 @@ export class FakeNode {
         return event;
     }
 
-    /** Tells the client of changes to `rooms` and `list`. */
+    /** Pushes changes to `rooms` and `list`. */
     pushList(): void {
         this.socket?.say({ ev: "sync", ...this.synced() });
     }

@@ -21,7 +21,7 @@ export function Button({ kind = "plain", busy = false, className = "", disabled,
 }
 
 interface IconButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
-    /** What it does, for the tooltip and for who does not see the icon. */
+    /** The tooltip and accessible name. */
     label: string;
     icon: ReactNode;
     pressed?: boolean;

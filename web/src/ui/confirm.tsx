@@ -8,22 +8,22 @@ import { FormNote } from "./form-note.tsx";
 
 interface ConfirmProps {
     title: string;
-    /** The button that does it, named by what it does. */
+    /** The label of the confirming button. */
     action: string;
     /** The button that declines, where "Cancel" would mislead. */
     cancel?: string;
     isDanger?: boolean;
     size?: "small" | "medium" | "large";
-    /** What cannot be taken back is confirmed by typing this. */
+    /** Text that the user must type to confirm an irreversible action. */
     typed?: string;
-    /** What will happen, and fields for what has to be known for it. */
+    /** The explanation, and any fields that the action needs. */
     children?: ReactNode | ((errors: FormErrors) => ReactNode);
     /** Gets the values of the fields in `children`. */
     run: (values: Readonly<Record<string, string>>) => Promise<unknown>;
     onClose: () => void;
 }
 
-/** Asks once more, says what will happen, and stays open when it does not work. */
+/** A confirmation dialog. It stays open if the action fails. */
 export function Confirm({
     title,
     action,
@@ -47,7 +47,7 @@ export function Confirm({
     });
     useEffect(
         () => () => {
-            // What opened the dialog may be gone with what was removed.
+            // The action may have removed the element that opened the dialog.
             setTimeout(() => {
                 if (document.activeElement === document.body) document.querySelector<HTMLElement>("main h1")?.focus();
             });

@@ -7,7 +7,7 @@ import css from "./copy-field.module.css";
 
 const SHOWN_MS = 2_000;
 
-/** Something to take along. A click marks all of it, for browsers that do not let pages copy. */
+/** A value with a copy button. A click selects it, for browsers that block clipboard access. */
 export function CopyField({ label, value }: { label: string; value: string }) {
     const [isCopied, setCopied] = useState(false);
     useEffect(() => {

@@ -21,7 +21,7 @@ export function Dialog({ title, onClose, children, actions, size = "medium" }: D
     const modal = useModal(onClose);
     const id = useId();
     useLayoutEffect(() => {
-        // A dialog with a field was opened to type into it.
+        // Focus the dialog's field, if it has one.
         const dialog = modal.props.ref.current;
         const field = dialog?.querySelector<HTMLInputElement>("form input:not([type=hidden]), [type=search]");
         field?.focus();

@@ -1,13 +1,13 @@
 /**
- * Writes into the focused `field` what was typed before it could take it, with `\n` for Enter.
- * Enter without words is dropped: it was meant for whatever opened the field.
+ * Replays buffered typing into the focused `field`, with `\n` for Enter. Enter without text is dropped, since it was
+ * meant for the control that opened the field.
  */
 export function enterTyped(field: HTMLInputElement | null | undefined, typed: string): void {
     const [words = "", ...after] = typed.split("\n");
     if (!field || !words) return;
-    // Unlike setting the value, this tells the field's listeners.
+    // Unlike setting the value, this fires input events.
     document.execCommand("insertText", false, words);
-    // A switch takes no words, and Enter was not meant for a form without them.
+    // Do not submit if the field did not accept the text, as with a switch.
     if (!after.length || !field.value.endsWith(words)) return;
     const enter = new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true });
     if (field.form) setTimeout(() => field.form?.requestSubmit());

@@ -10,12 +10,12 @@ import css from "./field.module.css";
 interface Labels {
     label: string;
     hint?: ReactNode;
-    /** Why the value was refused; shown beside the field and told to who does not see it. */
+    /** The validation error, shown beside the field and announced to screen readers. */
     error?: string | undefined;
 }
 
 interface FieldProps extends InputHTMLAttributes<HTMLInputElement>, Labels {
-    /** What stands in the box at its end, such as a button. */
+    /** Trailing content inside the box, such as a button. */
     end?: ReactNode;
 }
 

@@ -3,7 +3,7 @@ import css from "./floating.module.css";
 import { position } from "./position.ts";
 
 interface FloatingProps {
-    /** Where it was opened. */
+    /** The anchor's rectangle. */
     at: DOMRect;
     role: "menu" | "dialog";
     label: string;
@@ -13,7 +13,7 @@ interface FloatingProps {
     children: ReactNode;
 }
 
-/** Stands beside what opened it, or at the lower edge of a phone. Gives the focus back. */
+/** A popover beside its opener, or a bottom sheet on a phone. Restores the focus on closing. */
 export function Floating({ at, role, label, className = "", onClose, onKeyDown, children }: FloatingProps) {
     const box = useRef<HTMLDivElement>(null);
     useLayoutEffect(() => {

@@ -2,7 +2,7 @@ import { text } from "@/lib/text/text.ts";
 import type { FormErrors } from "@/lib/use-form.ts";
 import css from "./form-note.module.css";
 
-/** What is wrong with a form as a whole, or that its answer takes long. Stands above the button that sends it. */
+/** A form-level error, or a note that the request is slow. Goes above the submit button. */
 export function FormNote({ form }: { form: { errors: FormErrors; state: string } }) {
     return (
         <>

@@ -1,6 +1,6 @@
 /**
- * Draws the icons of `lucide-react`, in place of what the package does it with (vite.config.ts): that is 1 kB of the
- * first script, and looks for settings that nobody makes each time a row is drawn.
+ * Replaces the icon factory of `lucide-react` (see vite.config.ts), which reads an unused context on every render of
+ * every icon.
  */
 
 import { createElement, type SVGProps } from "react";

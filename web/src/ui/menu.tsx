@@ -8,7 +8,7 @@ export interface MenuItem {
     icon?: ReactNode;
     /** A second line below the label. */
     note?: string;
-    /** One of several that exclude each other: whether it is the chosen one. */
+    /** For a radio item: whether it is selected. */
     checked?: boolean;
     danger?: boolean;
     /** On the first item after a line: names the items up to the next line. */
@@ -17,16 +17,16 @@ export interface MenuItem {
 }
 
 interface MenuProps {
-    /** What opens it. Gets the props of a button that has a menu. */
+    /** Renders the menu's button with the given props. */
     trigger: (props: {
         "aria-haspopup": "menu";
         "aria-expanded": boolean;
         onClick: (event: { currentTarget: EventTarget }) => void;
     }) => ReactNode;
     label: string;
-    /** `null` draws a line. A function is asked when the menu opens. */
+    /** `null` is a separator. A function is called when the menu opens. */
     items: readonly (MenuItem | null)[] | (() => readonly (MenuItem | null)[]);
-    /** Which edges of button and menu stand in line. */
+    /** Which edges of the button and the menu are aligned. */
     align?: "start" | "end";
     /** Opens it at once, below this element. */
     openedBy?: HTMLElement;
@@ -40,7 +40,7 @@ export function Menu({ trigger, label, items, align = "end", openedBy, onClose }
     const [anchor, setAnchor] = useState(() => openedBy?.getBoundingClientRect() ?? null);
     const list = useRef<HTMLDivElement>(null);
     const opener = useRef(openedBy ?? null);
-    /** When a click elsewhere closed it: that click may be one on the opener, and must not open it again. */
+    /** The time of the last outside click. If that was on the opener, it must not reopen the menu. */
     const closedAt = useRef(0);
 
     useLayoutEffect(() => {
@@ -48,7 +48,7 @@ export function Menu({ trigger, label, items, align = "end", openedBy, onClose }
         if (!anchor || !element) return;
         element.showPopover?.();
         position(element, anchor, "below", align);
-        // A choice under a heading is a side matter of its menu, so the focus does not start there.
+        // Options under a heading are secondary, so the focus does not start there.
         const chosen = element.querySelector<HTMLElement>(":scope > [aria-checked=true]");
         (chosen ?? element.querySelector<HTMLElement>("button"))?.focus();
     }, [anchor, align]);

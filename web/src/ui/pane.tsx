@@ -9,23 +9,23 @@ interface PaneProps {
     title: string;
     /** A line below the title. */
     note?: ReactNode;
-    /** The URL of what it stands beside. */
+    /** The URL to go to on closing. */
     back: string;
     actions?: ReactNode;
     children: ReactNode;
 }
 
-/** What stands beside a room: its heading, and a way to close it. */
+/** A side pane with a heading and a close button. */
 export function Pane({ title, note, back, actions, children }: PaneProps) {
     const pane = useRef<HTMLElement>(null);
     const id = useId();
-    // Something inside may take the focus as soon as it is there.
+    // Captured during rendering, since a child may take the focus on mount.
     const [before] = useState(() => document.activeElement);
     useEffect(() => {
-        // On a phone it takes the place of what opened it.
+        // On a phone, the pane replaces its opener.
         if (document.activeElement === document.body) pane.current?.focus();
         return () => {
-            // What had the focus has gone with it: back to what opened it, or to the messages.
+            // The focused element was removed with the pane, so focus the opener, or else the messages.
             setTimeout(() => {
                 if (document.activeElement !== document.body) return;
                 const isThere = before instanceof HTMLElement && before !== document.body && before.isConnected;

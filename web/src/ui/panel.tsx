@@ -4,7 +4,7 @@ import css from "./panel.module.css";
 interface PanelProps {
     title?: string;
     hint?: ReactNode;
-    /** What concerns the whole panel, at its end. */
+    /** An action for the whole panel. */
     action?: ReactNode;
     /** Fields below each other, instead of rows with lines between them. */
     isForm?: boolean;
@@ -12,7 +12,7 @@ interface PanelProps {
     children: ReactNode;
 }
 
-/** Things that belong together on a page of settings. */
+/** A group of related settings. */
 export function Panel({ title, hint, action, isForm, isDanger, children }: PanelProps) {
     return (
         <section className={css.panel}>
@@ -39,7 +39,7 @@ interface RowProps {
     children?: ReactNode;
 }
 
-/** One thing of a panel, and what can be done with it. */
+/** One item in a panel, with its controls. */
 export function Row({ icon, title, hint, children }: RowProps) {
     return (
         <div className={css.row}>

@@ -10,7 +10,7 @@ interface PasswordFieldProps extends InputHTMLAttributes<HTMLInputElement> {
     error?: string | undefined;
 }
 
-/** A password that can be looked at, because nobody types a long one right blindly. */
+/** A password field with a button that reveals it. */
 export function PasswordField(props: PasswordFieldProps) {
     const [isShown, show] = useState(false);
     return (

@@ -1,4 +1,4 @@
-/** Puts something that floats beside what opened it, inside the window. */
+/** Positions a floating element beside its anchor, within the viewport. */
 
 const GAP = 6;
 const EDGE = 8;

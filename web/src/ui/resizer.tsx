@@ -5,7 +5,7 @@ const STEP = 20;
 
 interface ResizerProps {
     label: string;
-    /** The edge of its parent at which it stands, in reading direction. */
+    /** The parent's edge that it sits on, in reading direction. */
     side: "start" | "end";
     width: number;
     min: number;
@@ -36,7 +36,7 @@ export function Resizer({ label, side, width, min, max, onResize, onReset }: Res
         resize(width + ((event.key === "ArrowRight") === isAtRight ? STEP : -STEP));
     };
     return (
-        // biome-ignore lint/a11y/useSemanticElements: a line that can be moved is no <hr>
+        // biome-ignore lint/a11y/useSemanticElements: a movable separator is not an <hr>
         <div
             role="separator"
             tabIndex={0}

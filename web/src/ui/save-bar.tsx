@@ -8,7 +8,7 @@ interface SaveBarProps {
     onDiscard: () => void;
 }
 
-/** Stands at the lower edge of a form for as long as something in it is not saved. */
+/** A bar at the bottom of a form while it has unsaved changes. */
 export function SaveBar({ isShown, isBusy, onDiscard }: SaveBarProps) {
     return (
         <div role="status" className={isShown ? css.bar : css.none}>

@@ -2,7 +2,7 @@ import { type ReactNode, useId } from "react";
 import css from "./segments.module.css";
 
 interface SegmentsProps<T extends string> {
-    /** What is chosen, for who does not see it. */
+    /** The accessible name of the group. */
     label: string;
     value: T;
     options: readonly { value: T; label: ReactNode }[];
@@ -10,7 +10,7 @@ interface SegmentsProps<T extends string> {
     onChange: (value: T) => void;
 }
 
-/** One of a few, side by side. */
+/** A segmented control. */
 export function Segments<T extends string>({ label, value, options, disabled, onChange }: SegmentsProps<T>) {
     const name = useId();
     return (

@@ -6,7 +6,7 @@ interface SwitchProps extends InputHTMLAttributes<HTMLInputElement> {
     hint?: ReactNode;
 }
 
-/** Something that is on or off, and changes at once. */
+/** An on/off switch that takes effect at once. */
 export function Switch({ label, hint, ...rest }: SwitchProps) {
     const id = useId();
     return (
@@ -19,7 +19,7 @@ export function Switch({ label, hint, ...rest }: SwitchProps) {
                 id={id}
                 {...rest}
                 type="checkbox"
-                // biome-ignore lint/a11y/useAriaPropsForRole: a checkbox tells by itself whether it is on
+                // biome-ignore lint/a11y/useAriaPropsForRole: a native checkbox exposes its own state
                 role="switch"
                 className={css.switch}
                 aria-describedby={hint ? `${id}-hint` : undefined}

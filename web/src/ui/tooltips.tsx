@@ -1,4 +1,4 @@
-/** One tooltip for the whole page: what has `data-tip` shows it after a moment's rest, or when the keyboard gets there. */
+/** The page's single tooltip. It shows an element's `data-tip` after a short hover, or on keyboard focus. */
 
 import { useEffect, useRef } from "react";
 import { position } from "./position.ts";
@@ -6,7 +6,7 @@ import css from "./tooltips.module.css";
 
 const CAN_HOVER = matchMedia("(hover: hover)");
 const AFTER_MS = 450;
-/** Whoever has just read one sees the next at once. */
+/** Within this time after one tooltip, the next shows without a delay. */
 const STILL_READING_MS = 400;
 
 export default function Tooltips() {
@@ -57,7 +57,7 @@ export default function Tooltips() {
             for (const end of ends) removeEventListener(end, hide);
         };
     }, []);
-    // What it says is the name of its owner already.
+    // Hidden from screen readers, since it repeats the element's accessible name.
     return <div ref={tip} popover="manual" aria-hidden="true" className={css.tip} />;
 }
 

@@ -52,7 +52,7 @@ export class Api {
     private accessToken: string | null = null;
     private expiresAt = 0;
     private refreshing: Promise<void> | null = null;
-    /** The key of a renewal that has got no answer. With it, the server repeats that answer at any later time. */
+    /** The idempotency key of an unanswered renewal. The server replays its response for the same key. */
     private renewalKey = "";
     /** The refresh token, when cookies are not used. Store it to stay signed in after a restart. */
     refreshToken: string | null = null;
@@ -171,7 +171,6 @@ export class Api {
         return answer;
     }
 
-    /** Forgets the tokens. */
     forget(): void {
         this.accessToken = null;
         this.refreshToken = null;
@@ -200,7 +199,9 @@ export class Api {
         return this.refreshing;
     }
 
-    /** Keeps `fresh` unless a key is kept already, and returns that; an empty one forgets it. Tabs share it, as the cookie. */
+    /**
+     * Returns the stored renewal key, or stores and returns `fresh`. An empty `fresh` clears it. Tabs share the key.
+     */
     private renewal(fresh: string): string {
         this.renewalKey = fresh && (this.renewalKey || fresh);
         try {
@@ -209,7 +210,7 @@ export class Api {
                 localStorage.setItem(RENEWAL, this.renewalKey);
             }
         } catch {
-            // It then lasts as long as the page.
+            // Without storage, the key lasts as long as the page.
         }
         return this.renewalKey;
     }

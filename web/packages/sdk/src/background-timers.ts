@@ -1,6 +1,6 @@
 import type { Timers } from "./timers.ts";
 
-/** A page that was just opened is looked at, and has better things to load. */
+/** Delays the worker, so that it does not compete with the page load. */
 const START_AFTER_MS = 3_000;
 
 /** The part of a `Worker` that is used. */
@@ -11,8 +11,8 @@ export interface Ticker {
 }
 
 /**
- * Timers that a hidden page keeps. Browsers run those of a page that nobody looks at once a minute at most, which is too
- * late for a heartbeat; those of a worker keep their time. Where there is no worker, the page's own timers do.
+ * Timers that stay accurate in a hidden page. Browsers throttle a hidden page's timers to once a minute, too slow for
+ * heartbeats, but do not throttle a worker's. Falls back to page timers if there is no worker.
  */
 export function backgroundTimers(
     makeTicker: () => Ticker = () => new Worker(new URL("./ticker.ts", import.meta.url), { type: "module" }),
@@ -37,7 +37,7 @@ export function backgroundTimers(
                 for (const [id, { due }] of waiting) ringHere(id, Math.max(0, due - performance.now()));
             };
         } catch {
-            // Said above.
+            // Fall back to page timers.
         }
     };
     setTimeout(start, START_AFTER_MS);

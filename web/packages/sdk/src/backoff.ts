@@ -1,14 +1,14 @@
-/** How long to wait before the next try, and requests that are made again after a refusal that passes. */
+/** Backoff, and retries after transient errors. */
 
 import { asRefusal } from "./refusal.ts";
 import type { Timers } from "./timers.ts";
 
 const BACKOFF_MS_MIN = 500;
 const BACKOFF_MS_MAX = 30_000;
-/** Refusals that pass by themselves, mostly in well under a second. */
+/** These errors usually clear in well under a second. */
 const PASSING = ["moving", "busy", "unavailable", "rate_limited"];
 const TRIES_MAX = 4;
-/** Somebody waits for the answer: past this the refusal is better. */
+/** A user is waiting, so fail instead of delaying a retry for longer than this. */
 const WAIT_MS_MAX = 5_000;
 
 /** Full jitter: any wait up to the bound is equally likely. `attempt` counts from 0. */
@@ -16,7 +16,7 @@ export function backoffMs(attempt: number, random: () => number): number {
     return random() * Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** Math.min(attempt, 16));
 }
 
-/** Asks, and asks again after a refusal that passes. Only for requests that may be carried out twice. */
+/** Retries a request after transient errors. Only for idempotent requests. */
 export async function patiently<T>(ask: () => Promise<T>, timers: Timers, random = Math.random): Promise<T> {
     for (let attempt = 0; ; attempt++) {
         try {

@@ -1,10 +1,10 @@
 /**
- * The last messages of the rooms that were on screen, as the storage holds them.
+ * The cached last messages of recently opened rooms.
  *
- * The server tells of edits and deletions only in rooms followed live. So that words which were taken back do not stay
- * on the device, `sweep` compares the copies of all other rooms, stored or in memory, with the server's heads.
+ * The server pushes edits and deletions only for live rooms. To keep removed text off the device, `sweep` compares the
+ * copies of all other rooms, stored or in memory, with the server's heads.
  *
- * Failure: a copy that is known to be behind and cannot be read anew is removed.
+ * Failure: a stale copy that cannot be reloaded is removed.
  */
 
 import type { Api } from "./api.ts";
@@ -48,7 +48,7 @@ export class CachedRooms {
         private readonly options: CachedRoomsOptions,
     ) {}
 
-    /** Shows the messages that a room had at the last visit, unless newer ones are there. */
+    /** Shows a room's cached messages, unless newer ones have loaded. */
     async restore(room: RoomId): Promise<void> {
         const { state, timelines } = this.options;
         const kept = (await this.storage.read(`room/${room}`).catch(() => undefined)) as CachedRoom | undefined;
@@ -118,7 +118,7 @@ export class CachedRooms {
         this.write(room, { messages, applied: page.head, moreBefore: page.more_before });
     }
 
-    /** The room is gone, or no longer the person's to read. */
+    /** Removes a room that was deleted or is no longer readable. */
     private drop(room: RoomId): void {
         this.remove(room);
         if (!this.options.timelines.isLive(room)) this.options.timelines.apply(room, { type: "reset" });

@@ -37,7 +37,6 @@ const REFUSED_MAX = 20;
 interface Entry {
     readonly queued: QueuedChange;
     readonly caller?: { resolve(answer: object): void; reject(refusal: Refusal): void };
-    /** Whether it has been stored. */
     isStored: Promise<boolean>;
     /** Whether other tabs may know of it, and may have sent it. */
     isShared: boolean;

@@ -1,4 +1,4 @@
-/** What a person does through a `Client`. The parts that carry it out are made and connected in `client.ts`. */
+/** The user actions of a `Client`. `client.ts` creates and wires the components behind them. */
 
 import type { Api } from "./api.ts";
 import type { ClientEvents } from "./client-options.ts";

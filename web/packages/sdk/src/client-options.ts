@@ -1,4 +1,4 @@
-/** What a `Client` is given, and what it tells. */
+/** The options and events of a `Client`. */
 
 import type { ApiOptions } from "./api.ts";
 import type { Readable } from "./cell.ts";
@@ -9,21 +9,21 @@ import type { Timers } from "./timers.ts";
 import type { Push, RoomId, Timestamp } from "./types.ts";
 
 export interface ClientOptions extends ApiOptions {
-    /** What the list of sessions calls this one; at most 64 characters. */
+    /** This device's name in the session list; at most 64 characters. */
     device?: string;
     makeSocket?: (url: string) => Socket;
     timers?: Timers;
-    /** When watchers of `state` are told: a page passes `requestAnimationFrame`. */
+    /** Schedules notifications to watchers of `state`. A page passes `requestAnimationFrame`. */
     schedule?: (flush: () => void) => void;
-    /** Where things are kept for the next start. Without one, the client begins empty. */
+    /** Persists state across restarts. Without it, the client starts empty. */
     storage?: Storage | "browser" | undefined;
-    /** Until then the storage is left alone, for a page that has something to show without it. */
+    /** Delays storage access until this resolves, for a page that can render without it. */
     storageAfter?: Promise<unknown>;
-    /** Work that nobody waits for starts after it. */
+    /** Delays background work until this resolves. */
     restAfter?: Promise<unknown>;
     /**
-     * Requests that the first screen does not need wait for its result: the counts of replies, and the comparison
-     * of stored rooms. Asked at the start and after each connection; it must not reject.
+     * Delays requests that the first screen does not need: reply counts and the revalidation of cached rooms. Called at
+     * the start and after each connection; it must not reject.
      */
     defer?: () => Promise<unknown>;
 }
@@ -34,11 +34,11 @@ export interface Drafts {
 }
 
 export interface ClientEvents {
-    /** Every push, after `state` has it. */
+    /** Every push, after it was applied to `state`. */
     push: Push;
     /** `drafts.set` was called for this room. */
     draft: RoomId;
-    /** A message wants the person's attention. */
+    /** The user should be notified of a message. */
     notify: Extract<Push, { ev: "notify" }>;
     /** The server was restored from a backup at this time: a seq from before may now name another message. */
     restored: Timestamp;

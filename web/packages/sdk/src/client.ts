@@ -23,7 +23,7 @@ import { Timelines } from "./timelines.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
 import type { Hello, Identified, Preferences, Resumed, RoomId, SignedIn, Synced } from "./types.ts";
 
-/** A look at another tab that is shorter than this changes no subscription. */
+/** A tab that is hidden for less than this keeps its subscriptions. */
 const PAUSE_AFTER_MS = 10_000;
 /** The longest that connecting waits for the stored cursors, which save reading whole lists. */
 const CURSORS_MS_MAX = 1_000;
@@ -49,10 +49,10 @@ export class Client extends ClientActions {
     private readonly pushes: Pushes;
     private readonly threads: LazyThreads;
     private readonly timers: Timers;
-    /** The last ones that the server has sent. */
+    /** The latest preferences from the server. */
     private preferences: Preferences | undefined;
     private isHidden = false;
-    /** As this connection was last told. */
+    /** The visibility last reported on this connection. */
     private toldHidden = false;
     private pauseTimer: Timer | null = null;
 
@@ -214,8 +214,8 @@ export class Client extends ClientActions {
     }
 
     /**
-     * Says whether anybody looks, as a page does when its tab goes to the background. A hidden client keeps its badges
-     * and `notify`, but soon stops following its open rooms, at once if it has not started. It catches up when shown.
+     * Reports whether the client is in the background. A hidden client keeps its badges and `notify`, but soon stops
+     * following its open rooms, at once if it has not started. It catches up when shown.
      */
     setHidden(isHidden: boolean): void {
         if (isHidden === this.isHidden) return;
@@ -235,7 +235,7 @@ export class Client extends ClientActions {
         if (this.toldHidden === this.isHidden || !this.connection?.isReady) return;
         this.toldHidden = this.isHidden;
         patiently(() => this.request("visibility", { hidden: this.isHidden }), this.timers).catch(() => {
-            // The next connection says it with `sync`.
+            // The next connection reports visibility with `sync`.
         });
     }
 

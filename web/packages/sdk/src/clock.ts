@@ -1,15 +1,15 @@
 import type { Timestamp } from "./types.ts";
 
-/** A clock that seems to have moved by more than this was set. */
+/** A larger change in the offset means that the local clock was adjusted. */
 const DRIFT_MS_MAX = 60_000;
 
-/** The server's time, as it was told last. This computer's own clock may be a day off. */
+/** Estimates the server's time, since the local clock may be far off. */
 export class Clock {
     private aheadMs: number | null = null;
 
     constructor(private readonly local: () => number) {}
 
-    /** Says whether this computer's clock was set since the last time. */
+    /** Records the server's time. Returns whether the local clock was adjusted since the last call. */
     learn(time: Timestamp | undefined): boolean {
         const server = Date.parse(time ?? "");
         if (!Number.isFinite(server)) return false;

@@ -1,4 +1,4 @@
-/** Does `work` for each item, at most `lanes` at a time. A failure leaves the others alone. */
+/** Runs `work` for each item, at most `lanes` at a time. One failure does not stop the rest. */
 export async function forEachConcurrently<T>(
     items: Iterable<T>,
     lanes: number,

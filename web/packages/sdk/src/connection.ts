@@ -114,7 +114,7 @@ export class Connection {
         return this.ready ? this.ask(op, fields) : Promise.reject(Refusal.disconnected());
     }
 
-    /** Asks again what has changed in the lists. */
+    /** Requests the changes to the lists. */
     sync(): Promise<Synced> {
         return this.request("sync", this.options.sync());
     }

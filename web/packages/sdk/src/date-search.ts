@@ -3,7 +3,7 @@ import type { History, Message, Seq } from "./types.ts";
 type Read = (where: { after?: Seq; limit?: number }) => Promise<History>;
 
 const PROBE = 20;
-/** Places of a room at which an archive is looked for. */
+/** How many positions in a room are sampled for imported archives. */
 const SAMPLES = 16;
 const DAY_MS = 86_400_000;
 
@@ -11,10 +11,10 @@ const sentAt = ({ ts }: Message) => Date.parse(ts);
 const writtenAt = ({ ts, imported, moved }: Message) => Date.parse(imported?.ts ?? moved?.ts ?? ts);
 
 /**
- * The first message written at `date` or later, in milliseconds; null if there is none.
+ * The first message written at or after `date` (in milliseconds), or null.
  *
- * `ts` grows with `seq`, but an archive that was imported into a room in use stands among later messages with dates of its
- * own. So when the day has nothing by `ts`, the room is sampled for archives, and each one found is searched as well.
+ * `ts` grows with `seq`, but an archive imported into an active room has its own dates and lies between newer messages.
+ * So if `ts` finds nothing on that day, the room is sampled for archives, and each one is searched too.
  */
 export async function seqOfDate(date: number, read: Read): Promise<Seq | null> {
     const [first, newest] = await Promise.all([read({ after: 0, limit: PROBE }), read({ limit: 1 })]);
@@ -31,7 +31,7 @@ export async function seqOfDate(date: number, read: Read): Promise<Seq | null> {
         for (const [at, message] of seen.entries()) {
             const before = seen[at - 1];
             const isArchived = (one?: Message): one is Message => !!one && writtenAt(one) < sentAt(one);
-            // Where an archive begins, as far as the samples tell.
+            // Consider only the first sample of each archive.
             if (!isArchived(message) || (isArchived(before) && writtenAt(before) <= writtenAt(message))) continue;
             const after = seen.slice(at).find((one, place, rest) => {
                 return !isArchived(one) || writtenAt(one) < writtenAt(rest[place - 1] ?? one);
@@ -50,8 +50,8 @@ export async function seqOfDate(date: number, read: Read): Promise<Seq | null> {
 }
 
 /**
- * The first message whose `timeOf`, which grows with `seq`, is `date` or later. A few pages are read instead of the whole
- * room: each guess supposes that people write evenly, and every second one halves what is left instead.
+ * The first message whose `timeOf`, which grows with `seq`, is `date` or later. Alternates interpolation and bisection,
+ * so it reads only a few pages.
  */
 async function firstSince(
     date: number,
@@ -73,7 +73,7 @@ async function firstSince(
         if (!before || before.seq + 1 >= end) return answer;
         const since = timeOf(before);
         const share = guesses % 2 ? 0.5 : (date - since) / Math.max(1, timeOf(answer) - since);
-        // A little short of the guess: then the day mostly begins inside the page.
+        // Aim slightly low, so that the day usually starts inside the page.
         const guess = before.seq + Math.floor((end - before.seq) * share) - PROBE / 2;
         const after = Math.max(before.seq, Math.min(guess, end - 2));
         const { messages } = await read({ after, limit: PROBE });

@@ -19,7 +19,7 @@ export class DirectoryReader {
     private readonly finding = new Map<RoomId, Promise<void>>();
     /** The latest badge of each room that is being looked up. */
     private readonly badges = new Map<RoomId, readonly number[]>();
-    /** The last `sync`, and the one that waits for its turn. */
+    /** The last `sync` request, and the queued one. */
     private syncing: Promise<void> = Promise.resolve();
     private nextSync: Promise<void> | null = null;
     private naming: Promise<void> = Promise.resolve();
@@ -52,7 +52,7 @@ export class DirectoryReader {
         }
         // A thread whose last mention is gone is not worth a request.
         if (badge?.[2] === 0 && !this.finding.has(id)) return;
-        // One without mentions is an estimate, and yields to one from the server.
+        // A badge without a mention count is an estimate, so the server's badge takes precedence.
         if (badge && badge.length >= (this.badges.get(id)?.length ?? 0)) this.badges.set(id, badge);
         if (!this.finding.has(id)) {
             const over = () => {
@@ -78,7 +78,7 @@ export class DirectoryReader {
         ]);
     }
 
-    /** Follows a change of lists. A thread's rights derive from its room's; an open thread gets them with `subscribe` too. */
+    /** Runs after lists change. A thread inherits its room's permissions; an open one also gets them by `subscribe`. */
     async complete(renewed: readonly RoomId[]): Promise<void> {
         const threads = [...this.state.rooms.get().values()].filter(
             ({ id, parent, permissions }) =>
@@ -97,7 +97,7 @@ export class DirectoryReader {
 
     // ── Conversations ────────────────────────────────────────────────────────────────────────────
 
-    /** Calls the conversations that have no name yet, and the room `again`, by the names of their people. */
+    /** Names unnamed conversations, and the room `again`, after their members. */
     name(again?: RoomId): Promise<void> {
         this.naming = this.naming
             .then(() => this.readNames(again))
@@ -117,7 +117,7 @@ export class DirectoryReader {
             this.people.learn(await readUsers(this.api, unknown.slice(at, at + PEOPLE_MAX)));
         }
         const nameOf = (id: UserId) => state.users.get(id)?.display || state.users.get(id)?.name || [];
-        // People who joined during the request are named by the run that waits behind this one.
+        // People who joined during the request are handled by the next queued run.
         const named = (room: RoomEntry) =>
             isDue(room) && room.people.every((user) => users.includes(user))
                 ? { ...room, name: namesakes(room).flatMap(nameOf).join(", ") }
@@ -134,7 +134,7 @@ export class DirectoryReader {
         await this.name();
     }
 
-    /** One request at a time. Callers who come during it share the next, whose answer is newer than their call. */
+    /** One request at a time. Calls made during a request share the next one, so their result is never stale. */
     private sync(): Promise<void> {
         this.nextSync ??= this.syncing
             .then(async () => {
@@ -143,7 +143,7 @@ export class DirectoryReader {
                 if (synced) this.apply(synced, true);
             })
             .catch(() => {
-                // The change is pushed all the same, or comes with the next connection.
+                // The change still arrives as a push, or with the next connection.
             });
         this.syncing = this.nextSync;
         return this.nextSync;
@@ -160,11 +160,11 @@ export class DirectoryReader {
             if (id === null || !["not_found", "forbidden"].includes(asRefusal(error).code)) throw error;
             return { left: [id] };
         });
-        // What a connection has brought meanwhile may be newer.
+        // Discard the result if a connection has opened meanwhile, since its data may be newer.
         if (!this.connection()?.isReady && me === this.state.me.get()?.id) this.apply(synced);
     }
 
-    /** A list as `sync` would send it. It has no cursor, so the next connection brings it anew. */
+    /** Reads a list in the format of `sync`. It has no cursor, so the next connection reloads it. */
     private async readList(id: CommunityId | null): Promise<Synced> {
         const path = `/v1/communities/${id}`;
         const [details, found] = await Promise.all([

@@ -1,4 +1,4 @@
-/** Communities and their rooms, kept in step by `sync`. `DirectoryReader`, loaded apart, reads what that leaves out. */
+/** Communities and their rooms, kept current by `sync`. `DirectoryReader` fetches what `sync` omits. */
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
@@ -40,14 +40,14 @@ export class Directory {
         return { ...this.asked };
     }
 
-    /** Takes over what a new session is told. */
+    /** Applies the responses to `identify` and `sync`. */
     identified({ threads = [] }: Identified, synced: Synced = {}): void {
         const isKept = ({ id, parent }: RoomEntry) => !parent || this.timelines.isOpen(id) || synced.badges?.[id];
         this.state.setRooms([...this.state.rooms.get().values()].filter(isKept));
         this.resumed({ threads }, synced);
     }
 
-    /** Takes over what a session that goes on is told. */
+    /** Applies the responses to `resume` and `sync`. */
     resumed({ rooms = {}, markers = {}, threads = [] }: Partial<Resumed>, synced: Synced = {}): void {
         const badges = { ...synced.badges };
         // The events that are replayed next may have been read on another device.
@@ -73,7 +73,7 @@ export class Directory {
         const { renewed, isBehind } = applySync(this.state, synced, isAnswer ? this.asked : undefined);
         const rooms = this.state.rooms.get();
         if (isBehind) void this.readAll();
-        // An open thread may be missing from `rooms`, and then it is not known whose it is.
+        // An open thread may be missing from `rooms`, in which case its parent is unknown.
         const isRenewed = (id: RoomId) => !rooms.has(id) || renewed.includes(rooms.get(id)?.parent?.room ?? id);
         if (renewed.length) this.timelines.renew(isRenewed);
         for (const [id, badge] of Object.entries(synced.badges ?? {})) if (!rooms.has(id)) void this.find(id, badge);
@@ -87,8 +87,8 @@ export class Directory {
     }
 
     /**
-     * A room or thread, looked up and added if it is not known; undefined if it cannot be had. One that is added starts
-     * with the `badge`, which is `[head, read, mentions?]`, or else as read.
+     * Returns a room or thread, fetching it if unknown; undefined if that fails. A fetched room starts with `badge`,
+     * which is `[head, read, mentions?]`, or else as read.
      */
     async find(id: RoomId, badge?: readonly number[]): Promise<RoomEntry | undefined> {
         await this.use((reader) => reader.find(id, badge));
@@ -110,7 +110,7 @@ export class Directory {
         return this.use((reader) => reader.read(id));
     }
 
-    /** Reads the names of a conversation's people again, and calls it by them. */
+    /** Reloads the names of a conversation's members, and renames it after them. */
     readPeople(room: RoomId): Promise<void> {
         return this.use((reader) => reader.name(room));
     }

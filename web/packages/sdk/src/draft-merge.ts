@@ -11,11 +11,11 @@ export interface DraftBase {
     text: string;
     /** Texts that were written since, without an answer. The server may have any of them. */
     unconfirmed?: string[];
-    /** When the only one of these was written, unless that is known to have failed. */
+    /** When the single unconfirmed text was written, unless that write is known to have failed. */
     writtenAt?: number | undefined;
     /** When the draft was sent or cleared on this device. */
     clearedAt?: number | undefined;
-    /** The server does not take the draft, so it is not written again until it is edited. */
+    /** The server refused the draft, so it is not written again until it is edited. */
     isRefused?: boolean;
 }
 

@@ -69,7 +69,7 @@ export class DraftStore {
         this.isWriting = true;
         this.client.drafts.set(key, text);
         this.isWriting = false;
-        // At once: other tabs must know of a write before its push reaches them.
+        // Save now: other tabs must learn of a write before its push reaches them.
         this.client.save();
     }
 }

@@ -20,7 +20,7 @@ import type { Draft, RoomId } from "./types.ts";
 
 /** A message that is typed without a pause of this length, and then sent, costs no request. */
 const IDLE_MS = 5_000;
-/** Each pause is twice the one before, from 10 s: five minutes in all. */
+/** The delay doubles from 10 s: five minutes in all. */
 const RETRIES_MAX = 5;
 /** Unanswered writes and waiting pushes that are remembered for a room. Older ones are dropped. */
 const REMEMBERED_MAX = 8;
@@ -31,11 +31,11 @@ export interface DraftSyncOptions {
     defer?: () => Promise<unknown>;
 }
 
-/** A room's synchronisation in this client. */
+/** The sync state of one room's draft. */
 interface Progress {
     timer?: Timer;
     write?: Promise<void> | undefined;
-    /** It is this client's turn to save the draft. Other tabs see the same text, and leave it alone. */
+    /** This tab is responsible for saving the draft. Other tabs only show it. */
     isOwn?: boolean;
     failures: number;
     /** The text of a write that timed out, and may yet be carried out after later ones. */
@@ -85,7 +85,7 @@ export class DraftSync {
         for (const id of room ? [room] : this.rooms.keys()) void this.save(id);
     }
 
-    /** Another device's text that gave way to what was written here; empty if there is none. */
+    /** Another device's text that conflicted with the local draft; empty if there is none. */
     conflict(room: RoomId): Readable<string> {
         return this.store.conflict(room);
     }
@@ -140,7 +140,7 @@ export class DraftSync {
 
     private async list(): Promise<Draft[]> {
         await Promise.all([this.client.loaded, ...[...this.rooms.values()].map(({ write }) => write)]);
-        // The list includes what these pushes told.
+        // The list already includes these pushes.
         for (const progress of this.rooms.values()) progress.pushes = [];
         const synced = this.hasLateWrite ? null : this.client.state.preferences.get()?.drafts;
         // A write that was not answered and left no draft has either failed or been followed by a removal.
@@ -167,7 +167,7 @@ export class DraftSync {
         else if (!progress.write) this.catchUp(draft.room);
     }
 
-    /** Applies the pushes that wait, and schedules a write if the server is still behind. */
+    /** Applies queued pushes, and schedules a write if the server is still behind. */
     private catchUp(room: RoomId): void {
         const progress = this.progress(room);
         for (const remote of progress.pushes.splice(0)) if (remote.at > progress.at) this.merge(room, remote);

@@ -8,6 +8,6 @@ export function decode<T>(text: string): T | null {
     }
 }
 
-/** As JSON, with halves of characters replaced: over a lone surrogate a server closes the connection. */
+/** Encodes as JSON. Lone surrogates are replaced, because the server closes the connection on them. */
 export const encode = (value: unknown): string =>
     JSON.stringify(value, (_, part) => (typeof part === "string" ? part.toWellFormed() : part));

@@ -1,4 +1,4 @@
-/** A UUIDv7: 48 bits of time, so that the server finds recent keys where it looks first. */
+/** A UUIDv7. Its 48-bit timestamp lets the server look up recent keys quickly. */
 export function newKey(
     ms: number,
     random: (bytes: Uint8Array<ArrayBuffer>) => Uint8Array = (bytes) => crypto.getRandomValues(bytes),

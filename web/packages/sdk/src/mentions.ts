@@ -1,8 +1,8 @@
-/** How many mentions of somebody an event adds to those that are unread, as the server counts them. Pure. */
+/** Computes how an event changes a user's unread mention count, by the server's rules. Pure. */
 
 import type { Message, RoomEvent, Seq, UserId } from "./types.ts";
 
-/** `before` is the message that the event is about, as far as it is known; `read` is how far `me` has read. */
+/** `before` is the event's target message, if known; `read` is the read marker of `me`. */
 export function newMentions(event: RoomEvent, before: Message | undefined, me: UserId, read: Seq): number {
     const names = ({ everyone, users }: Message["mentions"]) => everyone || users.includes(me);
     switch (event.type) {

@@ -1,10 +1,10 @@
-/** One message after the events about it, as the server applies them. Pure. */
+/** Applies events to a message, by the server's rules. Pure. */
 
 import type { Message, Reaction, RoomEvent, UserId } from "./types.ts";
 
 const DELETED = { deleted: true, text: "", reactions: [], files: [], pinned: false };
 
-/** What a message has of which nothing was told: by its event, or by an older server. */
+/** Defaults for fields that an event or an older server omits. */
 export const PLAIN = {
     key: null,
     edited_at: null,
@@ -17,7 +17,6 @@ export const PLAIN = {
     pinned: false,
 } satisfies Partial<Message>;
 
-/** The message that a `message.created` event brings. */
 export function messageOf(event: Extract<RoomEvent, { type: "message.created" }>): Message {
     const { room, seq, ts, by, key = null, data } = event;
     const { poll, ...rest } = data;
@@ -34,7 +33,7 @@ export function messageOf(event: Extract<RoomEvent, { type: "message.created" }>
     };
 }
 
-/** `message` after an event that may be about it, for the person `me`. One that it was read with is left out. */
+/** Applies an event to `message` as seen by `me`. Ignores events that the message already reflects. */
 export function applyEvent<M extends Message & { readonly asOf?: number }>(
     message: M,
     event: RoomEvent,
@@ -94,7 +93,7 @@ export function applyEvent<M extends Message & { readonly asOf?: number }>(
     }
 }
 
-/** The message as it will be once a reaction of one's own is there, or gone. Its event then changes nothing more. */
+/** Adds or removes the user's reaction optimistically. The later event is then a no-op. */
 export function withOwnReaction<M extends Message>(message: M, emoji: string, on: boolean): M {
     const reactions = counted(message.reactions, emoji, on ? 1 : -1, true);
     return reactions === message.reactions ? message : { ...message, reactions };
@@ -106,7 +105,7 @@ export const withoutSelectors = (emoji: string): string => emoji.replace(/[\uFE0
 function counted(reactions: Reaction[], emoji: string, by: number, mine: boolean): Reaction[] {
     const known = reactions.find((reaction) => withoutSelectors(reaction.emoji) === withoutSelectors(emoji));
     if (!known) return by > 0 ? [...reactions, { emoji, count: by, me: mine }] : reactions;
-    // Everybody reacts once with an emoji: one's own may have been shown before it was told.
+    // The user's own reaction may already be applied optimistically.
     if (mine && known.me === by > 0) return reactions;
     const next = { ...known, count: known.count + by, me: mine ? by > 0 : known.me };
     if (next.count <= 0) return reactions.filter((reaction) => reaction !== known);

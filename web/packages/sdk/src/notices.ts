@@ -1,8 +1,8 @@
 /**
- * What happened in a room beside its messages: who came and went, what it is called now, what was pinned. A page of
- * history has messages alone, so this is read from the room's log, for the stretch that the room's timeline shows.
+ * A room's notices: joins, departures, renames and pins. History pages contain only messages, so notices are read from
+ * the room's log, for the range that the timeline shows.
  *
- * Failure: what could not be read is asked for again when the timeline changes the next time.
+ * Failure: a failed read is retried when the timeline next changes.
  */
 
 import type { Api } from "./api.ts";
@@ -14,14 +14,14 @@ const TYPES = ["member.joined", "member.left", "member.removed", "message.pinned
 
 export type Notice = Extract<RoomEvent, { type: (typeof TYPES)[number] }>;
 
-/** Both ends are part of it. */
+/** An inclusive range of seqs. */
 interface Stretch {
     readonly from: Seq;
     readonly to: Seq;
 }
 
 const LOG_PAGE = 100;
-/** Events looked through for one stretch. Where more than these lie between the messages, the others are left out. */
+/** The most events scanned for one range. Notices beyond that are omitted. */
 const LOOKED_THROUGH_MAX = 1_000;
 
 const isNotice = (event: RoomEvent): event is Notice => (TYPES as readonly string[]).includes(event.type);
@@ -46,7 +46,7 @@ function nextHole({ messages }: Timeline, at: Seq): Seq {
 
 export class Notices implements Readable<readonly Notice[]> {
     private notices: readonly Notice[] = [];
-    /** What was looked through. */
+    /** The range scanned so far. */
     private known: Stretch | null = null;
     private line: Timeline | null = null;
     private isReading = false;
@@ -73,7 +73,7 @@ export class Notices implements Readable<readonly Notice[]> {
         void this.read();
     }
 
-    /** Takes over what came live, if it follows what is known. */
+    /** Adds live events that directly follow the scanned range. */
     private hear({ recent, applied }: Timeline): void {
         const { known } = this;
         const first = recent[0]?.seq;
@@ -88,7 +88,7 @@ export class Notices implements Readable<readonly Notice[]> {
         try {
             for (let next = this.missing(); next; next = this.missing()) await this.lookThrough(next);
         } catch {
-            // The messages are there without it.
+            // The messages are still shown, without notices.
         } finally {
             this.isReading = false;
         }
@@ -99,7 +99,7 @@ export class Notices implements Readable<readonly Notice[]> {
         const { from, to } = stretchOf(this.line);
         if (from > to) return null;
         if (this.known && (this.known.to < from - 1 || this.known.from > to + 1)) {
-            // The reader has gone to another place.
+            // The reader has jumped to another range.
             this.known = null;
             this.notices = [];
         }
@@ -109,7 +109,7 @@ export class Notices implements Readable<readonly Notice[]> {
         return known.from > from ? { from, to: known.from - 1 } : null;
     }
 
-    /** Reads the log where it has something else than messages. */
+    /** Reads the log in the gaps between messages. */
     private async lookThrough({ from, to }: Stretch): Promise<void> {
         const found: RoomEvent[] = [];
         const holeFrom = (at: Seq) => (this.line ? nextHole(this.line, at) : at);

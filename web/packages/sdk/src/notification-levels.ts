@@ -29,7 +29,7 @@ export class NotificationLevels {
     private readonly pushed = new Map<RoomId, Level>();
     private queue: Promise<unknown> = Promise.resolve();
     private queued = 0;
-    /** The next time at which a level ends, of which the server tells nothing. */
+    /** The next expiry of a level. The server sends no push for it. */
     private nextEnd: { at: number; timer: ReturnType<typeof setTimeout> } | null = null;
 
     constructor(private readonly client: Client) {}
@@ -93,7 +93,7 @@ export class NotificationLevels {
         }
     }
 
-    /** The rooms whose every message matters. A thread counts by its own level; its followers get `thread` pushes. */
+    /** The rooms at level `all`. A thread counts by its own level; its followers get `thread` pushes. */
     private loudRooms(): Set<RoomId> {
         const { state } = this.client;
         const levels = state.notificationLevels.get();

@@ -29,7 +29,7 @@ export class People {
     private listed: RoomId | null = null;
     private watchTimer: Timer | null = null;
     private isPaused = false;
-    /** The server's `watch` is not what the views show, and is renewed after the pause. */
+    /** The server's `watch` is out of date, and is renewed after the pause. */
     private isOwed = false;
     private typedAt = 0;
     private readonly typingEnds = new Map<RoomId, Timer>();
@@ -130,7 +130,7 @@ export class People {
         }, WATCH_AFTER_MS);
     }
 
-    /** Stops following the list of members, or goes on. The server holds presence back from a hidden client by itself. */
+    /** Pauses or resumes following the member list. The server already withholds presence from hidden clients. */
     pause(isPaused: boolean): void {
         this.isPaused = isPaused;
         if (isPaused && this.listed) {

@@ -1,4 +1,4 @@
-/** Takes what the server tells on its own into `state`. */
+/** Applies the server's pushes to `state`. */
 
 import type { Directory } from "./directory.ts";
 import { newMentions } from "./mentions.ts";
@@ -87,13 +87,13 @@ export class Pushes {
         const isNews = type === "message.created" && event.by !== me && !data.imported && !data.moved;
         this.state.changeRoom(room, (entry) => {
             const mentions = me && event.seq > entry.head ? newMentions(event, before, me, entry.read) : 0;
-            // What is no news leaves a room read that was read.
+            // A read room stays read after an event that does not count as unread.
             if (!isNews && mentions <= 0 && entry.read >= entry.head) return withRead(entry, event.seq);
             return withHead(entry, event.seq, Math.max(0, entry.mentions + mentions));
         });
         if (type === "message.created") this.people.hasSent(room, event.by);
         if (type === "message.created" || type === "message.deleted") this.inThread(room);
-        // `sync` tells of changes to listed rooms, and has no threads.
+        // `sync` pushes changes to listed rooms, but not to threads.
         if (this.state.rooms.get().get(room)?.parent === null) return;
         if (type === "room.updated") {
             const { name, archived } = data;
@@ -102,7 +102,7 @@ export class Pushes {
                 name: name ?? entry.name,
                 archived: archived ?? entry.archived,
             }));
-            // The person may be allowed other things now.
+            // The user's permissions may have changed.
             if (Object.keys(data).join() !== "name") void this.timelines.enter(room);
         }
         if ((type === "member.left" || type === "member.removed") && data.user === me) this.state.removeRoom(room);

@@ -1,6 +1,6 @@
 /**
- * How far the person has read. Shown at once; the server is told of each room once a second, until it has answered.
- * A marker only moves forward, so telling it twice does no harm.
+ * Read markers. They apply locally at once, and are sent once a second per room until acknowledged. Markers only move
+ * forward, so resending is safe.
  */
 
 import type { Connection } from "./connection.ts";
@@ -11,11 +11,11 @@ import type { Timer, Timers } from "./timers.ts";
 import type { RoomId, Seq } from "./types.ts";
 
 const TELL_EVERY_MS = 1_000;
-/** The server takes a seq beyond the head as the head. */
+/** The server clamps this to the room's head. */
 const END = Number.MAX_SAFE_INTEGER;
 
 export class ReadMarkers {
-    /** What the server has not answered yet. */
+    /** Markers that the server has not acknowledged. */
     readonly unconfirmed = new Map<RoomId, Seq>();
     private readonly asked = new Set<RoomId>();
     /** Closed rooms marked as read, whose known head may be old. Only the first attempt skips what came after it. */
@@ -36,7 +36,7 @@ export class ReadMarkers {
         this.add(room, seq);
     }
 
-    /** Has the server told, whatever is shown already. */
+    /** Queues a marker for the server, regardless of the local one. */
     add(room: RoomId, seq: Seq): void {
         if (seq <= (this.unconfirmed.get(room) ?? 0)) return;
         this.state.changeRoom(room, (entry) => withRead(entry, seq));
@@ -60,7 +60,7 @@ export class ReadMarkers {
     private async send(connection: Connection, room: RoomId, seq: Seq): Promise<void> {
         try {
             await connection.request("read", { room, seq: this.toEnd.delete(room) ? END : seq });
-            // A new session has brought the server's older marker meanwhile.
+            // A new session may have restored the server's older marker meanwhile.
             this.state.changeRoom(room, (entry) => withRead(entry, Math.min(seq, entry.head)));
         } catch (error) {
             if (asRefusal(error).retryable) return;

@@ -1,18 +1,15 @@
-/** What an answer's `error` holds. */
+/** The `error` field of a response. */
 export interface ErrorBody {
     code: string;
     message: string;
     retryable?: boolean;
     field?: string;
-    /** In a search that cannot be read: the characters from the first number up to the second. */
+    /** The start and end offsets of a syntax error in a search query. */
     at?: readonly number[];
     retry_after_ms?: number;
 }
 
-/**
- * A no of the server, in the contract's words (docs/errors.md), or one of ours:
- * `offline`, `disconnected`, `timeout`, `signed_out`.
- */
+/** An error from the server (docs/errors.md), or from the SDK: `offline`, `disconnected`, `timeout`, `signed_out`. */
 export class Refusal extends Error {
     readonly code: string;
     readonly retryable: boolean;
@@ -33,7 +30,7 @@ export class Refusal extends Error {
         this.status = status;
     }
 
-    /** As plain values, to be kept. */
+    /** The serialisable form. */
     body(): ErrorBody {
         const { code, message, retryable } = this;
         return { code, message, retryable };
@@ -52,7 +49,7 @@ export class Refusal extends Error {
         return new Refusal({ code: "offline", message, retryable: true });
     }
 
-    /** What an answer refuses with. Of a proxy in between, the status tells and how long to wait. */
+    /** Converts an error response. For a proxy's error, uses the HTTP status and the retry delay. */
     static of(answer: unknown, { status, headers }: Response): Refusal {
         const { error } = (answer ?? {}) as { error?: Partial<ErrorBody> };
         if (typeof error?.code === "string") return new Refusal(error as ErrorBody, status);
@@ -64,7 +61,7 @@ export class Refusal extends Error {
     }
 }
 
-/** Whatever was thrown, as a refusal. */
+/** Converts any thrown value to a refusal. */
 export function asRefusal(error: unknown): Refusal {
     if (error instanceof Refusal) return error;
     return new Refusal({ code: "internal", message: error instanceof Error ? error.message : String(error) });

@@ -1,4 +1,4 @@
-/** Rights (docs/protocol.md, section 10). */
+/** Permissions (docs/protocol.md, section 10). */
 
 import { Right } from "./gen/rights.ts";
 import type { State } from "./state.ts";

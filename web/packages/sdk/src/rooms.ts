@@ -8,7 +8,7 @@ export interface RoomEntry {
     readonly kind: RoomKind;
     /** For a conversation without a name of its own, the names of `people`. */
     readonly name: string;
-    /** Whether `name` was chosen for it. */
+    /** Whether `name` was set explicitly. */
     readonly isNamed?: true | undefined;
     readonly topic: string;
     readonly private: boolean;

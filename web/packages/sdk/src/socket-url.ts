@@ -1,4 +1,4 @@
-/** The node's WebSocket: that of the page's own origin where no address is given. */
+/** The node's WebSocket URL. Defaults to the page's origin. */
 export function socketUrl(url?: string): string {
     const base = new URL(url || globalThis.location.href);
     base.protocol = base.protocol === "https:" ? "wss:" : "ws:";

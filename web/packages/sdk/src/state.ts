@@ -40,7 +40,7 @@ export interface RoomAccess {
     readonly online: number;
 }
 
-/** What `sync` has told of a community besides its details and rooms. */
+/** A community's data from `sync`, other than its details and rooms. */
 export interface HeldList {
     readonly cursor: string;
     /** The highest first. */
@@ -57,11 +57,11 @@ export class State {
     readonly me: Cell<User | Me | null>;
     readonly communities: Cell<ReadonlyMap<CommunityId, Community>>;
     readonly rooms: Cell<ReadonlyMap<RoomId, RoomEntry>>;
-    /** By community, and under `conversations`. Whoever stores it must store `communities` and `rooms` with it. */
+    /** Keyed by community, or by `conversations`. Must be stored together with `communities` and `rooms`. */
     readonly lists: Cell<ReadonlyMap<string, HeldList>>;
     /** The rooms whose level is not the default. Empty unless `NotificationLevels` follows them. */
     readonly notificationLevels: Cell<Readonly<Record<RoomId, NotificationLevel>>>;
-    /** As the connection began with them. Null once a push has told of a change: read the routes then. */
+    /** The preferences at connection time. Null after a push changes them; use the REST routes then. */
     readonly preferences: Cell<Preferences | null>;
     readonly timelines: Cells<RoomId, Timeline>;
     readonly access: Cells<RoomId, RoomAccess | null>;

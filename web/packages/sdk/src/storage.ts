@@ -1,6 +1,6 @@
 import { PendingWrites } from "./pending-writes.ts";
 
-/** Where a client keeps what it wants to find again. All of it may fail: then it is simply not there. */
+/** Persistent key-value storage. Any call may fail, in which case the data counts as absent. */
 export interface Storage {
     get(key: string): Promise<unknown>;
     /** Everything whose key begins with `prefix`. */
@@ -8,11 +8,11 @@ export interface Storage {
     /** Values are what `structuredClone` takes; `undefined` removes. */
     set(key: string, value: unknown): Promise<void>;
     clear(): Promise<void>;
-    /** Has `hear` called with the news of other clients that keep things here, such as other tabs; gives what tells them. */
+    /** Subscribes to messages from other clients of this storage, such as tabs. Returns a function to send one. */
     join?(hear: (news: unknown) => void): (news: unknown) => void;
 }
 
-/** Keeps things for as long as the program runs. */
+/** Storage that lasts until the program exits. */
 export function memoryStorage(): Storage {
     const kept = new Map<string, unknown>();
     const clients = new Set<(news: unknown) => void>();
@@ -34,7 +34,7 @@ export function memoryStorage(): Storage {
 }
 
 const STORE = "kept";
-/** Some browsers never answer after a crash. */
+/** After a crash, some browsers never finish opening the database. */
 const OPEN_MS_MAX = 5_000;
 
 /** The browser's IndexedDB. */
@@ -48,7 +48,7 @@ export function browserStorage(name = "hubbub"): Storage {
             const request = indexedDB.open(name, 1);
             request.onupgradeneeded = () => request.result.createObjectStore(STORE);
             request.onsuccess = () => {
-                // Another tab has a newer release, or the browser takes the database away: the next use opens it anew.
+                // A newer release in another tab, or the browser, may close the database. The next use reopens it.
                 request.result.onclose = () => {
                     opening = null;
                 };
@@ -66,14 +66,14 @@ export function browserStorage(name = "hubbub"): Storage {
         return opening;
     }
 
-    /** One transaction. `act` gives what reads its result. */
+    /** Runs one transaction. `act` returns a function that reads the result. */
     async function run<T>(mode: IDBTransactionMode, act: (store: IDBObjectStore) => () => T): Promise<T> {
         const transaction = (await open()).transaction(STORE, mode);
         return new Promise((resolve, reject) => {
             const result = act(transaction.objectStore(STORE));
             transaction.oncomplete = () => resolve(result());
             transaction.onabort = () => reject(transaction.error);
-            // Written out at once: the page may be on its way out.
+            // Commit now, since the page may be unloading.
             transaction.commit?.();
         });
     }

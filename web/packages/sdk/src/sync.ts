@@ -42,7 +42,7 @@ export function applySync(state: State, { lists = [], left = [], badges = {} }: 
     for (const { community, cursor, whole, details, member_count, removed = [], ...list } of lists) {
         const key = community ?? CONVERSATIONS;
         const before = whole ? { cursor, roles: [], categories: [] } : held.get(key);
-        // A push may have moved the list while the request was on its way.
+        // A push may have advanced the list while the request was in flight.
         if (!before || (asked && before.cursor !== asked[key] && before.cursor !== cursor)) {
             held.delete(key);
             applied.isBehind ||= !asked || key in asked;

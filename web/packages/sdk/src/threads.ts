@@ -85,7 +85,7 @@ export class Threads {
         if (!thread) return;
         const before = this.timelines.get(room).messages.find((message) => message.seq === seq)?.thread;
         this.timelines.apply(room, { type: "thread", seq, thread });
-        // Replies that follow a moved message make nothing unread, so no push tells of them.
+        // Replies moved with their root make nothing unread, so they cause no push.
         if ((moved || moved_to) && before && before.replies !== thread.replies) this.readSoon(room, seq);
     }
 

@@ -1,4 +1,4 @@
-/** The worker behind `backgroundTimers`: says when a time has come. A time without `ms` is taken back. */
+/** The worker behind `backgroundTimers`. It posts a message when a timer fires; a request without `ms` cancels one. */
 
 const running = new Map<number, ReturnType<typeof setTimeout>>();
 

@@ -1,32 +1,31 @@
 /**
- * The messages of one room that are in memory: a window of its log, then those we are still sending. Pure.
+ * One room's messages in memory: a window of its log, followed by outgoing messages. Pure.
  *
  * Invariants
  *  - `messages` is in `seq` order and holds each `seq` once;
- *  - every event up to `applied` was handled, none after; what comes beyond a hole waits in `held`;
- *  - a message is in `messages` or in `outgoing`, never in both: they meet by `key`;
- *  - while `moreAfter` is set the window ends before the room does, and new messages are not added to it.
+ *  - every event up to `applied` was handled, none after; events after a gap wait in `held`;
+ *  - a message is in `messages` or in `outgoing`, never in both; they are matched by `key`;
+ *  - while `moreAfter` is set, the window ends before the room does, and new messages are not added to it.
  *
- * A page of history tells how things stood at its `head`, which may be before or after `applied`. So each message
- * remembers the head it was read at (`asOf`), and `recent` events are put on top: a reaction is counted once, whichever
- * way it came first.
+ * A history page is a snapshot at its `head`, which may be before or after `applied`. So each message records that head
+ * (`asOf`), and newer `recent` events are replayed onto it. A reaction thus counts once, in either order.
  */
 
 import { applyEvent, messageOf, PLAIN, withOwnReaction } from "./message.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Attachment, History, Message, RoomEvent, Seq, ThreadSummary, Timestamp, UserId } from "./types.ts";
 
-/** Messages kept of one room; what is furthest from the reader is left out beyond it. */
+/** The most messages kept per room. Those furthest from the reader are dropped first. */
 export const WINDOW_MAX = 1_200;
 /** While the reader follows the end, a window that became too long is cut to this many. */
 export const FOLLOWED_MAX = 600;
-/** Events put on top of a page that was read before them. A page is on its way for far less than 300 events. */
+/** Events kept for replay onto an older page. Far fewer than 300 arrive while a page is in flight. */
 const RECENT_MAX = 300;
-/** Events waiting behind a hole. Beyond it the room is read anew. */
+/** The most events buffered after a gap. Beyond this, the room is reloaded. */
 const HELD_MAX = 1_000;
 
 export interface TimelineMessage extends Message {
-    /** The room's head when it was read. */
+    /** The room's head when this message was fetched. */
     readonly asOf: Seq;
 }
 
@@ -42,7 +41,7 @@ export interface Outgoing {
     readonly state: "sending" | "waiting" | "sent" | "refused";
     /** Why it was refused, or what it waits for: `slow_mode`, for instance. */
     readonly refusal: Refusal | null;
-    /** When it is sent again, by this computer's clock, where that is known. */
+    /** The local time of the next attempt, if known. */
     readonly retryAt: number | null;
     /** Whether it was sent before, so that the server looks for its key. */
     readonly retry: boolean;
@@ -55,7 +54,7 @@ export interface Timeline {
     readonly messages: readonly TimelineMessage[];
     readonly moreBefore: boolean;
     readonly moreAfter: boolean;
-    /** Whether the reader is at the end. One who reads further up keeps what is there, and new messages stay out of a full window. */
+    /** Whether the reader is at the end. If not, a full window keeps its messages and takes no new ones. */
     readonly following: boolean;
     readonly outgoing: readonly Outgoing[];
     readonly applied: Seq;
@@ -63,25 +62,25 @@ export interface Timeline {
     readonly recent: readonly RoomEvent[];
     /** Events to be fetched from the log. */
     readonly missing: { readonly from: Seq; readonly to: Seq } | null;
-    /** The window can no longer be kept up to date: read it anew. */
+    /** The window can no longer be updated incrementally, and must be reloaded. */
     readonly stale: boolean;
-    /** While reactions or pins are shown that the server does not have yet: the timeline without them. */
+    /** The timeline without optimistic reactions and pins, while there are any. */
     readonly confirmed?: Timeline;
 }
 
 export type TimelineAction =
-    /** A new window: the newest messages, or those around one. With `anew` nothing that was there counts any more. */
+    /** A new window: the newest messages, or those around one. `anew` discards the previous state. */
     | { type: "window"; page: History; anew?: boolean }
-    /** The window that was kept from the last visit. */
+    /** The cached window from the last visit. */
     | { type: "kept"; messages: readonly TimelineMessage[]; applied: Seq; moreBefore: boolean }
     | { type: "older" | "newer"; page: History }
     | { type: "event"; event: RoomEvent }
     | { type: "gap"; to: Seq }
-    /** Forgets the window. After a restore, unsent messages also forget which seq they answer. */
+    /** Clears the window. After a restore, unsent messages also lose their reply targets. */
     | { type: "reset"; isRestored?: boolean }
     | { type: "trim" }
     | { type: "following"; on: boolean }
-    /** One's own reaction, shown before the server has it. */
+    /** The user's own reaction, applied optimistically. */
     | { type: "reacting"; seq: Seq; emoji: string; on: boolean }
     | { type: "thread"; seq: Seq; thread: ThreadSummary }
     | { type: "unsent"; rows: readonly Outgoing[] }
@@ -177,7 +176,7 @@ function withWindow(line: Timeline, page: History, anew: boolean): Timeline {
     const messages = page.messages.map((message) => ({ ...PLAIN, ...message, asOf: page.head }));
     const window = { ...line, loaded: true, messages, moreBefore: page.more_before, moreAfter: page.more_after };
     if (anew || !line.loaded || line.stale || page.head >= line.applied) {
-        // A node that was restored from a backup has less than we had seen: what we held is not to come again.
+        // A node restored from a backup has a shorter log, so buffered events beyond its head are invalid.
         const held = anew ? line.held.filter((event) => event.seq > page.head) : line.held;
         const fresh = { ...window, stale: false, applied: page.head, held, recent: [], missing: null };
         return drained(withoutDelivered(fresh));
@@ -222,7 +221,7 @@ function patched(line: Timeline, message: Message, head: Seq): TimelineMessage {
     return line.recent.reduce((now, event) => changedBy(now, event, line.me), { ...PLAIN, ...message, asOf: head });
 }
 
-/** Remembers the event it was changed by, so that none counts twice. */
+/** Applies an event and records its seq, so that it is never applied twice. */
 function changedBy(message: TimelineMessage, event: RoomEvent, me: UserId | null): TimelineMessage {
     const after = applyEvent(message, event, me);
     return after === message ? message : { ...after, asOf: event.seq };
@@ -233,7 +232,7 @@ function isTooOld(line: Timeline, head: Seq): boolean {
     return (line.recent[0]?.seq ?? line.applied + 1) > head + 1;
 }
 
-/** Puts the events after `head` on a window that was read there. Where they are not all known, the window is stale. */
+/** Replays the events after `head` onto a window read at `head`. If some are missing, marks the window as stale. */
 function caughtUp(line: Timeline, head: Seq): Timeline {
     if (isTooOld(line, head)) return { ...line, stale: true };
     let messages = line.messages.map((message) => patched(line, message, message.asOf));
@@ -263,7 +262,7 @@ function withHole(line: Timeline, to: Seq): Timeline {
     return { ...line, missing: { from: line.applied + 1, to: Math.max(to, line.missing?.to ?? 0) } };
 }
 
-/** Applies what waited, as far as it follows without a hole. */
+/** Applies buffered events up to the next gap. */
 function drained(line: Timeline): Timeline {
     let next = line;
     const held = line.held.filter((event) => event.seq > line.applied);
@@ -289,7 +288,7 @@ function applied(line: Timeline, event: RoomEvent): Timeline {
     return isOther ? { ...next, messages } : next;
 }
 
-/** Cut now and then: cutting copies, and so many come in a busy room. */
+/** Trims in batches, because trimming copies the array and busy rooms have many events. */
 const latest = (recent: readonly RoomEvent[]) => (recent.length < 2 * RECENT_MAX ? recent : recent.slice(-RECENT_MAX));
 
 function changed(line: Timeline, seq: Seq, change: (message: TimelineMessage) => TimelineMessage): Timeline {
@@ -299,7 +298,7 @@ function changed(line: Timeline, seq: Seq, change: (message: TimelineMessage) =>
     return after && after !== before ? { ...line, messages: line.messages.with(at, after) } : line;
 }
 
-/** Nearly always the end; a repeat of a seq is left out. */
+/** Inserts in order, nearly always at the end. Ignores a duplicate seq. */
 function insertBySeq<T extends { readonly seq: Seq }>(list: readonly T[], item: T): T[] {
     let at = list.length;
     if ((list[at - 1]?.seq ?? 0) < item.seq) return [...list, item];
@@ -308,7 +307,7 @@ function insertBySeq<T extends { readonly seq: Seq }>(list: readonly T[], item: 
     return [...list.slice(0, at), item, ...list.slice(at)];
 }
 
-/** A window that is too long first loses its deleted messages, which take no room on screen. Paging needs both ends. */
+/** Drops deleted messages from an oversized window, except the first and last, which paging needs. */
 function thinned(messages: readonly TimelineMessage[]): readonly TimelineMessage[] {
     if (messages.length <= WINDOW_MAX) return messages;
     return messages.filter(({ deleted, thread }, at) => !deleted || thread || !at || at === messages.length - 1);
@@ -338,7 +337,7 @@ function sending(line: Timeline, action: Extract<TimelineAction, { type: "sendin
     return { ...line, outgoing: [...line.outgoing, { key, text, replyTo, alsoToRoom, files, at, ...fresh }] };
 }
 
-/** Answered before its event came: it stays as a sent row until the event or a page brings it. */
+/** If the response precedes the event, the row stays as `sent` until the event or a page replaces it. */
 function sent(line: Timeline, { key, seq }: { key: string; seq: Seq }): Timeline {
     if (!line.loaded || seq > line.applied)
         return marked(line, key, { state: "sent", seq, refusal: null, retryAt: null });
@@ -349,7 +348,7 @@ function marked(line: Timeline, key: string, change: Partial<Outgoing>): Timelin
     return { ...line, outgoing: line.outgoing.map((row) => (row.key === key ? { ...row, ...change } : row)) };
 }
 
-/** Takes out of `outgoing` what the log has: the message of `key`, or all of the window. */
+/** Removes delivered messages from `outgoing`: the one with `key`, or all that are in the window. */
 function withoutDelivered(line: Timeline, key?: string): Timeline {
     if (!line.outgoing.length) return line;
     const delivered = new Set(key ? [key] : line.messages.map((message) => message.key));

@@ -23,7 +23,7 @@ import type { History, Page, RoomEvent, RoomId, Seq } from "./types.ts";
 const PAGE = 50;
 /** Timelines kept for a quick return. */
 const TIMELINES_MAX = 30;
-/** Concurrent changes of subscriptions, so that a thousand of them hold up no other request. */
+/** Limits concurrent subscription changes, so that a thousand of them do not block other requests. */
 const LANES = 3;
 const LOG_PAGE = 100;
 /** Gaps longer than this are not worth replaying: the newest page is read instead. */
@@ -33,7 +33,7 @@ export interface TimelineHooks {
     /** Fills a room's empty timeline from the cache. */
     restore(room: RoomId): Promise<void>;
     changed(room: RoomId, action: TimelineAction): void;
-    /** A room is followed live from now on, or no longer. */
+    /** The set of live rooms has changed. */
     moved(): void;
 }
 
@@ -47,9 +47,9 @@ export class Timelines {
     /** Rooms that are not followed live, and whose subscription has yet to be changed or ended. */
     private readonly left = new Set<RoomId>();
     private leaving = 0;
-    /** The rooms to follow in mode `unread`, by who asked for it. */
+    /** The rooms to follow in mode `unread`, by owner. */
     private readonly unread = new Map<object, ReadonlySet<RoomId>>();
-    /** How far the rooms in mode `unread` were when last told. A resume tells of them again. */
+    /** The last pushed head of each room in mode `unread`. A resume repeats these pushes. */
     readonly unreadHeads = new Map<RoomId, Seq>();
     private isPaused = false;
     /** Rooms whose history was refused, and which therefore show only new messages. */
@@ -148,14 +148,14 @@ export class Timelines {
         this.hooks.moved();
     }
 
-    /** Has `unread` pushed for these rooms while they are not followed live. Replaces the `owner`'s earlier rooms. */
+    /** Subscribes to these rooms in mode `unread` while they are not live. Replaces the `owner`'s earlier rooms. */
     followUnread(owner: object, rooms: ReadonlySet<RoomId>): void {
         const before = this.unread.get(owner) ?? new Set();
         this.unread.set(owner, rooms);
         this.leave([...before, ...rooms].filter((room) => before.has(room) !== rooms.has(room) && !this.isLive(room)));
     }
 
-    /** After a connection, whose session has these subscriptions: makes the missing ones, and ends those left over. */
+    /** Reconciles the session's subscriptions after connecting: adds missing ones and ends surplus ones. */
     connected(has: Readonly<Record<RoomId, { gap?: boolean }>>): void {
         for (const room of this.left) if (!has[room]) this.left.delete(room);
         for (const room of this.entered) if (!has[room] || has[room].gap) this.entered.delete(room);
@@ -164,10 +164,10 @@ export class Timelines {
         this.leaveClosed();
     }
 
-    /** Enters the open rooms again in which the person's rights may have changed. */
+    /** Resubscribes to open rooms whose permissions may have changed. */
     renew(isRenewed: (room: RoomId) => boolean): void {
         for (const room of this.entered) if (isRenewed(room)) this.entered.delete(room);
-        // Later, so that a room is not entered twice when this is part of a connection.
+        // Deferred, so that a room is not subscribed twice during connection setup.
         queueMicrotask(() => this.enterMissing());
     }
 
@@ -346,7 +346,7 @@ export class Timelines {
         });
     }
 
-    /** Without the right `history`, a room is empty and begins at its head. */
+    /** Without the `history` permission, a room is empty and begins at its head. */
     private history(room: RoomId, where: Where): Promise<History> {
         return this.readPage(room, where).catch((error) => {
             if (asRefusal(error).code !== "forbidden") throw error;

@@ -1,7 +1,7 @@
-/** What stands for a timer that was set. */
+/** An opaque timer handle. */
 export type Timer = unknown;
 
-/** The clock of a connection, so that tests can move it, and a page can use one that is not throttled in the background. */
+/** Injectable timers: tests control them, and a page uses ones that are not throttled in the background. */
 export interface Timers {
     set(run: () => void, ms: number): Timer;
     clear(timer: Timer | null): void;

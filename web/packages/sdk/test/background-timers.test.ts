@@ -4,7 +4,7 @@ import { backgroundTimers, type Ticker } from "../src/background-timers.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Timers over a worker that the test plays, after its start. */
+/** Timers backed by a fake worker that has already started. */
 function begun() {
     const sent: { id: number; ms?: number }[] = [];
     const ticker: Ticker = { postMessage: (message) => void sent.push(message), onmessage: null, onerror: null };

@@ -112,7 +112,7 @@ test("refused message can be retried or discarded, and unblocks the queue", asyn
 test("unacknowledged message is resent on reconnect without a duplicate", async () => {
     const { client, timers, socket, answers, come, texts, log, sent } = await opened();
     const send = answers.send as (frame: Frame) => unknown;
-    // The server takes it, and its answer is lost.
+    // The server stores the message, but its response is lost.
     answers.send = (frame) => {
         log.say(frame.text as string, "me", frame.key as string);
         return undefined;
@@ -212,7 +212,7 @@ test("keys use server time despite local clock skew", async () => {
 test("date and the first unread message are found in a few requests", async () => {
     const { client, log, sockets } = await opened();
     for (let count = 0; count < 5_000; count++) log.say(`${count}`);
-    // Folded once, and not for each page.
+    // Compute the messages once, not for each page.
     vi.spyOn(log, "messages").mockReturnValue(log.messages());
     const wanted = log.events[3_210];
     const asked = () => sockets.flatMap((made) => made.ops()).filter((op) => op === "history").length;

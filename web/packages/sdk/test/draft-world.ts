@@ -83,7 +83,7 @@ export class DraftWorld extends World {
                 client.drafts.set("r", text);
                 await this.pass(pauseMs);
             },
-            /** Decides the fate of the next request. */
+            /** Intercepts the next request. */
             next: (line: Line) => lines.push(line),
             /** Holds the next request, or only its answer, until the result is called. */
             hold: (what: "request" | "answer") => {

@@ -1,4 +1,4 @@
-/** A clock that is moved by hand, and a server that says what a test has it say. */
+/** A manual clock and a scripted socket. */
 
 import type { Socket } from "../src/connection-options.ts";
 import type { Timers } from "../src/timers.ts";
@@ -15,7 +15,7 @@ export class MovedTimers implements Timers {
 
     clear = (id: unknown): void => void this.due.delete(id as number);
 
-    /** Lets `ms` pass, ringing what is due in its order. */
+    /** Advances time by `ms`, firing due timers in order. */
     async pass(ms: number): Promise<void> {
         const end = this.now + ms;
         for (;;) {
@@ -29,13 +29,13 @@ export class MovedTimers implements Timers {
         this.now = end;
     }
 
-    /** Sleeps like a closed laptop: time passes and nothing rings until it wakes. */
+    /** Simulates a suspended device: time advances, but no timer fires. */
     sleep(ms: number): void {
         this.now += ms;
     }
 }
 
-/** Lets everything that was promised come true. */
+/** Flushes pending promises. */
 export async function settled(): Promise<void> {
     for (let turn = 0; turn < 30; turn++) await Promise.resolve();
 }
@@ -78,7 +78,7 @@ export class FakeSocket implements Socket {
     }
 }
 
-/** A community's whole list as `sync` tells it, with a badge for each of its rooms. */
+/** A community's full list in the format of `sync`, with a badge for each room. */
 export function wholeList(details: { id: string }, rooms: readonly FakeRoom[], more: object = {}) {
     const badges = rooms.map(({ id, head = 0, read = head, mentions = 0 }) => [id, [head, read, mentions]]);
     const listed = rooms.map((room) => ({ kind: "text", permissions: "3", ...room }));

@@ -15,7 +15,7 @@ test.each([100, 1_500])("member of %i rooms makes the requests that the benchmar
         await world.pass(60_000);
         made[name] = world.requests.filter((request) => request !== "heartbeat");
     };
-    // A page lets the rest go once its messages are on screen.
+    // Like the page, starts background work once the messages are on screen.
     const start = async (isHidden: boolean) => {
         let drawn = () => {};
         const restAfter = new Promise<void>((resolve) => {

@@ -11,7 +11,7 @@ const said = (seq: number) => at(seq, "message.created", { text: "hi", mentions:
 const joined = (seq: number) => at(seq, "member.joined", { user: `u${seq}` });
 const liked = (seq: number) => at(seq, "reaction.added", { target: 1, emoji: "👍" });
 
-/** A room whose log can be read, and a list of what was asked for. */
+/** A fake room log that records its requests. */
 function roomOf(log: RoomEvent[]) {
     const asked: string[] = [];
     const call = async (_: string, path: string) => {

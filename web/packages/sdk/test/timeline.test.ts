@@ -68,7 +68,7 @@ test("memory is bounded over 50,000 messages at any scroll position", () => {
         }
         expect(longest).toBeLessThanOrEqual(WINDOW_MAX);
         expect(line.recent.length).toBeLessThanOrEqual(600);
-        // Who follows has the newest; who reads further up keeps what was there.
+        // A reader at the end gets the newest messages; one who has scrolled up keeps the old ones.
         expect(line.messages.at(following ? -1 : 0)?.seq).toBe(following ? 50_000 : 1);
         expect(line.moreAfter).toBe(!following);
     }
@@ -95,7 +95,7 @@ function live(seed: number): void {
     const grow = () => log.grow(pick);
     for (let count = pick(80); count > 0; count--) grow();
     let line = emptyTimeline("me");
-    /** Events that the server has sent and we have not heard, and pages that are on their way. */
+    /** Events and pages in flight. */
     let coming: RoomEvent[] = [];
     let pages: TimelineAction[] = [{ type: "window", page: log.page({}, 20) }];
     const heal = () => {
@@ -117,7 +117,7 @@ function live(seed: number): void {
                     pages.push({ type: "window", page: log.page({ around: 1 + pick(log.events.length) }, 20) });
                 break;
             case 3: {
-                // As the client does: a page counts while the window still ends where it was asked for.
+                // Like the client, apply a page only if the window's edge has not moved since the request.
                 const [page] = pages.splice(pick(pages.length), 1);
                 const fits =
                     page?.type === "window" ||
@@ -128,7 +128,7 @@ function live(seed: number): void {
                 break;
             }
             case 4:
-                // The line is lost, with all that was on it.
+                // A disconnect loses the events in flight.
                 if (pick(3) === 0) coming = [];
                 break;
             case 5:

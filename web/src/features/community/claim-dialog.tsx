@@ -11,7 +11,7 @@ interface ClaimDialogProps {
     onClose: () => void;
 }
 
-/** Asks the owner for an imported person's history. The owner takes it without asking. */
+/** Requests an imported person's history from the owner. The owner's own claim needs no approval. */
 export default function ClaimDialog({ community, user, onClose }: ClaimDialogProps) {
     const name = useUser(user)?.display ?? text("common.someone");
     const me = useMe()?.id ?? "";

@@ -15,7 +15,7 @@ import type { SectionProps } from "./section-props.ts";
 
 const listOf = (typed: string): string[] => typed.split(/[\s,;]+/).filter(Boolean);
 
-/** The types of files that the community accepts, and the room that they take. */
+/** The community's allowed file types and storage use. */
 export function FileSettings({ id }: SectionProps) {
     const { value, refusal, reload, change } = useLoaded(id, () => readFileRules(client.api, id));
     const form = useForm({

@@ -44,7 +44,7 @@ function download(links: readonly ClaimLink[]): void {
     setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-/** The owner hands imported people's history over; a member asks for their own. */
+/** Lets the owner assign imported people's history, and members request their own. */
 export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
     const { mail } = useSignInOptions();
     const [query, setQuery] = useState("");

@@ -21,6 +21,6 @@ export function PreviewField({ room: id }: { room: RoomId }) {
     );
 }
 
-/** The change that the field asks for; none if it has not been loaded. */
+/** The update for this field; empty if it has not loaded. */
 export const previewChanges = ({ previews = "", previews_before = "" }: Values): UpdateRoom =>
     previews === previews_before ? {} : { link_previews: previews === "on" };

@@ -26,7 +26,7 @@ import { toast } from "@/ui/toasts.tsx";
 import css from "./community.module.css";
 
 const DAYS = [1, 7, 30, 90, 180, 365, 730, 1_825];
-/** The choice of a room that follows its community. */
+/** The option for a room that inherits its community's retention. */
 const INHERITED = "community";
 
 const labelOf = (days: number) => (days ? durationOf(days * DAY) : text("retention.forever"));
@@ -42,7 +42,7 @@ function consequenceOf({ messages, files, before, complete }: RetentionPreview):
 
 interface FieldProps {
     current: number | undefined;
-    /** The community's days, for a room. */
+    /** For a room: the community's retention in days. */
     inherited?: number;
     preview: (days: number) => Promise<RetentionPreview>;
 }
@@ -93,7 +93,7 @@ export function RoomRetention({ room: id }: { room: RoomId }) {
     );
 }
 
-/** The change that the field asks for. */
+/** The update for this field. */
 export const retentionChanges = ({ retention }: Values): Pick<UpdateRoom, "retention_days"> =>
     retention ? { retention_days: retention === INHERITED ? null : Number(retention) } : {};
 

@@ -24,7 +24,7 @@ export function RoomOrder({ community, rooms, onRename }: RoomOrderProps) {
     const [told, tell] = useState("");
     const focused = useRef<RoomId | null>(null);
 
-    // A row that changes its place in the page loses the focus.
+    // Restores the focus, which a row loses when it moves in the DOM.
     useLayoutEffect(() => {
         if (!focused.current) return;
         list.current?.querySelector<HTMLElement>(`[data-handle="${focused.current}"]`)?.focus();
@@ -110,7 +110,7 @@ export function RoomOrder({ community, rooms, onRename }: RoomOrderProps) {
     );
 }
 
-/** Dragging by mouse, pen or finger. Rows make way while it lasts; Escape takes it back. */
+/** Dragging by mouse, pen or touch. Rows reorder during the drag, and Escape cancels it. */
 function useDrag(
     list: { current: HTMLElement | null },
     order: readonly Placed[],
@@ -128,7 +128,7 @@ function useDrag(
             const rows = [...(list.current?.querySelectorAll<HTMLElement>("[data-room]") ?? [])];
             const others = rows.filter((row) => row.dataset.room !== dragged);
             const to = others.filter((row) => middleOf(row) < event.clientY).length;
-            // Below the last row of a category one still drops into it.
+            // Dropping below a category's last row still targets that category.
             const beside = others[to - 1] ?? others[to];
             const category = order.find(({ id }) => id === beside?.dataset.room)?.category ?? "";
             const next = movedTo(order, dragged, to, to === 0 ? "" : category);

@@ -1,4 +1,4 @@
-/** In which order rooms stand, and what has to change on the server for another one. Pure. */
+/** Room ordering, and the position updates that a reorder needs. Pure. */
 
 import type { RoomId } from "@hubbub/sdk";
 
@@ -9,10 +9,10 @@ export interface Placed {
     readonly position: number;
 }
 
-/** Positions are given out in steps, so that the next move changes one room alone. */
+/** Positions are spaced apart, so that a move usually updates only one room. */
 const STEP = 10;
 
-/** Rooms by position; a category stands where its first room does, those without one come first. */
+/** Sorts rooms by position. Categories sort by their first room, after uncategorised rooms. */
 export function arranged<T extends Placed>(rooms: readonly T[]): T[] {
     const sorted = [...rooms].sort(
         (one, other) => one.position - other.position || (one.id < other.id ? -1 : one.id > other.id ? 1 : 0),
@@ -22,7 +22,7 @@ export function arranged<T extends Placed>(rooms: readonly T[]): T[] {
     return [...categories.values()].flat();
 }
 
-/** The order after a room went one place up or down. At the edge of its category it changes over to the next one. */
+/** Moves a room one place up or down. At the edge of its category, it enters the adjacent one. */
 export function stepped<T extends Placed>(order: readonly T[], id: RoomId, by: 1 | -1): T[] {
     const at = order.findIndex((room) => room.id === id);
     const room = order[at];
@@ -35,7 +35,7 @@ export function stepped<T extends Placed>(order: readonly T[], id: RoomId, by: 1
     return movedTo(order, id, at + by, room.category);
 }
 
-/** The order with a room at `to`, counted without it. */
+/** Moves a room to the index `to` among the other rooms. */
 export function movedTo<T extends Placed>(order: readonly T[], id: RoomId, to: number, category: string): T[] {
     const room = order.find((one) => one.id === id);
     if (!room) return [...order];
@@ -43,7 +43,7 @@ export function movedTo<T extends Placed>(order: readonly T[], id: RoomId, to: n
     return [...others.slice(0, to), { ...room, category }, ...others.slice(to)];
 }
 
-/** Positions that make `wanted` the order: a new one for `moved` if that is enough, else for all. */
+/** Assigns positions for the given order: only to `moved` if possible, otherwise to all rooms. */
 export function positioned<T extends Placed>(wanted: readonly T[], moved: RoomId): T[] {
     const at = wanted.findIndex((room) => room.id === moved);
     const before = wanted[at - 1]?.position ?? -1;

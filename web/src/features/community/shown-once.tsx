@@ -7,7 +7,7 @@ import css from "./community.module.css";
 export interface Secrets {
     title: string;
     hint: string;
-    /** Each with its label. */
+    /** Pairs of label and value. */
     values: readonly (readonly [string, string])[];
 }
 

@@ -37,7 +37,7 @@ export function ThreadFields({ room: id, errors }: { room: RoomId; errors: FormE
     );
 }
 
-/** The changes that these fields ask for; none if they have not been loaded. */
+/** The update for these fields; empty if they have not loaded. */
 export function threadChanges({ tags, require_tag, idle }: Values): UpdateRoom {
     if (tags === undefined) return idle ? { auto_archive_s: Number(idle) } : {};
     return {

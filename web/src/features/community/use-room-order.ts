@@ -6,7 +6,7 @@ import { offerCategoryPermissions } from "@/parts/room/categories.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { arranged, isSameOrder, type Placed, positioned } from "./room-order.ts";
 
-/** Somebody who moves a room by keyboard presses a key many times. */
+/** Debounces saving, since a move by keyboard takes many key presses. */
 const SAVED_AFTER_MS = 600;
 
 const placed = (room: RoomEntry): Placed => ({
@@ -15,7 +15,7 @@ const placed = (room: RoomEntry): Placed => ({
     position: room.position,
 });
 
-/** The order of a community's rooms: as the server has it, or as somebody arranges it just now. */
+/** The order of a community's rooms, including unsaved local changes. */
 export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]) {
     const saved = arranged(rooms.map(placed));
     const [wanted, setWanted] = useState<readonly Placed[] | null>(null);
@@ -42,13 +42,13 @@ export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]
             toast(errorMessage(asRefusal(error)));
         }
         await client.directory.read(community);
-        // Unless it was moved on meanwhile.
+        // Keep the local order if it has changed again meanwhile.
         setWanted((now) => (now === order ? null : now));
     };
 
     return {
         order: wanted ?? saved,
-        /** Shows another order at once, and keeps it when nothing else comes for a moment. */
+        /** Shows a new order at once, and saves it after a pause. */
         arrange(order: readonly Placed[], moved: RoomId, isSaved = true): void {
             setWanted(order);
             clearTimeout(timer.current);

@@ -15,7 +15,7 @@ export const pathOf = ({ id, parent }: RoomEntry): string =>
 
 const roomOf = (item: Item | null) => client.state.rooms.get().get(item?.room ?? "");
 
-/** A forum is answered in its posts. */
+/** A forum takes replies only in its posts. */
 export const takesReplies = (item: Item | null): item is Item => !!item && roomOf(item)?.kind !== "forum";
 
 export function startReply(stream: Stream, item = stream.state.get().current): void {

@@ -16,7 +16,7 @@ import { UnreadStream } from "./unread-stream.tsx";
 const LISTS = { mentions: Mentions, threads: Threads, saved: Saved, scheduled: Scheduled };
 const NAMES = ["unread", "mentions", "threads", "saved", "scheduled"] as const;
 
-/** What concerns the person, across all communities. */
+/** The user's inbox, across all communities. */
 export function Inbox({ tab: asked, Messages }: { tab: string | undefined; Messages: ComponentType<MessagesProps> }) {
     const tab = NAMES.find((name) => name === asked) ?? "unread";
     const List = tab === "unread" ? null : LISTS[tab];

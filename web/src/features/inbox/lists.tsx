@@ -1,4 +1,4 @@
-/** The tabs of the inbox beside its stream. */
+/** The inbox's tabs other than the unread stream. */
 
 import {
     listFollowedThreads,

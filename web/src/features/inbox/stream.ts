@@ -19,7 +19,7 @@ export interface Unread {
 }
 
 export interface Item extends Unread {
-    /** Differs each time a room joins. */
+    /** Changes each time a room is added to the stream. */
     readonly key: number;
 }
 

@@ -1,4 +1,4 @@
-/** Everything unread in one stream, with a bar of commands for the thumb that also names their keys. */
+/** The stream of unread rooms, with a command bar for touch that also shows the shortcuts. */
 
 import { isUnread } from "@hubbub/sdk";
 import { ArrowDown, Check, CheckCheck, Reply, Undo2 } from "lucide-react";
@@ -18,7 +18,7 @@ import { useStream } from "./use-stream.ts";
 
 /** Items drawn beyond the current one, which is more than any screen holds. */
 const DRAWN_AHEAD = 30;
-/** An item that is scrolled out of view except for this much passes the position on. Less than any item's height. */
+/** The next item becomes current when only this much of the current one is visible. Less than any item's height. */
 const LEFT_PX = 64;
 /** The arrow keys must be able to pass through this tab, and a button of the bar may be pressed again. */
 const KEEPS_FOCUS = "header :checked:focus-visible, footer :enabled:focus-visible, [popover] *, [data-reply] *";
@@ -114,7 +114,7 @@ function Command({ letter, label, icon, ...button }: CommandProps) {
 }
 
 function End({ left, onRestart }: { left: number; onRestart: () => void }) {
-    // Requests raise no badge, so this is where one learns of them.
+    // Message requests have no badge, so they are announced here.
     const requests = [...useRooms().values()].filter((room) => room.request === "open" && isUnread(room));
     const [request] = requests;
     const title = text(left ? "inbox.end" : "inbox.done");

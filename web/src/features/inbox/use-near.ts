@@ -1,6 +1,6 @@
 import { type RefObject, useLayoutEffect, useState } from "react";
 
-/** Whether an item is in view or within a screen below it. One that no longer is has the `height` to keep. */
+/** Whether an item is in view or within a screen below it. Otherwise `height` is the space to reserve for it. */
 export function useNear(item: RefObject<HTMLElement | null>): { isNear: boolean; height?: number } {
     const [state, setState] = useState<{ isNear: boolean; height?: number }>({ isNear: false });
     useLayoutEffect(() => {

@@ -1,4 +1,4 @@
-/** Feeds the stream from the room list, and from what only REST tells: replies, and older followed threads. */
+/** Feeds the stream from the room list, plus replies and older followed threads, which only REST provides. */
 
 import {
     type InboxItem,
@@ -27,7 +27,7 @@ interface Personal {
 export const bringsMentions = (push: Push): boolean =>
     push.ev === "notify" || (push.ev === "sync" && Object.values(push.badges ?? {}).some(([, , count]) => count));
 
-/** The rooms in which a push may have taken something unread away. */
+/** The rooms whose unread items a push may have removed. */
 function recounted(push: Push): RoomId[] {
     if (push.ev === "read") return [push.room];
     return push.ev === "sync" ? Object.keys(push.badges ?? {}) : [];

@@ -6,7 +6,7 @@ import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 
 const EVERY_MS = 2_000;
-/** A moment in which more may come, so that two quick messages are one announcement. */
+/** Messages within this time are announced together. */
 const COLLECT_MS = 300;
 const READ_OUT_MAX = 2;
 

@@ -1,7 +1,6 @@
 /**
- * Whether the end of the list is followed. That is the reader's intent and not geometry: in a busy room the end is
- * somewhere else all the time. It ends when they scroll up by wheel, touch, key or scrollbar, and begins when they come
- * down to the end.
+ * Tracks whether the list follows its end. This is based on the reader's intent, not on geometry, because the end of a
+ * busy room moves constantly. Scrolling up by any means stops following, and scrolling to the end resumes it.
  */
 
 import { createStore } from "@/lib/store.ts";
@@ -12,7 +11,7 @@ const END_PX = 4;
 
 export class AutoScroll {
     readonly isFollowing;
-    /** Whether the end is out of sight by more than a glance. */
+    /** Whether the end is far below the viewport. */
     readonly isFar = createStore(false);
     /** Set while the window ends before the room does. */
     moreAfter = false;
@@ -32,27 +31,27 @@ export class AutoScroll {
         return element ? element.scrollHeight - element.clientHeight - element.scrollTop : 0;
     }
 
-    /** The reader went up. */
+    /** Stops following, because the reader scrolled up. */
     release(): void {
         const element = this.element();
         if (element && element.scrollHeight > element.clientHeight) this.isFollowing.set(false);
     }
 
-    /** The end is to be followed from now on. */
+    /** Starts following the end. */
     follow(): void {
         this.isFollowing.set(true);
         this.stay();
     }
 
-    /** The end is on screen, and stays there when more comes. */
+    /** Whether the end is visible and will stay so as messages arrive. */
     get isStaying(): boolean {
         return this.isFollowing.get() && !this.isPressed && !this.moreAfter;
     }
 
-    /** After rows came or changed their height: stays at the end, if that is followed. */
+    /** Scrolls to the end, if following. Called after rows are added or resized. */
     stay = (): void => {
         const element = this.element();
-        // Asking for positions makes the browser lay out the page: nobody pays for that who reads further up.
+        // Reading positions forces a layout, so skip it unless following.
         if (!element || !this.isFollowing.get()) return;
         if (this.isStaying && this.left >= 1) element.scrollTop = element.scrollHeight;
         this.top = element.scrollTop;
@@ -68,19 +67,19 @@ export class AutoScroll {
         this.top = scrollTop;
         this.height = scrollHeight - clientHeight;
         const { left } = this;
-        // Unless there is less to scroll, somebody went up: the browser, to what it was asked to find, or the scrollbar.
+        // Unless the content shrank, an upward scroll came from find-in-page or the scrollbar.
         if (!isDown && (!isShorter || this.isPressed) && left > END_PX) this.isFollowing.set(false);
         this.isFar.set(this.moreAfter || left > clientHeight * 0.75);
         if (isDown && left <= END_PX && !this.moreAfter) this.isFollowing.set(true);
     }
 
-    /** The list went to a row. Where that is the end, the end is followed. */
+    /** Called after a jump to a row. Resumes following if the row is at the end. */
     arrived(): void {
         this.top = 0;
         this.scrolled();
     }
 
-    /** A pressed mouse selects text or holds the scrollbar: nothing moves under it. */
+    /** Suspends scrolling while the mouse is pressed, since it may be selecting text or dragging the scrollbar. */
     press(isPressed: boolean): void {
         if (isPressed === this.isPressed) return;
         this.isPressed = isPressed;

@@ -15,7 +15,7 @@ interface DeleteDialogProps {
     onClose: () => void;
 }
 
-/** Asks before messages go for good. Whoever deletes somebody else's can say why. */
+/** Confirms a deletion. Offers a reason field for other people's messages. */
 export function DeleteDialog({ message, selected, onClose }: DeleteDialogProps) {
     const { room, seq, by } = message;
     const messages = selected ?? [message];

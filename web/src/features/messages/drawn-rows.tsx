@@ -8,18 +8,18 @@ interface DrawnRowsProps {
     rows: RowWindow;
     entries: readonly Entry[];
     me: UserId;
-    /** The place of the row that has the focus, which stays drawn wherever one scrolls; or -1. */
+    /** The index of the focused row, which stays rendered off screen; or -1. */
     focused: number;
     draw: (entry: Entry, at: number) => ReactNode;
 }
 
-/** The part of a list that is on screen, and some beyond it. */
+/** Renders the visible rows, plus an overscan. */
 export function DrawnRows({ rows, entries, me, focused, draw }: DrawnRowsProps) {
     const box = useRef<HTMLDivElement>(null);
     const [, redraw] = useReducer((count: number) => count + 1, 0);
     const [from, to] = rows.partOf(entries);
     useLayoutEffect(() => rows.attach(box.current, () => redraw()), [rows]);
-    // Where only something in a row has changed, the browser tells of its height.
+    // Height changes inside a row are reported by a `ResizeObserver` instead.
     useLayoutEffect(() => rows.drawn(entries, [from, to]), [rows, entries, from, to, rows.jumps]);
     const drawn = entries
         .slice(from, to)

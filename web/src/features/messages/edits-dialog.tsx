@@ -9,12 +9,12 @@ import { Dialog } from "@/ui/dialog.tsx";
 import { Loading } from "@/ui/states.tsx";
 import css from "./dialogs.module.css";
 
-/** What a message said, the newest text first. */
+/** A message's edit history, newest first. */
 export function EditsDialog({ message, onClose }: { message: Message; onClose: () => void }) {
     const { room, seq, edited_at } = message;
     const [edits, setEdits] = useState<readonly Edit[] | null>(null);
     const [failure, setFailure] = useState("");
-    // Another edit may come while this is open
+    // Reloads if the message is edited while the dialog is open.
     useEffect(() => {
         listEdits(client.api, room, seq).then(setEdits, (error) => setFailure(errorMessage(asRefusal(error))));
     }, [room, seq, edited_at]);

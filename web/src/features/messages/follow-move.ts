@@ -8,13 +8,13 @@ import { toast } from "@/ui/toasts.tsx";
 const UNREADABLE = ["not_found", "not_member", "forbidden"];
 
 interface FollowOptions {
-    /** Takes the old place out of the browser's history, where Back would be redirected again. */
+    /** Replaces the history entry, so that Back is not redirected again. */
     replace?: boolean;
     /** Opens the message's thread, if it has one. In a forum it is always opened. */
     opensThread?: boolean;
 }
 
-/** Goes to the new place of a message that has left its room, or says why there is none. */
+/** Navigates to a moved message's new location, or shows why it cannot. */
 export async function followMove(
     { moved_to }: Pick<Message, "moved_to">,
     { replace = false, opensThread }: FollowOptions = {},

@@ -7,7 +7,7 @@ import { useLoaded } from "@/lib/use-loaded.ts";
 import css from "./link-previews.module.css";
 
 const KEPT_MAX = 300;
-/** Previews that were shown, so that a row that is drawn again has its height at once. */
+/** Caches previews, so that a remounted row has its full height at once. */
 const kept = new Map<string, LinkPreview[]>();
 
 /** Whether a room has previews; a thread has them if its room does. */

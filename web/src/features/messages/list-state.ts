@@ -6,7 +6,7 @@ import type { RowFooter } from "./message-row.tsx";
 import type { RowWindow } from "./row-window.ts";
 import type { Unread } from "./use-unread.ts";
 
-/** What sets the replies to a forum's post apart from other lists. */
+/** Options for the list of replies to a forum post. */
 export interface PostOptions {
     /** Opens at the question, instead of the newest or the first unread reply. */
     opensAtTop: boolean;

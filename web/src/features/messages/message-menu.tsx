@@ -20,7 +20,7 @@ interface MessageMenuProps {
     onClose: () => void;
 }
 
-/** All that can be done with a message. */
+/** A message's action menu. */
 export function MessageMenu({ message, list, at, onClose }: MessageMenuProps) {
     const { room, seq } = message;
     const allowed = allowedOn(message);

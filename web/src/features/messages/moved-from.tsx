@@ -5,7 +5,7 @@ import { text } from "@/lib/text/text.ts";
 import css from "./origin.module.css";
 import { usePlaceName } from "./use-place-name.ts";
 
-/** Says beside a message's time where it was written. */
+/** Shows a moved message's original room beside its time. */
 export function MovedFrom({ moved }: { moved: Moved }) {
     const place = usePlaceName(moved.room);
     const name = useUser(moved.by)?.display ?? text("common.someone");

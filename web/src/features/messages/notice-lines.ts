@@ -1,4 +1,4 @@
-/** Notices of a room as lines that people read: the same thing done again goes into one. Pure. */
+/** Turns a room's notices into display lines, merging repeats of the same action. Pure. */
 
 import type { Message, MovedMessage, Notice, Seq, Timestamp, UserId } from "@hubbub/sdk";
 import { isSameDay } from "@/lib/format.ts";
@@ -28,9 +28,9 @@ export interface NoticeLine {
     readonly seq: Seq;
     readonly ts: Timestamp;
     readonly what: What;
-    /** Who did it. */
+    /** The users who acted. */
     readonly who: readonly UserId[];
-    /** To whom it was done. */
+    /** The users affected. */
     readonly whom: readonly UserId[];
     /** The messages that were pinned or moved. */
     readonly targets: readonly Seq[];

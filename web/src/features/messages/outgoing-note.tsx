@@ -16,7 +16,7 @@ const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
 /** Stands in for the seq of a refused message; real ones start at 1. */
 const NO_SEQ = 0;
 
-/** Where a message is on its way, or why it did not arrive and what can be done. */
+/** An outgoing message's status, or its error and recovery actions. */
 export function OutgoingNote({ room, outgoing }: { room: RoomId; outgoing: Outgoing }) {
     const { key, state, refusal, retryAt } = outgoing;
     const [isEditing, setEditing] = useState(false);
@@ -85,7 +85,7 @@ export function OutgoingNote({ room, outgoing }: { room: RoomId; outgoing: Outgo
     );
 }
 
-/** What the server asked to wait for, and how much longer. */
+/** Shows the reason for a delay, and the time left. */
 function Countdown({ refusal, until }: { refusal: Refusal; until: number }) {
     const [, tick] = useReducer((count: number) => count + 1, 0);
     useEffect(() => {

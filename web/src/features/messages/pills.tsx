@@ -6,12 +6,12 @@ import css from "./pills.module.css";
 
 interface PresentPillProps {
     autoScroll: AutoScroll;
-    /** Messages of others that came below. */
+    /** The number of new messages by others below the viewport. */
     news: number;
     onGo: () => void;
 }
 
-/** Leads back to the end of the room. */
+/** Jumps to the end of the room. */
 export function PresentPill({ autoScroll, news, onGo }: PresentPillProps) {
     const isFollowing = useValue(autoScroll.isFollowing);
     const isFar = useValue(autoScroll.isFar);
@@ -24,7 +24,7 @@ export function PresentPill({ autoScroll, news, onGo }: PresentPillProps) {
     );
 }
 
-/** Leads to the first unread message, where that is further up than what is loaded. */
+/** Jumps to the first unread message when it is above the loaded range. */
 export function UnreadPill({ onGo, onDismiss }: { onGo: () => void; onDismiss: () => void }) {
     return (
         <div className={`${css.pill} ${css.above} ${css.new}`}>

@@ -9,7 +9,7 @@ import { Dialog } from "@/ui/dialog.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./poll.module.css";
 
-/** Of each answer, until all are asked for. */
+/** Voters shown per answer until the list is expanded. */
 const FIRST_VOTERS = 8;
 
 interface VotersProps {

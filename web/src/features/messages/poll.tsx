@@ -31,7 +31,7 @@ function useHasPassed(time: string): boolean {
 
 /** The person's answers, and a function that replaces them. A vote shows at once. */
 function useVote({ room, seq }: Message, poll: PollResults) {
-    // The vote that is on its way. Votes are sent one after the other, so that the last click counts.
+    // The vote in flight. Votes are sent in order, so the last click wins.
     const [sent, setSent] = useState<readonly number[] | null>(null);
     const last = useRef<Promise<unknown>>(Promise.resolve());
     useEffect(() => setSent((known) => (`${known}` === `${poll.mine}` ? null : known)), [poll.mine, sent]);
@@ -47,7 +47,7 @@ function useVote({ room, seq }: Message, poll: PollResults) {
 interface PollProps {
     message: Message;
     poll: PollResults;
-    /** The question, as the message's text is drawn. */
+    /** The rendered question. */
     children?: ReactNode;
 }
 
@@ -62,7 +62,7 @@ export default function Poll({ message, poll, children }: PollProps) {
     const toggled = (at: number) => (mine.includes(at) ? mine.filter((one) => one !== at) : [...mine, at].sort());
     const withdraw = () => {
         choose([]);
-        // The button goes with the vote.
+        // Move the focus, since the button disappears with the vote.
         card.current?.querySelector("input")?.focus();
     };
     const mayVote = !isClosed && may("react");
@@ -125,7 +125,7 @@ interface AnswerProps {
     poll: PollResults;
     at: number;
     isClosed: boolean;
-    /** The input that chooses it. */
+    /** The answer's radio button or checkbox. */
     children: ReactNode;
 }
 

@@ -110,7 +110,7 @@ export function PostPage({ forum, thread, target, back }: PostPageProps) {
 }
 
 interface RepliesProps extends Pick<PostPageProps, "thread" | "target"> {
-    /** The list waits for what stands above it, which would otherwise push the title out of view. */
+    /** The list waits for the content above it, which would otherwise push the title out of view. */
     isTopLoaded: boolean;
     children: ReactNode;
 }

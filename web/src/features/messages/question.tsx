@@ -23,7 +23,7 @@ interface QuestionProps {
     onTitleHidden: (isHidden: boolean) => void;
 }
 
-/** What stands above a post's replies. */
+/** The header above a post's replies. */
 export function Question({ thread, title, details, question, answer, onTitleHidden }: QuestionProps) {
     const me = useMe()?.id ?? "";
     const heading = useRef<HTMLHeadingElement>(null);

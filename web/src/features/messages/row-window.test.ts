@@ -3,7 +3,7 @@ import { AutoScroll } from "./auto-scroll.ts";
 import type { Entry } from "./entries.ts";
 import { RowWindow } from "./row-window.ts";
 
-/** No row is as high as it is taken to be. */
+/** Actual heights differ from the estimates. */
 const heightOf = (seq: number) => 24 + ((seq * 37) % 90);
 const SCREEN_PX = 600;
 
@@ -19,7 +19,7 @@ const padding = () => (box.style.paddingBlock.match(/[\d.]+/g) ?? [0, 0]).map(Nu
 const sum = (elements: Iterable<Element>) => [...elements].reduce((px, { id }) => px + heightOf(Number(id)), 0);
 const full = () => padding()[0] + sum(box.children) + padding()[1];
 
-/** Draws what is asked for, one row below the other as a browser does. */
+/** Lays out the requested rows vertically, as a browser would. */
 function draw() {
     const part = rows.partOf(entries);
     const known = new Map([...box.children].map((row) => [row.id, row]));
@@ -40,7 +40,7 @@ function rowOf(seq: number): Element {
 const rowsFrom = (from: number, to: number) =>
     Array.from({ length: to - from }, (_, at) => ({ seq: from + at, by: "ana", text: "Good morning!" }) as Entry);
 
-/** Where the rows on screen stand. */
+/** The offsets of the visible rows. */
 function onScreen(): Map<string, number> {
     const tops = [...box.children].map((row) => [row.id, row.getBoundingClientRect().top] as const);
     return new Map(tops.filter(([id, top]) => top + heightOf(Number(id)) > 0 && top < SCREEN_PX));

@@ -1,35 +1,35 @@
 /**
- * Which rows of a long list are drawn, and what stays still while that changes.
+ * List virtualisation: which rows are rendered, and scroll anchoring while that changes.
  *
- * They stand one below the other as the browser lays them out, and none is measured by itself. The others leave as much
- * room as they are taken to need. Where that was wrong the room is corrected, and what is on screen does not move.
+ * Rendered rows are in normal flow and are not measured individually. The others are replaced by space of estimated
+ * height. Wrong estimates are corrected without moving the visible rows.
  */
 
 import type { AutoScroll } from "./auto-scroll.ts";
 import { type Entry, indexOfSeq } from "./entries.ts";
 
-/** How high a row is taken to be until some were seen. */
+/** The estimated row height until some rows have been measured. */
 const ROW_PX = 48;
-/** Drawn beyond what is on screen: more when half of it is left, fewer when it is three times as much. */
+/** The overscan. It is extended when half of it is left, and trimmed at three times this size. */
 const BEYOND_PX = 900;
-/** Rows drawn at a time while there is still one to see, so that no frame takes long. */
+/** Rows added per step while the viewport is still covered, to keep frames short. */
 const STEP = 8;
-/** So often in a row more or less is drawn, for one change from outside. */
+/** The most consecutive range adjustments for one external change. */
 const LOOKS_MAX = 10;
 /** Rows ignore the pointer for this long after a scroll event, so that they are not highlighted as they pass. */
 const SCROLL_ENDS_MS = 150;
-/** Space above a row that is gone to, so that one sees it is not the first. */
+/** Space above a jump's target, to show that there are rows before it. */
 const ABOVE_PX = 64;
 
 export type Align = "start" | "center" | "nearest";
 type Part = readonly [from: number, to: number];
 
-/** What a list has on screen; the height of the last one, for the first look at the next. */
+/** The viewport height of the last list, used for the first render of the next. */
 let viewPx = globalThis.innerHeight;
 
 const placeOf = (entry: Entry | undefined): number => entry?.seq ?? Number.POSITIVE_INFINITY;
 
-/** A low guess: what is drawn for nothing costs less than to look twice. */
+/** Underestimates the height, since extra rows cost less than a second layout. */
 function guessPx(entry: Entry, above: Entry | undefined): number {
     const { text } = entry;
     const lines = 1 + Math.floor(text.length / 120) + (text.match(/\n/g)?.length ?? 0);
@@ -37,14 +37,14 @@ function guessPx(entry: Entry, above: Entry | undefined): number {
     return Math.min(viewPx, 4 + 22 * lines + (isOther ? 34 : 0));
 }
 
-/** The first of the rows that fill `px` above the one at `to`, which is not among them. */
+/** The start index of the rows that fill `px` above `to` (exclusive). */
 export function fillUp(entries: readonly Entry[], to: number, px: number): number {
     let at = to;
     for (let left = px; left > 0 && at > 0; at--) left -= guessPx(entries[at - 1] as Entry, entries[at - 2]);
     return at;
 }
 
-/** The end of the rows that fill `px` from the one at `from` on. */
+/** The end index of the rows that fill `px`, starting at `from`. */
 export function fillDown(entries: readonly Entry[], from: number, px: number): number {
     let at = from;
     for (let left = px; left > 0 && at < entries.length; at++) left -= guessPx(entries[at] as Entry, entries[at - 1]);
@@ -52,27 +52,27 @@ export function fillDown(entries: readonly Entry[], from: number, px: number): n
 }
 
 export class RowWindow {
-    /** How often a row was gone to. */
+    /** The number of jumps so far. */
     jumps = 0;
-    /** In a busy room nothing is drawn that nobody sees. */
+    /** A busy room renders no overscan. */
     isBusy = false;
-    /** Until the first rows are painted, the others wait. */
+    /** Overscan waits until the first rows are painted. */
     private isSeen = false;
     private isHidden = false;
     private entries: readonly Entry[] = [];
-    /** The part that is drawn, and the seqs at its ends, by which it is found when the list has changed. */
+    /** The rendered range, and the seqs at its ends, which locate it after the list changes. */
     private part: Part = [0, 0];
     private ends: Part = [0, 0];
-    /** The room above it. */
+    /** The space above the rendered range, in pixels. */
     private before = 0;
-    /** The same for the next part, where that is known. */
+    /** The space above the next range, if known. */
     private nextBefore: number | null = null;
     private rowPx = ROW_PX;
     private looks = 0;
     private scrollEnds: ReturnType<typeof setTimeout> | undefined;
-    /** A row that is seen, where it stood in the list, and how far that was scrolled. */
+    /** The scroll anchor: a visible row, its offset, and the scroll position at that time. */
     private anchor: { row: Element; top: number; scrollTop: number } | null = null;
-    /** The row that was last gone to. While it is on screen it is the anchor, so that a change of width keeps it there. */
+    /** The last jump's target. While visible it is the anchor, so that it stays put when the width changes. */
     private visited: Element | undefined;
     private scroller: HTMLElement | null = null;
     private box: HTMLElement | null = null;
@@ -80,11 +80,11 @@ export class RowWindow {
 
     constructor(
         private readonly autoScroll: AutoScroll,
-        /** The row to be gone to. */
+        /** The target of a pending jump. */
         private goal: { seq: number; align: Align } | null = null,
     ) {}
 
-    /** Takes the element around the rows, and what draws them anew. The answer lets go of both. */
+    /** Attaches the rows' container and a redraw callback. Returns a function that detaches them. */
     attach(box: HTMLElement | null, redraw: () => void): () => void {
         const scroller = box?.parentElement;
         if (!scroller) return () => {};
@@ -105,7 +105,7 @@ export class RowWindow {
         };
     }
 
-    /** The first rows are painted: those beyond the screen can follow. */
+    /** Enables overscan once the first rows are painted. */
     seen(): void {
         this.isSeen = true;
         this.looks = 0;
@@ -124,13 +124,13 @@ export class RowWindow {
             if (isKnown && at >= from && at < to) return [from, to];
             return [fillUp(entries, at, viewPx / 2), fillDown(entries, at, viewPx)];
         }
-        // While the end is followed, rows that it pushes out are left alone until there are many.
+        // While following the end, rows that scroll out are removed in batches.
         const most = 20 + (1.5 * (viewPx + BEYOND_PX)) / this.rowPx;
         if (isKnown && (!this.autoScroll.isStaying || to - from <= most)) return [from, to];
         return to < length ? [to, fillDown(entries, to, viewPx)] : [fillUp(entries, length, viewPx), length];
     }
 
-    /** To be called when a part was drawn, before it is painted. */
+    /** Call after a range is rendered, before it is painted. */
     drawn(entries: readonly Entry[], part: Part): void {
         const [from, to] = part;
         const isSame = entries === this.entries;
@@ -156,7 +156,7 @@ export class RowWindow {
         this.look();
     }
 
-    /** Goes to a row and stays there. */
+    /** Scrolls to a row and anchors to it. */
     jump(index: number, align: Align): void {
         if (align !== "nearest") this.autoScroll.isFollowing.set(false);
         this.goal = { seq: placeOf(this.entries[index]), align };
@@ -193,7 +193,7 @@ export class RowWindow {
         if (movementX || movementY) this.scrollEnded();
     };
 
-    /** The places of the first and the last row on screen. */
+    /** The indices of the first and last visible rows. */
     get inView(): Part {
         const { scroller, part } = this;
         if (!scroller) return part;
@@ -210,20 +210,20 @@ export class RowWindow {
         if (this.goal) this.drawn(this.entries, this.part);
         else if (this.autoScroll.isStaying) this.autoScroll.stay();
         else if (isHidden && anchor) scroller.scrollTop = anchor.scrollTop + this.topOf(anchor.row) - anchor.top;
-        // At the top one sees what grows there.
+        // No anchoring at the very top, so that content added there is visible.
         else if (scroller.scrollTop > 0) this.keepStill(true);
         this.note();
         this.look();
     };
 
-    // ── Where things are ─────────────────────────────────────────────────────────────────────────
+    // ── Geometry ─────────────────────────────────────────────────────────────────────────────────
 
-    /** The rows that are drawn in their place. One that has the focus may stand before or after them. */
+    /** The rows in the rendered range, without a focused row that is kept outside it. */
     private get rows(): Element[] {
         return [...(this.box?.children ?? [])].filter((row) => !row.hasAttribute("data-kept"));
     }
 
-    /** From the beginning of all that can be scrolled. */
+    /** The element's offset from the top of the scrollable content. */
     private topOf(element: Element): number {
         const { scroller } = this;
         if (!scroller) return 0;
@@ -254,7 +254,7 @@ export class RowWindow {
         if (clientHeight) viewPx = clientHeight;
     }
 
-    // ── What changes ─────────────────────────────────────────────────────────────────────────────
+    // ── Updates ──────────────────────────────────────────────────────────────────────────────────
 
     private makeRoom(before: number): void {
         const after = (this.entries.length - this.part[1]) * this.rowPx;
@@ -262,7 +262,7 @@ export class RowWindow {
         if (this.box) this.box.style.paddingBlock = `${this.before}px ${after}px`;
     }
 
-    /** Puts the row that was on screen back to where it stood: by the room above it where that may change. */
+    /** Restores the anchor's position on screen, by resizing the space above it where that is allowed. */
     private keepStill(byRoom: boolean): void {
         const { scroller, anchor } = this;
         if (!scroller || !anchor?.row.isConnected) return;
@@ -287,7 +287,7 @@ export class RowWindow {
         this.autoScroll.arrived();
     }
 
-    /** Draws more where the reader gets to the end of what is drawn, and less where that is far away. */
+    /** Extends the rendered range near the viewport, and trims it far from the viewport. */
     private look(): void {
         const { scroller, entries, part, rows } = this;
         const [first, last] = [rows[0], rows.at(-1)];
@@ -303,7 +303,7 @@ export class RowWindow {
 
         let [from, to] = part;
         if (above < -clientHeight && from > 0) {
-            // The scrollbar, or a key, went to where nothing is drawn.
+            // The scrollbar or a key jumped outside the rendered range.
             const share = Math.max(0, scrollTop - start) / this.before;
             from = Math.max(0, Math.floor(share * part[0]) - 4);
             to = fillDown(entries, from, clientHeight * 1.5);

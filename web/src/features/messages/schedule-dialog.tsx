@@ -14,7 +14,7 @@ import { toast } from "@/ui/toasts.tsx";
 
 interface ScheduleProps {
     room: RoomId;
-    /** The text as it stands in a field. */
+    /** The text as typed in the composer. */
     text: string;
     /** The message to change; without it, the room's draft is scheduled. */
     scheduled?: ScheduledMessage;

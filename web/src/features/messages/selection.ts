@@ -48,7 +48,7 @@ export function selectRangeTo(message: Message): void {
     select([...anchor.others, ...(message.seq < anchor.seq ? range.reverse() : range)]);
 }
 
-/** Takes over edits, and drops the messages that have been deleted or moved meanwhile. */
+/** Applies edits, and drops messages that were deleted or moved meanwhile. */
 export function refreshSelection(loaded: readonly Message[]): void {
     const current = new Map(loaded.map((message) => [message.seq, message]));
     const refresh = (messages: readonly Message[]) => messages.map((message) => current.get(message.seq) ?? message);

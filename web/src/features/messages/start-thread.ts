@@ -8,13 +8,13 @@ import { sendOrKeep } from "@/parts/composer/send.ts";
 import { passTo } from "@/parts/composer/thread-field.ts";
 import { toast } from "@/ui/toasts.tsx";
 
-/** How often the request is made when the connection breaks under it. A message gets one thread however often it is. */
+/** The most attempts across disconnects. The request is idempotent. */
 const TRIES_MAX = 5;
 
-/** Stand-ins whose thread is being made: the action may be chosen twice. */
+/** Temporary fields whose thread is being created, in case the action is chosen twice. */
 const starting = new WeakSet<TempField>();
 
-/** Has the thread of a message made, and opens it. If that is refused, `held` stays on screen with what was typed. */
+/** Creates and opens a message's thread. If that is refused, `held` stays on screen with the typed text. */
 export async function startThread(room: RoomId, seq: Seq, held: TempField): Promise<void> {
     if (starting.has(held)) return;
     starting.add(held);

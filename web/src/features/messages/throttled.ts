@@ -1,30 +1,30 @@
 /**
- * Passes on what a value becomes: at once while it changes now and then, up to twenty times a second while it does all the
- * time. Often and little at a time is shorter work than seldom and much, and a slow computer is left time for the reader.
+ * Throttles a value: occasional changes pass at once, and constant ones at most twenty times a second. Small, frequent
+ * updates keep tasks short, so a slow device stays responsive.
  */
 
 import type { Readable } from "@hubbub/sdk";
 import { createStore } from "@/lib/store.ts";
 
-/** Changes of the last second, roughly, from which on it is throttled. */
+/** Throttling starts at roughly this many changes a second. */
 const BUSY = 15;
 const HALF_LIFE_MS = 500;
 const EVERY_MS = 50;
-/** So many times as long as it took to draw the last change, nothing is passed on. */
+/** The pause after an update, as a multiple of its render time. */
 const REST = 3;
 const CALM_AFTER_MS = 500;
 
 export class Throttled<T> implements Readable<T> {
     private shown: T;
     private isWatched = false;
-    /** It changes all the time. */
+    /** Whether the value is being throttled. */
     readonly isBusy = createStore(false);
 
-    /** What is urgent is passed on at once, however busy it is. */
+    /** Urgent changes bypass the throttle. */
     constructor(
         private readonly source: Readable<T>,
         private readonly isUrgent: (next: T, shown: T) => boolean,
-        /** How many changes there were between the two: a busy page hears of several at once. */
+        /** Counts the changes between two values, since a busy page receives them in batches. */
         private readonly between: (next: T, before: T) => number,
         private readonly now: () => number = () => performance.now(),
     ) {
@@ -46,7 +46,7 @@ export class Throttled<T> implements Readable<T> {
             shownAt = this.now();
             this.shown = this.source.get();
             changed();
-            // What watches is drawn before the next task.
+            // Subscribers render before the next task, so this measures their render time.
             if (this.isBusy.get()) setTimeout(() => (took = this.now() - shownAt));
         };
         this.isWatched = true;

@@ -26,7 +26,7 @@ export function useAutoScroll(scroller: RefObject<HTMLElement | null>, isFollowi
         const press = (event: PointerEvent) => {
             if (event.pointerType === "mouse" && event.button !== 2) autoScroll.press(true);
         };
-        // Browsers do not tell when a scrollbar is let go; the next move does.
+        // Releasing a scrollbar fires no event, so detect it on the next pointer move.
         const move = (event: PointerEvent) => {
             if (event.buttons === 0) autoScroll.press(false);
         };

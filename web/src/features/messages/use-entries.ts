@@ -6,14 +6,14 @@ import { Throttled } from "./throttled.ts";
 
 const AT_ONCE_MAX = 12;
 
-/** The room's timeline, not more often than one can read. What the person writes shows at once. */
+/** The room's timeline, throttled. The user's own messages show at once. */
 export function useThrottledTimeline(room: RoomId): { line: Timeline; isBusy: boolean } {
     const throttled = useMemo(
         () =>
             new Throttled(
                 client.state.timelines.of(room),
                 (next, shown) => next.outgoing !== shown.outgoing,
-                // A whole page at once is no traffic.
+                // Loading a page does not count as heavy traffic.
                 (next, before) => Math.min(next.applied - before.applied, AT_ONCE_MAX),
             ),
         [room],
@@ -21,7 +21,7 @@ export function useThrottledTimeline(room: RoomId): { line: Timeline; isBusy: bo
     return { line: useValue(throttled), isBusy: useValue(throttled.isBusy) };
 }
 
-/** The rows of the list. A room that is read anew stays on screen until it is there again. */
+/** The list's entries. The old ones stay on screen while the room reloads. */
 export function useEntries(line: Timeline): readonly Entry[] {
     const shown = useRef<readonly Entry[]>([]);
     const entries = useMemo(() => entriesOf(line), [line]);

@@ -26,12 +26,12 @@ interface KeysProps {
     scroller: RefObject<HTMLElement | null>;
     rows: RowWindow;
     autoScroll: AutoScroll;
-    /** Gets the key of the row that has the focus, which stays drawn wherever one scrolls. */
+    /** Receives the key of the focused row, which stays rendered off screen. */
     setFocused: (key: string | null) => void;
     focused: string | null;
 }
 
-/** Moves between messages by the arrows, and acts on the one that has the focus. */
+/** Keyboard navigation between messages, and shortcuts for the focused one. */
 export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused, setFocused }: KeysProps): void {
     const isDue = useRef(false);
     /** Letters are shortcuts only on a row that was reached by keyboard; after a click they are meant for the field. */
@@ -41,7 +41,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
     const focusedRow = () =>
         scroller.current?.querySelector<HTMLElement>(`[data-room="${room}"][data-key="${CSS.escape(focused ?? "")}"]`);
 
-    // A row that was far away can take the focus once it is measured and shown, some frames later.
+    // A distant row can be focused only after it renders, a few frames later.
     useLayoutEffect(() => {
         if (!isDue.current || at < 0) return;
         isDue.current = false;
@@ -56,7 +56,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         enter();
     });
 
-    // A row that is deleted takes the focus with it.
+    // Deleting the focused row loses the focus.
     const isGone = focused !== null && at < 0;
     useLayoutEffect(() => {
         if (isGone && document.activeElement === document.body) scroller.current?.focus({ preventScroll: true });
@@ -74,8 +74,8 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         isDue.current = true;
         setFocused(keyOf(entry, me));
         if (keyOf(entry, me) !== focused) return;
-        // The same row again, when the focus had gone to something inside it. It may not be drawn anew, and must not take
-        // the focus later, from the menu that is opened next.
+        // Refocus the same row now if the focus is on one of its children. It may not render again, and focusing it
+        // later would steal the focus from a menu.
         const row = focusedRow();
         row?.focus();
         if (!row?.contains(document.activeElement)) return;
@@ -139,7 +139,7 @@ export function useKeys({ room, me, entries, scroller, rows, autoScroll, focused
         else if (key === "End") go(entries.length - 1);
         else if (key === "Escape") focusComposer(room);
         else if (!(isRow && isByKeyboard.current) && key.length === 1 && key !== " ") {
-            // The letter itself arrives in the field.
+            // The browser then types the letter into the composer.
             focusComposer(room);
             return;
         } else if (!isRow || !act(target, key)) return;

@@ -12,7 +12,7 @@ function watchAttention(changed: () => void): () => void {
     return () => ends.abort();
 }
 
-/** Marks the room read while its end is on screen and the window is looked at. */
+/** Marks the room as read while its end is visible and the window is active. */
 export function useMarkRead(room: RoomId, line: Timeline, isAtEnd: boolean): void {
     const isReading = useSyncExternalStore(watchAttention, isLookedAt) && isAtEnd && line.loaded && !line.moreAfter;
     useEffect(() => {
@@ -28,12 +28,12 @@ function unreadAfter(room: RoomId): Seq | null {
 }
 
 /**
- * The last message that was read when the room was opened: the line "New" stands below it and stays there. It moves only
- * when more has come while nobody looked.
+ * The read marker when the room was opened, which positions the "New" line. It moves only if messages arrive while the
+ * user is away.
  */
 export function useLastRead(room: RoomId, line: Timeline): Seq | null {
     const [lastRead, setLastRead] = useState(() => unreadAfter(room));
-    // A hidden page gets only the room's badge, and its messages when it is looked at again.
+    // A hidden page gets only the room's badge; the messages load when it is shown again.
     const missed = useSyncExternalStore(
         client.state.rooms.subscribe,
         () => document.hidden && unreadAfter(room) !== null,

@@ -41,13 +41,13 @@ import { mayMove, maySelectIn, selectRangeTo } from "./selection.ts";
 interface Item {
     label: string;
     icon: ReactNode;
-    /** The key that does the same on a row with the focus. */
+    /** The shortcut for this action on a focused row. */
     shortcut?: string;
     danger?: boolean;
     run: () => void;
 }
 
-/** The URL of a message. One of a thread stands beside the room that the thread is in. */
+/** A message's URL. A reply opens in the thread pane of its parent room. */
 function linkTo(room: RoomId, seq: Seq): string {
     const parent = parentOf(room);
     return location.origin + (parent ? routes.thread(parent, room, seq) : routes.message(room, seq));

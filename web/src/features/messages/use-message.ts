@@ -18,14 +18,14 @@ client.on("push", (push) => read.delete(changedBy(push)));
 
 export const forgetMessages = (): void => read.clear();
 
-/** A message as the room's window has it. */
+/** Finds a message in the room's loaded window. */
 export function findMessage(room: RoomId, seq: Seq): Message | null {
     const { messages } = client.timelines.get(room);
     const found = messages[indexOfSeq(messages, seq)];
     return found?.seq === seq ? found : null;
 }
 
-/** A message wherever it is; `undefined` without a seq or while it is looked for, `null` when it cannot be had. */
+/** A message, fetched if necessary. `undefined` without a seq or while loading, `null` if it is unavailable. */
 export function useMessage(room: RoomId, seq: Seq = 0): Message | null | undefined {
     const known = useSyncExternalStore(client.state.timelines.of(room).subscribe, () => findMessage(room, seq));
     const [found, setFound] = useState<Message | null>();

@@ -8,8 +8,8 @@ import type { ListState } from "./list-state.ts";
 const CLOCK_ERROR_MS = 1_000;
 
 /**
- * Redirects a link to a moved message. A stored timeline shows the message at first, and learns of the move only when
- * it has caught up. A move that happens while the reader is here takes them nowhere.
+ * Redirects a link to a moved message. A cached timeline shows the message at first, and learns of the move only when
+ * it has caught up. A move made while the message is open does not redirect.
  */
 export function useMovedTarget({ target, line }: ListState): void {
     const openedAt = useMemo(() => performance.now(), [target]);

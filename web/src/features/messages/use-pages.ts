@@ -2,7 +2,7 @@ import { asRefusal, type Refusal, type RoomId, type Timeline } from "@hubbub/sdk
 import { type RefObject, useCallback, useEffect, useRef, useState } from "react";
 import { client, useConnection } from "@/lib/client.ts";
 
-/** Pages are asked for this many screens before the reader gets there. */
+/** Pages are prefetched this many screens ahead. */
 const AHEAD = 2;
 
 interface Pages {
@@ -12,7 +12,7 @@ interface Pages {
     retry: () => void;
 }
 
-/** Loads what lies before and after the window, ahead of the reader. */
+/** Loads older and newer pages as the reader approaches either end of the window. */
 export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLElement | null>): Pages {
     const [failure, setFailure] = useState<Refusal | null>(null);
     const isBusy = useRef(false);
@@ -48,7 +48,7 @@ export function usePages(room: RoomId, line: Timeline, scroller: RefObject<HTMLE
         loadIfNeeded();
     }, [loadIfNeeded]);
 
-    // A page that came may not have been enough
+    // One page may not have been enough.
     useEffect(loadIfNeeded, [loadIfNeeded, line.messages]);
     useEffect(() => {
         if (phase === "ready" && isStopped.current) retry();

@@ -20,7 +20,7 @@ export const rowOf = (target: EventTarget | null): HTMLElement | null =>
 /** The room or thread whose list holds the element. */
 export const listOf = (element: Element): string => element.closest<HTMLElement>("[data-list]")?.dataset.list ?? "";
 
-/** Opens the actions of a row, beside a point or else below its beginning. */
+/** Opens a row's menu at a point, or else near the row's start. */
 export function openMenu(row: HTMLElement, x?: number, y?: number): void {
     const { room = "", seq } = row.dataset;
     const { left, top, height } = row.getBoundingClientRect();
@@ -28,7 +28,7 @@ export function openMenu(row: HTMLElement, x?: number, y?: number): void {
     openedTool.set({ kind: "menu", room, seq: Number(seq), at, list: listOf(row) });
 }
 
-/** One set of listeners for all rows: which one has the toolbar, and where the menu opens. */
+/** Delegated pointer listeners for all rows, which place the toolbar and open the menu. */
 export function usePointer() {
     const [active] = useState<Store<HTMLElement | null>>(() => createStore<HTMLElement | null>(null));
     const [isUsed, use] = useState(false);
@@ -37,7 +37,7 @@ export function usePointer() {
         if (press.current) clearTimeout(press.current.timer);
         press.current = null;
     };
-    /** The menu waits for the finger to leave: what opens under it would be closed by that. */
+    /** Open the menu on release, since lifting the finger would otherwise dismiss it. */
     const release = () => {
         const { row, isLong = false, x = 0, y = 0 } = press.current ?? {};
         endPress();
@@ -53,7 +53,7 @@ export function usePointer() {
         onPointerOver: (event: PointerEvent) => {
             const row = event.pointerType === "mouse" && !event.buttons ? rowOf(event.target) : null;
             if (row) activate(row);
-            // Written when somebody gets there: long dates take long to write.
+            // Set on hover, because formatting long dates is slow.
             const time = row && (event.target as Element).closest("time");
             if (time) time.title ||= momentOf(time.dateTime);
         },
@@ -68,7 +68,7 @@ export function usePointer() {
             const row = rowOf(event.target);
             const isTheirs =
                 event.target instanceof Element && event.target.closest("a, img, textarea, [contenteditable]");
-            // The browser's own menu is of more use on a link and on marked words.
+            // Keep the browser's own menu for links and selected text.
             if (!row || isTheirs || !getSelection()?.isCollapsed) return;
             event.preventDefault();
             use(true);

@@ -7,7 +7,7 @@ const FOLLOWED_MAX = 20;
 /** In a busy room the last writers change with every message, and each change is a request. */
 const BUSY_EVERY_MS = 5_000;
 
-/** Follows whether those who wrote last are there: one request for all, and none for every row that scrolls by. */
+/** Watches the presence of the most recent authors, with one request instead of one per row. */
 export function useAuthorsPresence(messages: readonly TimelineMessage[]): void {
     const authors = messages.slice(-LOOKED_AT).map((message) => message.by);
     const newest = [...new Set(authors.reverse())].slice(0, FOLLOWED_MAX).sort();

@@ -112,7 +112,7 @@ function ResetForm({ account, onDone, onClose }: ResetFormProps) {
     );
 }
 
-/** The account begins without a password; its person chooses the first one by the link. */
+/** Creates an account without a password. Its user sets one through a link. */
 function NewAccount({ onMade, onClose }: { onMade: (made: PasswordReset) => void; onClose: () => void }) {
     const form = useForm({
         check: accountErrors,

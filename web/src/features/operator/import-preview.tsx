@@ -17,7 +17,7 @@ interface PreviewFormProps {
     onDiscard: () => void;
 }
 
-/** What an export holds and what will not come along, with the choices that its import needs. */
+/** An export's contents, what the import will skip, and the import's options. */
 export function PreviewForm({ preview, onImport, onDiscard }: PreviewFormProps) {
     const form = useForm({
         run: ({ community = "", ...chosen }) =>

@@ -54,7 +54,7 @@ function progressOf({ step, file, received, lines, progress, total_bytes }: Impo
     };
 }
 
-/** Takes another platform's export in: upload, preview, import. The node does the work, and the page only watches. */
+/** Imports another platform's export: upload, preview, import. The node does the work, and the page polls it. */
 export function Import() {
     // Without an upload there is nothing to watch, and each request would be logged as a 404.
     const [isWatching, setWatching] = useState(false);

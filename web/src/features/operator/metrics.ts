@@ -4,7 +4,7 @@ import type { Nodes } from "@hubbub/sdk";
 import { locale } from "@/lib/text/language.ts";
 
 export interface Sample {
-    /** When, in milliseconds. */
+    /** The sample's time, in milliseconds. */
     readonly at: number;
     readonly events: number;
     readonly deliveries: number;

@@ -14,7 +14,7 @@ import type { NodesNow } from "./use-nodes.ts";
 
 const EVERY_MS = 2_000;
 
-/** The cluster, or `null` for a node that is on its own, which is not asked again. */
+/** The cluster, or `null` for a standalone node, which is not polled again. */
 export function useCluster(): Loaded<ClusterView | null> {
     const [isAlone, setAlone] = useState(false);
     const read = () =>

@@ -12,7 +12,7 @@ import css from "./rooms.module.css";
 const EVERY_MS = 4_000;
 const [COLOURS, PATTERNS] = [3, 5];
 
-/** Which node orders which shard: one cell each, by the colour and pattern of its owner. */
+/** Shard placement: one cell per shard, in its owner's colour and pattern. */
 export function Placement({ cluster }: { cluster: ClusterView }) {
     const { value: shards } = useLoaded("shards", () => listShards(client.api), EVERY_MS);
     const { members, moving } = cluster;

@@ -57,7 +57,7 @@ export function Rooms() {
     );
 }
 
-/** How long the bar behind a room is. */
+/** Sets the length of a room's bar. */
 const share = (part: number) => (element: HTMLElement | null) => {
     element?.style.setProperty("--share", `${part * 100}%`);
 };

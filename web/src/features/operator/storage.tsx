@@ -8,7 +8,7 @@ import { Failed, Loading } from "@/ui/states.tsx";
 import { bytesOf } from "./metrics.ts";
 import css from "./operator.module.css";
 
-/** Who and what fills the disk. It is counted once, since the node reads all logs for it. */
+/** Disk use by community, room and person. Loaded once, since the node scans all logs for it. */
 export function Storage() {
     const { value, refusal, reload } = useLoaded("storage", () => readStorage(client.api));
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;

@@ -1,4 +1,4 @@
-/** How the nodes are, read every two seconds while somebody looks, and the rates of the last minutes. */
+/** Node status, polled every two seconds while the page is visible, and the rates of the last few minutes. */
 
 import { type Nodes, readNodes } from "@hubbub/sdk";
 import { useEffect, useRef } from "react";
@@ -8,16 +8,16 @@ import { useLoaded } from "@/lib/use-loaded.ts";
 import { coresBetween, rateBetween, type Sample } from "./metrics.ts";
 
 const EVERY_MS = 2_000;
-/** How much of the past is shown. */
+/** The time span of the charts. */
 export const SPAN_MS = 300_000;
 
-/** They outlive the page, so that a look elsewhere leaves no hole. */
+/** Kept outside the component, so that navigating away leaves no gap. */
 const samples = createStore<readonly Sample[]>([]);
 
 export interface NodesNow {
     nodes: Nodes | undefined;
     samples: readonly Sample[];
-    /** Share of a core that a node takes. */
+    /** A node's CPU use, in cores. */
     cores: (node: number) => number | null;
 }
 

@@ -1,4 +1,4 @@
-/** Members as their list shows them. Pure. */
+/** Groups and sorts the member list. Pure. */
 
 import type { Presence, User } from "@hubbub/sdk";
 import type { ListedUser, Members } from "./use-members.ts";
@@ -12,12 +12,12 @@ export type MemberRow =
 
 type PresenceOf = (user: string) => Presence | null | undefined;
 
-/** Made once: a thousand names are compared ten thousand times. */
+/** Shared, because sorting a thousand names takes ten thousand comparisons. */
 const byName = new Intl.Collator();
 
 const isThere = (presence: Presence | null | undefined) => !!presence && presence.status !== "offline";
 
-/** By name, those who are there first. */
+/** Online members first, each group sorted by name. */
 export function rowsOf(users: readonly ListedUser[], query: string, presenceOf: PresenceOf): MemberRow[] {
     const word = query.trim().toLocaleLowerCase();
     const found = users
@@ -47,7 +47,7 @@ function group(name: "online" | "offline", users: readonly User[]): MemberRow[] 
     ];
 }
 
-/** Rows of a long list; whoever is beyond them is found by searching. */
+/** The most rows in a long list. Further members can be found by search. */
 export const ROWS_MAX = 5_000;
 
 /** A short list: each separate role by name, then the others as in `rowsOf`. */

@@ -1,7 +1,7 @@
 import type { Status } from "@hubbub/sdk";
 import css from "./status-mark.module.css";
 
-/** The sign of a status by itself: disc, leaf, square or ring. */
+/** A standalone status icon: disc, leaf, square or ring. */
 export function StatusMark({ status }: { status: Status }) {
     return <span className={`${css.mark} ${css[status]}`} aria-hidden="true" />;
 }

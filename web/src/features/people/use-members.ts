@@ -57,7 +57,7 @@ async function read(room: RoomId, near: number): Promise<Members> {
     return { total: window.total, groups: window.groups, users, details };
 }
 
-/** `show` tells which position is on screen. */
+/** Call `show` with the position that is on screen. */
 export function useMembers(room: RoomId): Loaded<Members> & { show: (position: number) => void } {
     const near = useRef(0);
     const members = useLoaded(room, () => read(room, near.current), RELOAD_MS);
@@ -81,7 +81,7 @@ export function useMembers(room: RoomId): Loaded<Members> & { show: (position: n
     return { ...members, show };
 }
 
-/** People of a long list by the beginning of their name, asked of the server. */
+/** Searches a long list on the server, by name prefix. */
 export function useFoundMembers(room: RoomId, query: string, isNeeded: boolean): readonly User[] | null {
     const [found, setFound] = useState<readonly User[] | null>(null);
     const word = query.trim();
@@ -92,7 +92,7 @@ export function useFoundMembers(room: RoomId, query: string, isNeeded: boolean):
             listRoomMembers(client.api, room, { q: word }, { signal: gone.signal }).then(
                 ({ items }) => setFound(items.map(({ user }) => named(user, room))),
                 () => {
-                    // Those who are read already are searched all the same.
+                    // Members that are already loaded are still searched.
                 },
             );
         }, 150);

@@ -2,7 +2,7 @@ import type { Presence, User, UserId } from "@hubbub/sdk";
 import { useLayoutEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 
-/** The presence of all of them, as one value that changes when any does. Whoever shows them has them watched. */
+/** The presence of all `users`, as one value. The views that show them must watch them. */
 export function usePresences(users: ReadonlyMap<UserId, User> | null): ReadonlyMap<UserId, Presence> {
     const [presences, setPresences] = useState<ReadonlyMap<UserId, Presence>>(new Map());
     // Before painting, or everybody would be listed as offline for a moment.

@@ -3,7 +3,7 @@ import { text } from "@/lib/text/text.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Menu } from "@/ui/menu.tsx";
 
-/** Makes a community, or joins one. */
+/** The menu for creating or joining a community. */
 export function AddMenu({ className }: { className: string }) {
     return (
         <Menu

@@ -1,4 +1,4 @@
-/** Which community the lists show: the one that the URL names, else the one before. */
+/** The selected community: the one in the URL, or else the previous one. */
 
 import type { CommunityId, RoomEntry, RoomId } from "@hubbub/sdk";
 import { useEffect } from "react";
@@ -8,13 +8,13 @@ import { useListedRooms } from "@/lib/listed-rooms.ts";
 import { load, save } from "@/lib/storage.ts";
 import { createStore } from "@/lib/store.ts";
 
-/** Direct messages, which are of no community. */
+/** The pseudo-community of direct messages. */
 export const DIRECT = "direct";
 export type Chosen = CommunityId | typeof DIRECT;
 
 const kept = createStore<Chosen>(load("community", { id: "" }).id);
 
-/** A conversation names none: it is open beside whichever list it was chosen from. */
+/** A conversation has no community, so it keeps the current list. */
 export function communityOf(path: string, rooms: ReadonlyMap<RoomId, RoomEntry>): Chosen | null {
     const [, view, id = ""] = path.split("/");
     if (view === DIRECT) return DIRECT;
@@ -28,7 +28,7 @@ export function useChosen(): Chosen {
     const communities = useCommunities();
     const before = useValue(kept);
     const isLoaded = useMe() !== null;
-    // Until communities are known, what was chosen the last time holds.
+    // Keep the last selection until the communities have loaded.
     const isThere = before === DIRECT || communities.has(before) || (before !== "" && !isLoaded);
     const first: Chosen = communities.keys().next().value ?? DIRECT;
     const named = communityOf(path, rooms);

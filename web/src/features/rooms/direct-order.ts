@@ -1,4 +1,4 @@
-/** Direct messages, the one with the latest news first. The contract tells no times, so they are taken from what grows. */
+/** Sorts conversations by latest activity. The protocol gives no times, so they are recorded when a head advances. */
 
 import { isUnread, type RoomEntry, type RoomId, type Seq } from "@hubbub/sdk";
 import { useMemo } from "react";
@@ -8,11 +8,11 @@ import { load, save } from "@/lib/storage.ts";
 
 type Heads = Readonly<Record<RoomId, { readonly head: Seq; readonly at: number }>>;
 
-/** Notes when conversations grew; the same object when none did. */
+/** Records when each conversation's head advanced. Returns the same object if none did. */
 export function noteHeads(known: Heads, rooms: Iterable<RoomEntry>, now: number): Heads {
     const grown = [...rooms].filter((room) => room.community === null && room.head > (known[room.id]?.head ?? -1));
     if (!grown.length) return known;
-    // On the first visit nothing is known to be newer: they keep the order in which they began.
+    // On the first visit there are no times yet, so conversations keep their creation order.
     const at = Object.keys(known).length ? now : 0;
     return { ...known, ...Object.fromEntries(grown.map(({ id, head }) => [id, { head, at }])) };
 }
@@ -25,7 +25,7 @@ export const sortDirect = (rooms: Iterable<RoomEntry>, heads: Heads): RoomEntry[
             return later || (one < other ? 1 : -1);
         });
 
-/** A conversation of two begins with one event for each who joins it. */
+/** A new direct conversation has only its two join events. */
 export const isBlank = (room: RoomEntry): boolean => room.kind === "dm" && room.head <= 2 && !isUnread(room);
 
 /** Where this browser keeps the reader's closed conversations, each with the head at which it was closed. */

@@ -36,7 +36,7 @@ function Topic({ room }: { room: RoomEntry }) {
     );
 }
 
-/** How the other person of a conversation is. */
+/** The other person's presence in a direct conversation. */
 function OtherPerson({ id }: { id: string }) {
     const presence = usePresence(id);
     if (!presence) return null;

@@ -11,7 +11,7 @@ import { FormNote } from "@/ui/form-note.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./dialogs.module.css";
 
-/** Sends the invite that is shown to an address. Nothing on a server that sends no mail. */
+/** Mails the displayed invite. Renders nothing if the server cannot send mail. */
 export function InviteByMail({ community, code }: { community: CommunityId; code: string }) {
     const { mail } = useSignInOptions();
     const form = useForm({

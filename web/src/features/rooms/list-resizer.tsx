@@ -2,7 +2,6 @@ import { setPreferences, usePreferences } from "@/lib/preferences.ts";
 import { text } from "@/lib/text/text.ts";
 import { Resizer } from "@/ui/resizer.tsx";
 
-/** The edge of the room list. */
 export function ListResizer() {
     const { listWidth } = usePreferences();
     return (

@@ -6,13 +6,13 @@ import css from "./mentions-below.module.css";
 
 const MENTIONED = "[data-mentions]";
 
-/** Leads to mentions in communities that stand further down than the list before it shows. */
+/** Scrolls to communities with mentions below the visible part of the rail. */
 export function MentionsBelow() {
     const place = useRef<HTMLDivElement>(null);
     const [below, setBelow] = useState<ReadonlySet<Element>>(new Set());
     const rooms = useListedRooms();
     const tiles = () => [...(place.current?.previousElementSibling?.querySelectorAll(MENTIONED) ?? [])];
-    // Rooms that change bring and take mentions.
+    // Mentions change with the rooms.
     useEffect(() => {
         const hidden = new Set<Element>();
         const look = (entries: IntersectionObserverEntry[]) => {

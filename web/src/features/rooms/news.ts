@@ -7,7 +7,10 @@ export interface News {
     readonly isUnread: boolean;
 }
 
-/** What is new in each community; of direct messages, how many conversations. Muted rooms tell of mentions alone. */
+/**
+ * Each community's unread state; for direct messages, the number of unread conversations. Muted rooms contribute only
+ * mentions.
+ */
 export function newsOf(rooms: Iterable<RoomEntry>, levels: Readonly<Record<RoomId, Level>>): Map<Chosen, News> {
     const news = new Map<Chosen, News>();
     for (const room of rooms) {
@@ -16,7 +19,7 @@ export function newsOf(rooms: Iterable<RoomEntry>, levels: Readonly<Record<RoomI
         const key = room.community ?? "direct";
         const before = news.get(key) ?? { mentions: 0, isUnread: false };
         const counted = room.community ? room.mentions : isMuted ? 0 : 1;
-        // A thread that is not about the reader makes no noise.
+        // Threads contribute only mentions.
         const isNews = !isMuted && room.kind !== "thread";
         news.set(key, { mentions: before.mentions + counted, isUnread: before.isUnread || isNews });
     }

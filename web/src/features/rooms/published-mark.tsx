@@ -4,7 +4,7 @@ import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
 import css from "./published-mark.module.css";
 
-/** Says that anyone can read a room on the web, and leads to what they see. */
+/** Marks a room as published on the web, and links to its public page. */
 export function PublishedMark({ room }: { room: RoomEntry }) {
     if (!room.published || room.archived || !room.community) return null;
     return (

@@ -1,24 +1,24 @@
-/** Finds names by a few letters of them. Pure. */
+/** Fuzzy name matching. Pure. */
 
 export interface Findable {
     readonly name: string;
-    /** Other words that it is found by, such as a username. */
+    /** Additional search terms, such as a username. */
     readonly words?: string;
-    /** Up to 30: how likely it is meant, before anything is typed. */
+    /** The base rank before anything is typed, up to 30. */
     readonly weight: number;
     /** A room or conversation of the reader's is `familiar`; an author of an archive is `imported`. */
     readonly standing?: "familiar" | "imported" | undefined;
 }
 
-/** A match at the beginning of a word, and what is better. */
+/** The minimum score of a match at the start of a word. */
 const STRONG = 80;
-/** More than the weights and two strong matches can differ by. */
+/** A bonus that outweighs any difference in weight between two strong matches. */
 const FAMILIAR = 60;
 const IMPORTED = -30;
-/** `@name` in full names one person. */
+/** The score of an exact `@name`, which is unambiguous. */
 const USERNAME = 200;
 
-/** Letters as people type them: without case and accents. */
+/** Folds case and accents. */
 const plain = (text: string) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 
 function matchOf(token: string, name: string): number {
@@ -33,7 +33,7 @@ function matchOf(token: string, name: string): number {
     return 20;
 }
 
-/** How well each word of `query` is found. */
+/** The match score of each word of `query`. */
 function matchesOf(query: string, { name, words = "" }: Findable): number[] {
     const tokens = plain(query).split(/\s+/).filter(Boolean);
     return tokens.map((typed) => {
@@ -43,17 +43,17 @@ function matchesOf(query: string, { name, words = "" }: Findable): number[] {
     });
 }
 
-/** Whether a word of its name begins with each word of `query`. */
+/** Whether each word of `query` is a prefix of a word in the name. */
 export const isStrong = (query: string, target: Findable): boolean =>
     matchesOf(query, target).every((match) => match >= STRONG);
 
-/** Whether nobody whom the server might still find could come before it. */
+/** Whether no pending result from the server could outrank this target. */
 export const isCertain = (query: string, target: Findable): boolean =>
     target.standing === "familiar" && isStrong(query, target) && (!query.includes("@") || isUsername(query, target));
 
 const isUsername = (query: string, { words }: Findable) => plain(query).trim() === `@${words}`;
 
-/** How well every word of `query` is found; 0 when one is not. */
+/** The overall match score; 0 if any word of `query` does not match. */
 export function score(query: string, target: Findable): number {
     const { name, weight, standing } = target;
     const matches = matchesOf(query, target);
@@ -62,7 +62,7 @@ export function score(query: string, target: Findable): number {
     const match = matches.reduce((sum, one) => sum + one) / matches.length;
     const isFamiliar = standing === "familiar" && Math.min(...matches) >= STRONG;
     const bonus = isUsername(query, target) ? USERNAME : isFamiliar ? FAMILIAR : standing === "imported" ? IMPORTED : 0;
-    // Of two that match alike, the one with less around the match.
+    // Break ties in favour of the shorter name.
     return Math.max(1, match + weight + bonus - Math.min(name.length, 40) / 10);
 }
 

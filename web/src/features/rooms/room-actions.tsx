@@ -15,7 +15,7 @@ import { PublishedMark } from "./published-mark.tsx";
 import css from "./room-actions.module.css";
 import { hasThreadList, RoomMenu } from "./room-menu.tsx";
 
-/** What stands beside a room, and what can be done with it. */
+/** The header's buttons for a room's panes and menus. */
 export function RoomActions({ room: id, pane }: { room: RoomId; pane: string | undefined }) {
     const room = useRoomMetadata(id);
     const access = useAccess(id);
@@ -50,7 +50,7 @@ export function RoomActions({ room: id, pane }: { room: RoomId; pane: string | u
                     onClick={() => toggle("members")}
                 />
             )}
-            {/* A phone has it in the menu. */}
+            {/* On a phone, this is in the room's menu. */}
             {!isPhone && (
                 <button
                     type="button"

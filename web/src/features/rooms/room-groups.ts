@@ -1,4 +1,4 @@
-/** How rooms stand in their list. Pure. */
+/** Groups and sorts the room list. Pure. */
 
 import type { RoomEntry } from "@hubbub/sdk";
 import type { Chosen } from "./chosen-community.ts";
@@ -9,7 +9,7 @@ export interface RoomGroup {
     readonly rooms: readonly RoomEntry[];
 }
 
-/** Rooms by position; a category stands where its first room does, and rooms without one come first. */
+/** Sorts rooms by position. Categories sort by their first room, after uncategorised rooms. */
 export function groupRooms(rooms: Iterable<RoomEntry>, community: Chosen): RoomGroup[] {
     const listed = [...rooms].filter(
         (room) => room.community === community && room.kind !== "thread" && !room.archived,
@@ -22,6 +22,6 @@ export function groupRooms(rooms: Iterable<RoomEntry>, community: Chosen): RoomG
     return [...groups].filter(([, members]) => members.length).map(([name, members]) => ({ name, rooms: members }));
 }
 
-/** Rooms of the same position stand in the order in which they were made. */
+/** Sorts by position, then by creation order. */
 export const byPlace = (one: RoomEntry, other: RoomEntry) =>
     one.position - other.position || (one.id < other.id ? -1 : 1);

@@ -52,10 +52,10 @@ function closeConversation(id: RoomId): void {
     client.read(id, head);
 }
 
-/** What can be done with a room. */
+/** The items of a room's menu. */
 export function useRoomItems(room: RoomEntry): MenuItem[] {
     const mark = useValue(roomMarks)[room.id];
-    // `room` may be as old as the view's last drawing.
+    // `room` is from the last render, and may be stale.
     const current = () => client.state.rooms.get().get(room.id) ?? room;
     const may = usePermissions({ room: room.id });
     const [, navigate] = useLocation();
@@ -143,7 +143,7 @@ export function RoomMenu({ room }: { room: RoomEntry }) {
               ]
             : []),
     ];
-    // The open room is being read, and its head is that of the last drawing.
+    // Treat the open room as read; its head from the last render may be stale.
     const items = useRoomItems({ ...room, head: 1, read: 1 });
     return (
         <Menu

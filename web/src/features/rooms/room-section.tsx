@@ -27,7 +27,7 @@ interface RoomSectionProps extends ListContext {
     addLabel?: string;
 }
 
-/** A category. Folded, it shows only what is open or has news. */
+/** A category. When collapsed, it shows only open and unread rooms. */
 export function RoomSection(props: RoomSectionProps) {
     const { community, name = "", rooms, open, levels, marks, isFoldedFirst = false, onAdd, addLabel = "" } = props;
     const key = `${community} ${name}`;

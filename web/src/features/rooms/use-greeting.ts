@@ -13,7 +13,7 @@ import { openDialog, openedDialog } from "@/parts/room/open-dialog.ts";
 const NEW_MS = 60_000;
 
 async function greet(community: CommunityId): Promise<void> {
-    // Rules that must be accepted take away `send`, and whoever has just joined is present.
+    // Unaccepted rules remove `send`. A user who has just joined is active, so deferring costs them no time.
     if (can(permissionsIn(client.state, { community }), "send")) await deferred();
     const { text, rules, must_accept } = await readWelcome(client.api, community);
     const greeted = load<Record<CommunityId, true>>("greeted", {});
@@ -21,7 +21,7 @@ async function greet(community: CommunityId): Promise<void> {
         .get()
         .get(community)
         ?.roles.some((role) => role.self_assignable);
-    // Whoever has accepted the rules has seen the page, perhaps on another device.
+    // A user who has accepted the rules has seen the page, perhaps on another device.
     if (!must_accept && (!(text || offersRoles) || rules.length > 0 || greeted[community])) return;
     const { joined_at = "" } = await readMember(client.api, community, client.state.me.get()?.id ?? "");
     if (openedDialog.get() || !(must_accept || client.serverNow() - Date.parse(joined_at) < NEW_MS)) return;
@@ -29,7 +29,7 @@ async function greet(community: CommunityId): Promise<void> {
     openDialog({ kind: "welcome", community });
 }
 
-/** Looks once for each community that is opened. */
+/** Checks once for each community that is opened. */
 export function useGreeting(): void {
     const [, place, id = ""] = useLocation()[0].split("/");
     const community = useRoomMetadata(id)?.community ?? (place === "communities" ? id : null);

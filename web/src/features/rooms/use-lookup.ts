@@ -1,4 +1,4 @@
-/** What the server knows of a name that is typed into the quick switcher: people, and open communities. */
+/** The quick switcher's server lookup of people and public communities. */
 
 import { listOpenCommunities, type OpenCommunity } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
@@ -53,6 +53,6 @@ export function useLookup(query: string): Lookup {
     }, [asked]);
     if (!word) return { ...NOTHING, state: "complete" };
     if (answer.asked === asked) return answer;
-    // What an earlier answer has of this name stays, so that the list does not flicker.
+    // Keep earlier results that still match, so that the list does not flicker.
     return { ...answer, people: answer.people.filter((person) => isFoundBy(word, person)), state: "waiting" };
 }

@@ -5,7 +5,7 @@ import { client } from "@/lib/client.ts";
 const ASK_AFTER_MS = 150;
 
 interface Found {
-    /** The query that these answer; `null` before the first answer. */
+    /** The query of these results; `null` before the first response. */
     readonly query: string | null;
     readonly items: readonly OpenCommunity[];
     readonly next: string | null;
@@ -29,7 +29,7 @@ export function useOpenCommunities(query: string): Found & { isLoading: boolean;
             );
             if (gone.signal.aborted) return;
             setFound(loaded);
-            // The server searches only so many communities a request: an empty page need not be the last.
+            // The server scans a limited number of communities per request, so an empty page may not be the last.
             if (!loaded.items.length && loaded.next && !loaded.refusal) want(loaded);
         };
         const timer = setTimeout(load, query && !before ? ASK_AFTER_MS : 0);

@@ -1,4 +1,4 @@
-/** What is being written at the caret: a word, or a filter with some of its value. */
+/** The token at the caret: a word, or a partly typed filter. */
 
 import { OPERATORS, type Operator } from "@/parts/search/search-text.ts";
 
@@ -8,10 +8,10 @@ export interface CaretToken {
     readonly text: string;
 }
 
-/** Letters as people type them: without case and accents. */
+/** Folds case and accents. */
 export const plain = (name: string): string => name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 
-/** The piece around the caret, up to the next blanks. Once a quote was opened, blanks belong to it. */
+/** The token around the caret, delimited by spaces outside quotes. */
 export function tokenAt(words: string, caret: number): CaretToken {
     const before = words.slice(0, caret);
     const isQuoted = (before.match(/["“”„‟]/g)?.length ?? 0) % 2 === 1;
@@ -23,7 +23,7 @@ export function tokenAt(words: string, caret: number): CaretToken {
 
 interface Begun {
     readonly operator: Operator;
-    /** What there is of its value, as names are compared. */
+    /** The value typed so far, normalised for comparison. */
     readonly asked: string;
     readonly isExcluded: boolean;
 }

@@ -1,4 +1,4 @@
-/** Days as a search names them. The server reads many more ways to write one; these are offered. */
+/** The suggested values of date filters. The server accepts many more formats. */
 
 import { shortDateOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/text.ts";
@@ -14,12 +14,12 @@ export const TIMES = [
     "last-year",
 ] as const;
 
-/** `2026-05-03` as the reader writes it, `last-week` in words; anything else as it was typed. */
+/** Localises values such as `2026-05-03` and `last-week`. Returns others unchanged. */
 export function labelOfTime(value: string): string {
     const time = TIMES.find((one) => one === value.toLowerCase());
     if (time) return text(`search.time.${time}`);
     const [, day] = value.match(/^\d{4}-\d\d-(\d\d)$/) ?? [];
     const noon = `${value}T12:00:00`;
-    // The 31st of February is for the server to explain.
+    // Leave invalid dates, such as 31 February, for the server to reject.
     return day && new Date(noon).getDate() === Number(day) ? shortDateOf(noon) : value;
 }

@@ -9,7 +9,7 @@ interface DayPickerProps {
     onClose: () => void;
 }
 
-/** A day from the browser's own calendar, or typed. */
+/** Picks a day with the browser's date input. */
 export function DayPicker({ onChoose, onClose }: DayPickerProps) {
     const field = useRef<HTMLInputElement>(null);
     const [day, setDay] = useState("");
@@ -18,7 +18,7 @@ export function DayPicker({ onChoose, onClose }: DayPickerProps) {
         try {
             field.current?.showPicker();
         } catch {
-            // Not every browser opens it; the day can be typed.
+            // Not every browser can open the picker, but the day can still be typed.
         }
     }, []);
     return (

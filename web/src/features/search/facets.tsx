@@ -20,7 +20,7 @@ interface FacetsProps {
     onNarrow: (filter: Filter) => void;
 }
 
-/** The rooms and people that have most of the results; one of them makes the search narrower. */
+/** The rooms and people with the most results. Choosing one narrows the search. */
 export function Facets({ counts, query, onNarrow }: FacetsProps) {
     const known = useRooms();
     const [at, setAt] = useState(0);

@@ -7,13 +7,13 @@ import { FilterLabel } from "./filter-label.tsx";
 
 interface FilterChipProps {
     filter: Filter;
-    /** The server cannot read it. */
+    /** The server rejected this filter. */
     isWrong?: boolean;
     onRemove: () => void;
     onKeyDown?: (event: KeyboardEvent<HTMLButtonElement>) => void;
 }
 
-/** A filter of the search; pressing it takes it out. */
+/** A search filter. Clicking it removes it. */
 export function FilterChip({ filter, isWrong, onRemove, onKeyDown }: FilterChipProps) {
     return (
         <button

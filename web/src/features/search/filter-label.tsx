@@ -1,4 +1,4 @@
-/** Filters as people read them: who, where and what their values mean. */
+/** Readable labels for filters and their values. */
 
 import { isConversation, type User } from "@hubbub/sdk";
 import {
@@ -42,12 +42,12 @@ const ICONS = {
     reply: Reply,
 };
 type Attribute = keyof typeof ICONS;
-/** Of filters without a value. */
+/** The icons of filters without a value. */
 const BESIDE: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };
 
 const isAttribute = (value: string): value is Attribute => Object.hasOwn(ICONS, value);
 
-/** Somebody by the name that no other has. */
+/** Finds a user by username. */
 export function userCalled(name: string): User | undefined {
     const asked = name.toLowerCase();
     if (asked === "me") return client.state.me.get() ?? undefined;
@@ -104,7 +104,7 @@ interface FilterLabelProps {
     filter: Filter;
 }
 
-/** `from: Ana Ferreira`, with her picture. */
+/** A label such as `from: Ana Ferreira`, with an avatar. */
 export function FilterLabel({ filter }: FilterLabelProps) {
     const { operator, value, isExcluded } = filter;
     return (

@@ -17,21 +17,21 @@ import { ResultContext } from "./result-context.tsx";
 import { keyOf } from "./results.ts";
 import { Snippet } from "./snippet-line.tsx";
 
-/** Characters shown of the answer to a question that was found. */
+/** The most characters shown of a post's accepted answer. */
 const ANSWER_MAX = 200;
 
 interface HitProps {
     hit: SearchHit;
-    /** The URL that shows it. */
+    /** The result's URL. */
     path: string;
     /** Whether it is shown beside the results now. */
     isShown: boolean;
-    /** Results that are shown with what was said around them: a list draws only those in view. */
+    /** The results whose context is expanded. Kept outside, because the list unmounts off-screen rows. */
     unfolded: Set<string>;
     onOpen: (hit: SearchHit, event: { preventDefault: () => void }) => void;
 }
 
-/** A message that was found. */
+/** One search result. */
 export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: HitProps) {
     const { room, seq, ts, by } = hit;
     const name = useUser(by)?.display;

@@ -1,4 +1,4 @@
-/** What stands in the place of results: why there are none, and what to do about it. */
+/** The empty, error and loading states of the search results. */
 
 import type { Refusal } from "@hubbub/sdk";
 import { CloudOff, SearchX } from "lucide-react";
@@ -11,7 +11,7 @@ import css from "./no-results.module.css";
 
 interface NothingFoundProps {
     query: Query;
-    /** All words are wanted: for the newest first. */
+    /** All words must match, as when sorting by newest. */
     isStrict: boolean;
     onSearch: (query: Query) => void;
     onAnyWord: () => void;
@@ -54,7 +54,7 @@ interface QueryErrorProps {
     refusal: Refusal;
 }
 
-/** What the server could not read, marked in the search as it was sent. */
+/** Shows the submitted query with its syntax error highlighted. */
 export function QueryError({ id, query, refusal: { message, at } }: QueryErrorProps) {
     const letters = [...writeQuery(query)];
     const [from = 0, to = from] = at ?? [];
@@ -91,7 +91,7 @@ const ROWS = [
     [34, 64],
 ];
 
-/** Results on their way, in their geometry; after a while, that it takes long. */
+/** A skeleton of the results, with a note if the search is slow. */
 export function Awaited() {
     return (
         <div className={css.awaited} role="status">

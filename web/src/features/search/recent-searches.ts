@@ -1,4 +1,4 @@
-/** What was searched for last, kept on this computer until the person signs out. */
+/** Recent searches, stored in this browser until sign-out. */
 
 import { client, useMe, useValue } from "@/lib/client.ts";
 import { load, save } from "@/lib/storage.ts";
@@ -7,7 +7,7 @@ import { createStore } from "@/lib/store.ts";
 const KEPT_MAX = 12;
 
 interface Kept {
-    /** Whose they are: another person on this computer does not see them. */
+    /** The user they belong to. Other users of this browser do not see them. */
     readonly of: string;
     readonly texts: readonly string[];
 }
@@ -27,7 +27,7 @@ function keep(texts: readonly string[]): void {
     save("recent-searches", texts.length ? kept.get() : null);
 }
 
-/** `before` is a search that was only made narrower or wider: it gives its place to this one. */
+/** `before` is the search that this one refines, and is replaced by it. */
 export function rememberSearch(text: string, before?: string): void {
     const others = recentSearches().filter((other) => other !== text && other !== before);
     if (text) keep([text, ...others].slice(0, KEPT_MAX));

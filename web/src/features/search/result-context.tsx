@@ -14,11 +14,10 @@ const SHOWN = 5;
 interface ResultContextProps {
     room: RoomId;
     seq: Seq;
-    /** The result. */
     children: ReactNode;
 }
 
-/** What was said before and after a result, without leaving the others. */
+/** Shows the messages around a result, inline. */
 export function ResultContext({ room, seq, children }: ResultContextProps) {
     const { value, refusal } = useLoaded(`${room} ${seq}`, async () => {
         const { messages, users } = await readHistory(client.api, room, { around: seq, limit: SHOWN });

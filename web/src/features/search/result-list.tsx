@@ -1,4 +1,4 @@
-/** What was found, by room and day, and older results as one comes to the end. */
+/** Search results, grouped by room and day, with infinite scrolling. */
 
 import type { SearchedThread, SearchHit } from "@hubbub/sdk";
 import { MessagesSquare } from "lucide-react";
@@ -35,7 +35,7 @@ import { useIsNarrow } from "./use-is-narrow.ts";
 
 /** More is loaded before the end comes into view. */
 const AHEAD_PX = 600;
-/** How high a result is taken to be until it was drawn. */
+/** The estimated height of an unrendered result. */
 const HIT_PX = 76;
 /** Results drawn beyond those in view. */
 const BUFFER_PX = 400;
@@ -48,11 +48,11 @@ interface ResultListProps {
     pathOf: (hit: SearchHit, thread: SearchedThread | undefined) => string;
     /** The result that is shown now, by its key. */
     shown: string | null;
-    /** The results are those of another search, whose answer is awaited. */
+    /** These are the previous search's results, shown while the new ones load. */
     isOld: boolean;
-    /** Leads back to the field. */
+    /** Returns the focus to the search field. */
     onLeave: () => void;
-    /** What stands above the results, and moves with them. */
+    /** Content above the results, which scrolls with them. */
     children: ReactNode;
 }
 
@@ -63,7 +63,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
     const { hits, threads, next, total } = results;
     const { place } = search;
     const [heights] = useState(place.heights);
-    /** It stays drawn wherever one scrolls. */
+    /** The focused result stays rendered off screen. */
     const [focused, setFocused] = useState("");
     const focusedAt = focused ? hits.findIndex((hit) => keyOf(hit) === focused) : -1;
     const isNarrow = useIsNarrow();
@@ -73,7 +73,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
         const enter = () => {
             const hit = scroller.current?.querySelector<HTMLElement>(`[data-hit="${key}"]`);
             hit?.focus({ preventScroll: true });
-            // One that was far away is drawn some frames later.
+            // A distant result renders a few frames later.
             if (!hit && tries++ < FRAMES_MAX) requestAnimationFrame(enter);
         };
         enter();
@@ -86,13 +86,13 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
         focus(keyOf(hit));
     };
 
-    // Each room that is opened from here draws the list anew: it stands where it stood, with the focus where it was.
+    // Opening a result in another room remounts the list, so restore its scroll position and focus.
     useLayoutEffect(() => {
         if (scroller.current) scroller.current.scrollTop = place.top;
         if (place.opened && (place.isOpening || document.activeElement === document.body)) focus(place.opened);
     }, [place, focus]);
     useEffect(() => {
-        // It is, once it is the one that is shown.
+        // Opening is complete once that result is shown.
         if (shown === place.opened) place.isOpening = false;
     }, [place, shown]);
 
@@ -116,7 +116,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
         place.opened = keyOf(hit);
         place.isOpening = shown !== keyOf(hit);
         if (place.isOpening) return;
-        // Its URL is that of the page: who scrolled away is brought back to it.
+        // The URL would not change, so scroll back to the message explicitly.
         event.preventDefault();
         jumpTo(hit.room, hit.seq);
     };
@@ -184,7 +184,7 @@ export function ResultList({ search, results, pathOf, shown, isOld, onLeave, chi
     );
 }
 
-/** Where and when what stands below it was written. */
+/** The room and day of a group of results. */
 function Heading({ hit, thread }: { hit: SearchHit; thread: SearchedThread | undefined }) {
     const room = useRoomMetadata(thread?.parent.room ?? hit.room);
     const communities = useCommunities();
@@ -215,12 +215,12 @@ interface MoreProps {
     count: number;
 }
 
-/** Asks for older results when it comes near. */
+/** Loads the next page when it nears the viewport. */
 function More({ search, scroller, count }: MoreProps) {
     const mark = useRef<HTMLDivElement>(null);
     const { refusal } = search.state.get();
     const hasFailed = refusal !== null;
-    // It may be near still when a page has come.
+    // It may still be near the viewport after a page loads.
     useEffect(() => {
         if (!mark.current || hasFailed) return;
         const observer = new IntersectionObserver(([entry]) => entry?.isIntersecting && void search.more(), {

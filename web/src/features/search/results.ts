@@ -1,4 +1,4 @@
-/** What a search has found so far. Pure. */
+/** The accumulated results of a search. Pure. */
 
 import type { RoomId, SearchAnswer, SearchedThread, SearchHit, Seq } from "@hubbub/sdk";
 import { isSameDay } from "@/lib/format.ts";
@@ -8,13 +8,13 @@ export interface Results {
     /** Threads that have hits; the client need not know them. */
     readonly threads: ReadonlyMap<RoomId, SearchedThread>;
     readonly total: number;
-    /** Of all that was found, and not only of what is loaded. */
+    /** Counts of all matches, including unloaded ones. */
     readonly counts: SearchAnswer["counts"];
     readonly corrections: SearchAnswer["corrections"];
     readonly hints: SearchAnswer["hints"];
-    /** Whether nothing can be missing. */
+    /** False if some matches may be missing. */
     readonly isComplete: boolean;
-    /** Where older results begin. */
+    /** The cursor of the next page. */
     readonly next: string | null;
 }
 
@@ -34,7 +34,7 @@ export function resultsOf(answer: SearchAnswer): Results {
     };
 }
 
-/** The results with a further page. */
+/** Appends a page. */
 export function withPage(results: Results, answer: SearchAnswer): Results {
     const known = new Set(results.hits.map(keyOf));
     const more = resultsOf(answer);
@@ -46,19 +46,19 @@ export function withPage(results: Results, answer: SearchAnswer): Results {
     };
 }
 
-/** The results without the messages of a room that were deleted just now. */
+/** Removes deleted messages from the results. */
 export function withoutDeleted(results: Results, isDeleted: (hit: SearchHit) => boolean): Results {
     const hits = results.hits.filter((hit) => !isDeleted(hit));
     const gone = results.hits.length - hits.length;
     return gone ? { ...results, hits, total: Math.max(hits.length, results.total - gone) } : results;
 }
 
-/** The results with another text in one of them. What matches in it is for the next search to say. */
+/** Replaces an edited result's text. Its highlights return with the next search. */
 export function withEdited(results: Results, key: string, text: string): Results {
     const edit = (hit: SearchHit) => (keyOf(hit) === key ? { ...hit, text, highlights: [] } : hit);
     return results.hits.some((hit) => keyOf(hit) === key) ? { ...results, hits: results.hits.map(edit) } : results;
 }
 
-/** Whether a result stands below the heading of the one before it: in the same room, on the same day. */
+/** Whether a result shares the previous one's heading: same room, same day. */
 export const isContinued = (before: SearchHit | undefined, hit: SearchHit): boolean =>
     before?.room === hit.room && isSameDay(before.ts, hit.ts);

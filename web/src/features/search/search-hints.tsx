@@ -17,7 +17,7 @@ interface SearchHintsProps {
     onBegin: (words: string) => void;
 }
 
-/** What was searched for last, and all that one can say in the field. */
+/** Recent searches and a guide to the query syntax. */
 export function SearchHints({ onSearch, onBegin }: SearchHintsProps) {
     const recent = useRecentSearches().slice(0, SHOWN_MAX);
     return (
@@ -79,7 +79,7 @@ export function SearchHints({ onSearch, onBegin }: SearchHintsProps) {
     );
 }
 
-/** A search with rooms and people by the names that one sees. */
+/** Formats a query with the display names of rooms and people. */
 function asRead(search: string): string {
     const { filters, words } = readQuery(search);
     const names = filters.map((filter) =>

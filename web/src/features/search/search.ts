@@ -1,4 +1,4 @@
-/** One search: its first results, and older ones as they are asked for. */
+/** One search, with its paged results. */
 
 import { asRefusal, type Refusal, type SearchAnswer } from "@hubbub/sdk";
 import type { CacheSnapshot } from "virtua";
@@ -6,26 +6,26 @@ import { createStore } from "@/lib/store.ts";
 import { type Results, resultsOf, withPage } from "./results.ts";
 
 export interface SearchState {
-    /** `null` until there was an answer. */
+    /** `null` until the first response. */
     readonly results: Results | null;
-    /** Why the last question was refused. */
+    /** The error of the last request. */
     readonly refusal: Refusal | null;
-    /** What is being asked for: the search anew, or more of its results. */
+    /** The request in flight: the first page or a further one. */
     readonly asking: "first" | "more" | null;
 }
 
 export type Ask = (cursor: string | null, signal: AbortSignal) => Promise<SearchAnswer>;
 
-/** Where the reader was among the results: they are drawn anew in each room that is opened from them. */
+/** The reader's position in the results, which survives remounting the list in another room. */
 export interface Place {
     top: number;
-    /** The heights of so many results, as the list has measured them. */
+    /** The list's measured heights, valid for `count` results. */
     heights: { count: number; cache: CacheSnapshot } | null;
     /** The result that was opened last, by its key. */
     opened: string;
-    /** Its room is not there yet. */
+    /** The opened result's room is not shown yet. */
     isOpening: boolean;
-    /** The results that are shown with what was said around them. */
+    /** The results whose context is expanded. */
     readonly unfolded: Set<string>;
 }
 
@@ -39,13 +39,13 @@ export class Search {
 
     constructor(private readonly ask: Ask) {}
 
-    /** Asks unless there are results, or will be. */
+    /** Starts the search, unless it has results or is running. */
     begin(): void {
         const { results, asking } = this.state.get();
         if (!results && !asking) void this.again();
     }
 
-    /** Asks anew. What was found stays until there is an answer. */
+    /** Repeats the search. The old results stay until the response arrives. */
     async again(): Promise<void> {
         this.change({ asking: "first", refusal: null });
         const answer = await this.answer(null);
@@ -65,7 +65,7 @@ export class Search {
         this.state.set({ ...this.state.get(), ...change });
     }
 
-    /** The answer, or nothing: it was refused, or something else was asked meanwhile. */
+    /** Fetches a page. Returns nothing if the request failed or was superseded. */
     private async answer(cursor: string | null): Promise<SearchAnswer | null> {
         this.asked.abort();
         this.asked = new AbortController();

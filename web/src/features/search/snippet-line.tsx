@@ -10,7 +10,7 @@ interface SnippetProps {
     found: Ranges;
 }
 
-/** The words of a message around what was found, which is marked. */
+/** An excerpt of a message, with the matches highlighted. */
 export function Snippet({ text, found }: SnippetProps) {
     const pieces = useMemo(() => snippetOf(text, found), [text, found]);
     // Never reordered, so they need no keys.

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Ranges, snippetOf } from "./snippet.ts";
 
-/** A snippet as one line, with brackets around what was found, and what it was found for as the server would tell it. */
+/** The snippet for a search for `words`, as one line with brackets around the matches. */
 function shown(text: string, ...words: string[]): string {
     const letters = [...text];
     const found: [number, number][] = [];

@@ -1,11 +1,11 @@
-/** What a result shows of its message: the words around what was found, without Markdown's marks. */
+/** Builds a result's snippet: the text around the matches, without Markdown syntax. */
 
 import { type Line, readBlocks } from "@/parts/markdown/blocks.ts";
 import { END, readPieces } from "@/parts/markdown/inline.ts";
 import { joined } from "@/parts/markdown/parse.ts";
 import { positionsOf } from "@/parts/markdown/positions.ts";
 
-/** A stretch of a message. For people, rooms and emoji `text` says which. */
+/** A segment of a message. For people, rooms and emoji, `text` is the id or name. */
 export interface Piece {
     readonly kind: "words" | "code" | "spoiler" | "user" | "room" | "role" | "emoji";
     readonly text: string;
@@ -15,21 +15,21 @@ export interface Piece {
 interface Run {
     readonly kind: Piece["kind"];
     readonly text: string;
-    /** Where it begins in the message. */
+    /** The offset in the message. */
     readonly at: number;
 }
 
-/** From the first number up to the second. */
+/** Pairs of start and end offsets. */
 export type Ranges = readonly (readonly number[])[];
 type Range = readonly [from: number, to: number];
 
 /** Longest snippet: five lines of a narrow pane. */
 const SHOWN_MAX = 240;
-/** What is shown before the first word that was found. */
+/** The most characters shown before the first match. */
 const BEFORE_MAX = 60;
-/** A name takes about as much room as this. */
+/** The estimated length of a rendered name. */
 const NAME_LENGTH = 8;
-/** Places looked at to find the best part. */
+/** The most matches considered when choosing the excerpt. */
 const FOUND_MAX = 100;
 
 /** `found` is in characters, as the server counts them. */
@@ -37,7 +37,7 @@ export function snippetOf(text: string, found: Ranges): Piece[] {
     return cut(piecesOf(text, runsOf(text), inUnits(text, found)));
 }
 
-/** The same ranges as JavaScript counts, where many a sign is two. */
+/** Converts ranges from code points to UTF-16 code units. */
 function inUnits(text: string, ranges: Ranges): Range[] {
     const units = [0];
     for (const letter of text) units.push((units.at(-1) ?? 0) + letter.length);
@@ -45,7 +45,7 @@ function inUnits(text: string, ranges: Ranges): Range[] {
     return ranges.map(([from, to]) => [unitOf(from), unitOf(to)]);
 }
 
-/** What is to be read in the message, in its order. */
+/** The message's visible text runs, in order. */
 function runsOf(text: string): Run[] {
     const runs: Run[] = [];
     const read = (lines: readonly Line[]) => {
@@ -60,7 +60,7 @@ function runsOf(text: string): Run[] {
             return "";
         },
     });
-    // A block is read before the paragraph above it has ended.
+    // The parser may emit a block before the paragraph above it.
     return runs.filter((run) => run.text).sort((one, other) => one.at - other.at);
 }
 
@@ -70,7 +70,7 @@ function runsIn(lines: readonly Line[]): Run[] {
     const { pieces, starts } = readPieces(run);
     const runs: Run[] = [];
     const holding: string[] = [];
-    /** Each line by itself: in a quote, more than a line break lies between two. */
+    /** One run per line, because in a quote the lines are also separated by markers. */
     const add = (kind: Run["kind"], words: string, start: number) => {
         const shown = kind === "words" && holding.includes("spoiler") ? "spoiler" : kind;
         let at = start;
@@ -103,7 +103,7 @@ function runsIn(lines: readonly Line[]): Run[] {
 
 const isWritten = ({ kind }: Pick<Piece, "kind">): boolean => kind === "words" || kind === "code";
 
-/** Runs cut where something that was found begins and ends. */
+/** Splits runs at match boundaries. */
 function piecesOf(text: string, runs: readonly Run[], found: readonly Range[]): Piece[] {
     const pieces: Piece[] = [];
     let end = 0;
@@ -112,7 +112,7 @@ function piecesOf(text: string, runs: readonly Run[], found: readonly Range[]): 
         end = at + words.length;
         const here = found.filter(([from, to]) => to > at && from < end);
         if (!isWritten({ kind })) {
-            // What is covered does not tell what it hides.
+            // Highlighting a spoiler would reveal that it matches.
             pieces.push({ kind, text: words, isFound: kind !== "spoiler" && here.length > 0 });
             continue;
         }
@@ -132,7 +132,7 @@ function piecesOf(text: string, runs: readonly Run[], found: readonly Range[]): 
 
 const lengthOf = (piece: Piece) => (isWritten(piece) ? piece.text.length : NAME_LENGTH);
 
-/** The part of a long message that has the most of what was found. */
+/** Cuts a long message to the part with the most matches. */
 function cut(pieces: readonly Piece[]): Piece[] {
     const starts: number[] = [];
     let length = 0;
@@ -160,7 +160,7 @@ function cut(pieces: readonly Piece[]): Piece[] {
 
 const DOTS: Piece = { kind: "words", text: "…", isFound: false };
 
-/** `text` between two places, without the words that these would cut. One that is all there is stays, cut. */
+/** Slices `text` at word boundaries. If no whole word fits, keeps the partial one. */
 function wholeWords(text: string, from: number, to: number): string {
     let part = text.slice(Math.max(0, from), to);
     if (from > 0) part = part.replace(/^\S*\s+(?=\S)/, "").replace(/^[\udc00-\udfff]/, "");

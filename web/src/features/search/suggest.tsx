@@ -1,4 +1,4 @@
-/** What may follow in the field: for a filter its values, for a word what it may mean. */
+/** Search suggestions: values for a filter, and completions for a word. */
 
 import { isConversation, listMembers, type RoomEntry, suggestWords, type User } from "@hubbub/sdk";
 import { Calendar, History, Search } from "lucide-react";
@@ -18,7 +18,7 @@ export interface Suggestion {
     readonly icon: ReactNode;
     readonly label: string;
     readonly note?: string | undefined;
-    /** What takes the place of the piece at the caret, or of the whole search. A day is chosen from a calendar first. */
+    /** The replacement for the token at the caret, or for the whole query. A day opens the picker first. */
     readonly gives: { filter: Filter } | { words: string } | { search: string } | { day: Operator };
 }
 
@@ -26,7 +26,7 @@ const SHOWN_MAX = 8;
 /** Communities whose members are searched. */
 const SEARCHED_MAX = 4;
 
-/** Whether one of the words of `name` begins so. */
+/** Whether a word of `name` starts with the typed text. */
 const isCalled = (name: string, asked: string) =>
     plain(name).startsWith(asked) ||
     plain(name)
@@ -35,7 +35,7 @@ const isCalled = (name: string, asked: string) =>
 
 export interface Suggested {
     readonly now: Suggestion[];
-    /** What the server adds to it. */
+    /** Fetches more suggestions from the server. */
     readonly later?: ((signal: AbortSignal) => Promise<Suggestion[]>) | undefined;
 }
 
@@ -128,7 +128,7 @@ function knownPeople(asked: string): User[] {
         .sort((one, other) => Number(other.name === asked) - Number(one.name === asked));
 }
 
-/** Those who are known already, then who else is called so in the reader's communities. */
+/** Known people first, then matching members of the user's communities. */
 async function findPeople(asked: string, signal: AbortSignal): Promise<User[]> {
     const { rooms, communities } = client.state;
     const open = rooms.get().get(location.pathname.split("/")[2] ?? "")?.community;
@@ -140,7 +140,7 @@ async function findPeople(asked: string, signal: AbortSignal): Promise<User[]> {
     return knownPeople(asked);
 }
 
-/** A word may be one that messages have, somebody's name, a room, or the beginning of a filter. */
+/** Completes a word as message text, a person, a room or a filter. */
 function suggestForWord(word: string, whole: string): Suggested {
     const asked = plain(word);
     if (!asked) return { now: [] };

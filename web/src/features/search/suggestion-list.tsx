@@ -11,7 +11,7 @@ interface SuggestionListProps {
     onPoint: (at: number) => void;
 }
 
-/** What may follow, below the field that has the focus and the keys. */
+/** The suggestions below the search field, which keeps the focus and handles the keys. */
 export function SuggestionList({ id, items, active, onChoose, onPoint }: SuggestionListProps) {
     const list = useRef<HTMLDivElement>(null);
     useLayoutEffect(() => {

@@ -9,7 +9,7 @@ import { Facets } from "./facets.tsx";
 import type { Results } from "./results.ts";
 import css from "./summary.module.css";
 
-/** The server counts no further. */
+/** The server caps its count at this. */
 const COUNTED_MAX = 10_000;
 
 export const countOf = ({ total }: Results): string =>
@@ -17,7 +17,7 @@ export const countOf = ({ total }: Results): string =>
         ? text("search.many", { count: numberOf(COUNTED_MAX) })
         : text("search.results", { count: total });
 
-/** So many are looked through faster than narrowed down. */
+/** With this few results, facets are not worth showing. */
 const FEW = 5;
 
 interface SummaryProps {
@@ -29,7 +29,7 @@ interface SummaryProps {
     onAgain: () => void;
 }
 
-/** How much was found, in which order it stands, and what makes it less. */
+/** The result count, the sort order and the facets. */
 export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: SummaryProps) {
     const { counts, corrections, hints = [], isComplete, total } = results;
     return (
@@ -37,7 +37,7 @@ export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: Sum
             {total > 0 && (
                 <div className={css.head}>
                     <p>{countOf(results)}</p>
-                    {/* Without words to weigh there is one order. */}
+                    {/* Relevance needs search words, so without them there is only one order. */}
                     {hasWords(query) && (
                         <Segments
                             label={text("search.order")}

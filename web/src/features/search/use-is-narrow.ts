@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from "react";
 
-/** Where a pane takes the place of the room (src/app/room-page.module.css): a result opens instead of the list. */
+/** At this width a pane covers the room (src/app/room-page.module.css), so opening a result hides the list. */
 const NARROW = matchMedia("(max-width: 980px)");
 
 const isNarrow = () => NARROW.matches;

@@ -1,4 +1,4 @@
-/** The search that the URL names. Those before it are kept, so that "back" shows at once what was there. */
+/** The search in the URL. Earlier searches are cached, so that Back shows them at once. */
 
 import { search as askServer, type Refusal } from "@hubbub/sdk";
 import { useEffect } from "react";
@@ -9,14 +9,14 @@ import { Search, type SearchState } from "./search.ts";
 
 const KEPT_MAX = 10;
 const PAGE = 25;
-/** Refusals that are over once the page is connected again. */
+/** Errors that a reconnect resolves. */
 const OFFLINE = ["offline", "disconnected", "timeout"];
 
 export const isOffline = ({ code }: Refusal): boolean => OFFLINE.includes(code);
 
 const kept = new Map<string, Search>();
 
-/** The search for a text, as it was left. */
+/** Returns the cached search for a query, or creates one. */
 function searchOf(text: string, sort: Sort): Search {
     const me = client.state.me.get()?.id ?? "";
     const key = [me, sort, text].join("\n");
@@ -34,7 +34,7 @@ async function ask(q: string, sort: Sort, cursor: string | null, signal: AbortSi
     return answer;
 }
 
-/** Asks for it, unless there is nothing to search for. */
+/** Runs the search, unless the query is empty. */
 export function useSearchFor(text: string, sort: Sort): { search: Search; state: SearchState } {
     const search = searchOf(text, sort);
     const state = useValue(search.state);

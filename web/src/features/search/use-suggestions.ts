@@ -7,43 +7,43 @@ const ASK_AFTER_MS = 120;
 /** How long Enter waits for the server. Less than the time for which keys typed after it are held back. */
 const WAIT_MS_MAX = 3_500;
 
-/** Enter completes a filter by the first of its values, and searches for everything else as it was typed. */
+/** Enter completes a filter with its first suggestion, and searches for other text as typed. */
 function firstOf(typed: CaretToken | null, [item]: readonly Suggestion[]): number {
     return typed && filterIn(typed.text) && item && "filter" in item.gives ? 0 : -1;
 }
 
 export interface Suggestions {
     readonly items: readonly Suggestion[];
-    /** The one that Enter takes; -1 for none. */
+    /** The index of the suggestion that Enter chooses; -1 for none. */
     readonly active: number;
     readonly typed: CaretToken | null;
-    /** To be called when something was typed, with the text and the place of the caret. */
+    /** Call after each input, with the text and the caret's offset. */
     look(words: string, caret: number): void;
     point(at: number): void;
     close(): void;
-    /** Whether the key was meant for the list. */
+    /** Returns whether the list handled the key. */
     onKeyDown(event: KeyboardEvent): boolean;
 }
 
 interface Shown {
     readonly typed: CaretToken;
     readonly items: readonly Suggestion[];
-    /** What the server adds to them. */
+    /** Fetches more suggestions from the server. */
     readonly later?: Suggested["later"];
 }
 
 /**
- * What may follow what is being typed. The focus stays in the field.
+ * Suggestions for the text being typed. The focus stays in the field.
  *
- * While the server may still know a better completion, Enter waits for it. Then `chooseLate` gets the best one, or none
- * if no answer came, and what was typed meanwhile.
+ * Enter waits while the server may still return a better completion. `chooseLate` then receives the best one (none on a
+ * timeout) and the text typed meanwhile.
  */
 export function useSuggestions(
     choose: (suggestion: Suggestion) => void,
     chooseLate: (suggestion: Suggestion | undefined, typedSince: string) => void,
 ): Suggestions {
     const [shown, setShown] = useState<Shown | null>(null);
-    /** The key of what was pointed at, so that suggestions which arrive later do not move it. */
+    /** The key of the selected suggestion, so that late results do not move the selection. */
     const [pointed, setPointed] = useState<string | null>(null);
     const [waiting, setWaiting] = useState<"answer" | "overdue" | null>(null);
 
@@ -52,7 +52,7 @@ export function useSuggestions(
         const { typed, later } = shown;
         const gone = new AbortController();
         const add = async () => {
-            // If the server does not answer, what is known stays.
+            // Keep the local suggestions if the request fails.
             const items = await later(gone.signal).catch(() => shown.items);
             // Effects are cleaned up after the next paint, so an answer for earlier letters can still get here.
             setShown((now) => (now === shown ? { typed, items } : now));
@@ -111,7 +111,7 @@ export function useSuggestions(
             const mustWait = isTaking && shown?.later && isGuess();
             if ((!items.length && !mustWait) || event.ctrlKey || event.metaKey || event.altKey) return false;
             const chosen = items[active];
-            // Beyond both ends lies the field itself, with what was typed.
+            // Moving past either end returns to the typed text.
             if (key === "ArrowDown") point(active + 1 < items.length ? active + 1 : first);
             else if (key === "ArrowUp") point(active > first ? active - 1 : items.length - 1);
             else if (key === "Escape") close();

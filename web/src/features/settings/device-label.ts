@@ -1,4 +1,4 @@
-/** What a signed-in device is called. Of browsers that signed in long ago the server has only the start of their name. */
+/** Labels for signed-in devices. For old sessions, the server has only the start of the user agent. */
 
 import { deviceName } from "@/lib/device.ts";
 import { text } from "@/lib/text/text.ts";
@@ -17,7 +17,7 @@ const SYSTEMS = [
     [/Linux|X11/, "Linux", "computer"],
 ] as const;
 
-/** `agent` is what the server kept; `here` the whole of it where it is this browser. */
+/** `agent` is the stored user agent; `here` is the full one, if the device is this browser. */
 export function deviceLabel(agent: string, here?: string): DeviceLabel {
     if (!agent.trim()) return { name: text("devices.unknown"), kind: "program" };
     const system = SYSTEMS.find(([pattern]) => pattern.test(agent));

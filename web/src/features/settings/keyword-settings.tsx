@@ -13,7 +13,7 @@ import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 import css from "./keyword-settings.module.css";
 
-/** Keywords and quiet hours, which hold on all devices. */
+/** Keywords and quiet hours, which apply on all devices. */
 export function KeywordSettings() {
     const settings = useValue(notificationSettings);
     return (

@@ -17,7 +17,7 @@ import css from "./settings.module.css";
 export function Password() {
     const me = useMe();
     const { value: devices, reload } = useLoaded("devices", () => listDevices(client.api));
-    // Fields that hold a password are made anew once it is changed.
+    // Remounts the password fields after a change, to clear them.
     const [changes, setChanges] = useState(0);
     const hasPassword = useLoaded(`methods ${changes}`, () => signInMethods(client.api)).value?.password ?? true;
     const others = devices ? devices.length - 1 : null;

@@ -7,7 +7,7 @@ import { Panel } from "@/ui/panel.tsx";
 import { Switch } from "@/ui/switch.tsx";
 import { toast } from "@/ui/toasts.tsx";
 
-/** Whether one's name stands on the pages of rooms that were published on the web. */
+/** Whether the user's name appears on published rooms' web pages. */
 export function PublicName({ me }: { me: User | Me }) {
     const [isNamed, name] = useState(!("unnamed_on_web" in me && me.unnamed_on_web));
     const change = async (next: boolean) => {

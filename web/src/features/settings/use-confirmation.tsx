@@ -9,7 +9,7 @@ import { toast } from "@/ui/toasts.tsx";
 
 type Action = () => Promise<unknown>;
 
-/** Runs changes to the ways of signing in. If the server wants the password first, `dialog` asks for it. */
+/** Runs changes to sign-in methods. If the server requires the password first, `dialog` prompts for it. */
 export function useConfirmation(hasPassword = true) {
     const [waiting, setWaiting] = useState<{ action: Action } | null>(null);
     const guarded = (action: Action) =>

@@ -1,7 +1,7 @@
 import { text } from "@/lib/text/text.ts";
 import { Field } from "@/ui/field.tsx";
 
-/** The name that others see. It may stay empty: then they see the username. */
+/** The optional display name. If it is empty, others see the username. */
 export function DisplayNameField({ error }: { error: string | undefined }) {
     return (
         <Field

@@ -1,6 +1,6 @@
 import css from "./harbour-illustration.module.css";
 
-/** A harbour where what is said goes under sail. */
+/** The sign-in illustration: a harbour with boats. */
 export default function HarbourIllustration() {
     return (
         <svg viewBox="0 0 800 1000" preserveAspectRatio="xMidYMid slice">
@@ -53,7 +53,7 @@ export default function HarbourIllustration() {
     );
 }
 
-/** A boat whose sail is something said. */
+/** A boat with a speech bubble as its sail. */
 function Boat({ at, sail }: { at: string; sail: string | undefined }) {
     return (
         <g transform={at}>

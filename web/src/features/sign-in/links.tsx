@@ -6,7 +6,7 @@ import NewPassword from "./new-password.tsx";
 import { ProviderCallback } from "./provider-callback.tsx";
 import SetUp from "./set-up.tsx";
 
-/** The pages that a link from outside leads to, whether or not somebody is signed in. */
+/** Landing pages for external links, whether signed in or not. */
 export default function Links() {
     return (
         <Switch>

@@ -1,11 +1,11 @@
-/** Where somebody goes on after signing in: to what they had opened. */
+/** The redirect after signing in. */
 
-/** The URL in `?next=`, as long as it is one of this page; other sites could be written there as well. */
+/** The URL in `?next=`. Only local URLs are accepted, to prevent an open redirect. */
 export function nextUrl(search: string): string {
     const next = new URLSearchParams(search).get("next") ?? "/";
     return /^\/(?![/\\])/.test(next) ? next : "/";
 }
 
-/** `route`, which leads on to `next` afterwards. */
+/** Adds `?next=` to `route`. */
 export const withNext = (route: string, next: string): string =>
     next === "/" ? route : `${route}?next=${encodeURIComponent(next)}`;

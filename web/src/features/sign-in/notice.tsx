@@ -4,7 +4,7 @@ import { text } from "@/lib/text/text.ts";
 import css from "./auth-layout.module.css";
 import { AuthLayout } from "./auth-layout.tsx";
 
-/** A page that only says something, and leads on to the start. */
+/** A page with a message and one link, by default to the home page. */
 export function Notice({ title, lead, href = routes.home }: { title: string; lead: string; href?: string }) {
     return (
         <AuthLayout title={title} lead={lead}>

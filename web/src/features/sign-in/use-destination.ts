@@ -1,7 +1,7 @@
 import type { Community } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 
-/** The name of the open community that `url` leads into, if the server tells it to a visitor. */
+/** The name of the public community that `url` belongs to, if visitors may see it. */
 export function useDestination(url: string): string | null {
     const id = /^\/(?:communities|rooms)\/(\w+)/.exec(url)?.[1];
     const [found, setFound] = useState<{ id: string; name: string } | null>(null);

@@ -21,7 +21,7 @@ export function NewPost({ forum }: { forum: Room }) {
     const [key] = useState(() => newKey(client.serverNow()));
     const [titleDraft, tagsDraft] = [`${forum.id}/title`, `${forum.id}/tags`];
     const title = useValue(client.drafts.of(titleDraft));
-    // A tag is one line.
+    // Tags are stored one per line.
     const tags = useValue(client.drafts.of(tagsDraft))
         .split("\n")
         .filter((tag) => forum.tags?.includes(tag));

@@ -12,7 +12,7 @@ export function useThreads(room: RoomId, filter: ThreadFilter): Paged<ListedThre
     const list = usePaged(`${room} ${JSON.stringify(filter)}`, (cursor) =>
         listThreads(client.api, room, filter, cursor),
     );
-    // A reload returns to the first page, which would take the place away from somebody who has gone on.
+    // Reloading returns to the first page, so skip it once the user has paged further.
     const reload = () => (list.value?.items.length ?? 0) <= 100 && list.reload();
     const isHere = (id: RoomId) => id === room || list.value?.items.some((thread) => thread.room.id === id);
     useReload(

@@ -1,4 +1,4 @@
-/** What the server asks of names, passwords and invites, told before it has to refuse them. */
+/** Client-side validation of names, passwords and invites, by the server's rules. */
 
 import type { Refusal } from "@hubbub/sdk";
 import { text } from "@/lib/text/text.ts";
@@ -6,12 +6,12 @@ import type { FormErrors, Values } from "@/lib/use-form.ts";
 
 export const PASSWORD_CHARS_MIN = 10;
 
-/** Names are lower case, which nobody needs to know to sign in. */
+/** Usernames are lower case, but may be typed in any case. */
 export const accountName = (typed: string): string => typed.trim().toLowerCase();
 
 export const isAccountName = (name: string): boolean => /^[a-z0-9_.-]{3,32}$/.test(name);
 
-/** Whether a mention of somebody so called would read as `@everyone` or `@here`. */
+/** Whether a mention of this name would read as `@everyone` or `@here`. */
 export const isReserved = (name: string): boolean =>
     /^[@._-]*(everyone|here)[@._-]*$/i.test(name.normalize("NFKC").trim());
 
@@ -19,13 +19,13 @@ export const isReserved = (name: string): boolean =>
 export const charsLeft = (password: string): number =>
     Math.max(0, PASSWORD_CHARS_MIN - [...password.normalize("NFC")].length);
 
-/** The code of an invite, of which people paste the whole link as well. */
+/** Extracts an invite's code from a pasted code or link. */
 export const inviteCode = (pasted: string): string => {
     const words = pasted.trim();
     return /\/invite\/([^/?#\s]+)/.exec(words)?.[1] ?? words;
 };
 
-/** What is wrong with the name and the password of a new account. */
+/** Validates a new account's names and password. */
 export function accountErrors({ name, display, password }: Values): FormErrors {
     const reserved = (typed = "") => (isReserved(typed) ? text("account.nameReserved") : undefined);
     return {

@@ -9,7 +9,7 @@ interface NewPasswordFieldProps {
     error?: string | undefined;
 }
 
-/** Where a password is chosen: it counts along, so that nobody is refused for a short one. */
+/** A field for a new password, which shows how many more characters are needed. */
 export function NewPasswordField({ name, label, error }: NewPasswordFieldProps) {
     const [typed, setTyped] = useState("");
     const left = charsLeft(typed);

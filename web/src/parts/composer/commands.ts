@@ -1,4 +1,4 @@
-/** Slash commands: which there are, sending one, and the answers that only their user sees. */
+/** Slash commands: listing them, running them, and their private responses. */
 
 import { asRefusal, type Command, isTextCommand, listCommands, type RoomId, readRoom, runCommand } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
@@ -54,7 +54,7 @@ export async function commandsIn(room: RoomId): Promise<Command[]> {
     return community ? listCommands(client.api, community) : [];
 }
 
-/** Runs `written` if it is a bot's command, and else calls `send`. If that cannot be told, it returns to the draft. */
+/** Runs `written` if it is a bot's command, or else calls `send`. If the lookup fails, restores the draft. */
 export function runOrSend(room: RoomId, written: string, send: () => void): void {
     const [, name, rest = ""] = COMMAND.exec(written.trim()) ?? [];
     if (!name || isTextCommand(written)) {

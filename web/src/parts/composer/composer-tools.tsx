@@ -74,7 +74,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
         const written = writing.current();
         const withFiles = draftFiles(room).length > 0;
         if ((!written.trim() && !withFiles) || lengthOf(toMessage(written, room)) > limits.text_chars || wait) return;
-        // Enter completes this command, which is nothing without its words.
+        // `/me` needs text, so Enter completes it instead of sending.
         if (written.trim() === "/me") return writing.field.current?.insert(written === "/me" ? " " : "");
         writing.put("");
         const replyTo = takeReply(room);
@@ -146,7 +146,7 @@ export default function ComposerTools({ room, label, area, card, overlay, onRich
     );
 }
 
-/** Gives the focus back to the field when the recorder closes, and keeps its problem until the person types. */
+/** Refocuses the field when the recorder closes, and keeps the recorder's error until the user types. */
 function useVoiceEnd(writing: Writing) {
     const [end, setEnd] = useState<{ problem: string | undefined } | null>(null);
     useEffect(() => {

@@ -1,4 +1,4 @@
-/** What the toolbar and the shortcuts do to a text. Pure: a text with its selection in, the same out. */
+/** Formatting commands for Markdown. Pure: each maps a text and its selection to new ones. */
 
 export interface Edit {
     readonly text: string;
@@ -11,14 +11,14 @@ export type Change = (now: Edit) => Edit;
 const spliced = ({ text }: Edit, from: number, to: number, words: string): string =>
     text.slice(0, from) + words + text.slice(to);
 
-/** The selection without the blanks at its ends: a mark beside a blank would be no mark. */
+/** Trims whitespace from the selection, since a delimiter next to whitespace has no effect. */
 function wordsOf({ text, from, to }: Edit): [number, number] {
     const chosen = text.slice(from, to);
     if (!chosen.trim()) return [from, to];
     return [from + chosen.length - chosen.trimStart().length, to - chosen.length + chosen.trimEnd().length];
 }
 
-/** Puts marks around the selection, or takes them away. */
+/** Toggles delimiters around the selection. */
 export const marked =
     (mark: string): Change =>
     (now) => {
@@ -36,7 +36,7 @@ export const marked =
         return { text: spliced(now, from, to, mark + text.slice(from, to) + mark), from: from + size, to: to + size };
     };
 
-/** Code in the line, or a block of its own for several lines. */
+/** Inline code, or a code block for several lines. */
 export const coded: Change = (now) => {
     const { text, from, to } = now;
     const chosen = text.slice(from, to);
@@ -49,7 +49,7 @@ export const coded: Change = (now) => {
 
 const URL_PATTERN = /^(?:https?:\/\/|mailto:)\S+$/;
 
-/** A link from the selection; the caret goes to what is missing: the URL, or the words. */
+/** Turns the selection into a link, and moves the caret to the missing URL or label. */
 export const linked: Change = (now) => {
     const [from, to] = wordsOf(now);
     const chosen = now.text.slice(from, to);
@@ -58,7 +58,7 @@ export const linked: Change = (now) => {
     return { text: spliced(now, from, to, `[${words}](${url})`), from: caret, to: caret };
 };
 
-/** The selected words lead to a URL that was pasted over them. */
+/** Links the selection to a pasted URL. */
 export const linkedTo =
     (url: string): Change =>
     (now) => {
@@ -69,7 +69,7 @@ export const linkedTo =
 
 export const isUrl = (words: string): boolean => URL_PATTERN.test(words.trim());
 
-/** Begins each selected line with `prefix`, or takes it away where all have it. */
+/** Toggles `prefix` on the selected lines. */
 export const prefixed =
     (prefix: string): Change =>
     (now) => {
@@ -90,7 +90,7 @@ export const prefixed =
 
 const ITEM = /^([ \t]*)(?:([-*+])|(\d{1,8})([.)])|(>))( \[[ xX]\])?[ ]/;
 
-/** A new line, which goes on with the list or quote it comes from. An item that is still empty ends the list. */
+/** Inserts a line that continues the current list or quote. An empty item ends the list. */
 export const continued: Change = (now) => {
     const { text, from, to } = now;
     const begin = text.lastIndexOf("\n", from - 1) + 1;
@@ -105,7 +105,7 @@ export const continued: Change = (now) => {
     return { text: spliced(now, from, to, next), from: from + next.length, to: from + next.length };
 };
 
-/** Puts words in the place of a part of the text, with the caret behind them. */
+/** Replaces a range, and puts the caret after the new text. */
 export const replaced =
     (from: number, to: number, words: string): Change =>
     (now) => ({ text: spliced(now, from, to, words), from: from + words.length, to: from + words.length });

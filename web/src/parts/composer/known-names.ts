@@ -1,11 +1,11 @@
-/** The names that a text of a room can use, from what the client knows. */
+/** The mentionable names in a room that the client already knows. */
 
 import type { Role } from "@hubbub/sdk";
 import { isConversation, type RoomEntry, type RoomId, type UserId } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
 import type { Names } from "./names.ts";
 
-/** The rooms of the same community; where there is none, all of them. */
+/** The rooms of the same community, or all rooms for a conversation. */
 export function roomsBeside(room: RoomId): RoomEntry[] {
     const rooms = client.state.rooms.get();
     const parent = rooms.get(room);
@@ -15,7 +15,7 @@ export function roomsBeside(room: RoomId): RoomEntry[] {
     );
 }
 
-/** A thread that was opened by its URL has none of its own yet: then it is that of the room beside it. */
+/** A thread opened by URL may have no community yet, so fall back to the open room's. */
 const communityOf = (room: RoomEntry | undefined): string | null =>
     room?.community ?? client.state.rooms.get().get(room?.parent?.room ?? "")?.community ?? null;
 

@@ -16,7 +16,7 @@ export const withMentions = (text: string, room: RoomId): string => toSource(tex
 /** The text as it is sent: with mentions, and with `/me` or `/shrug` applied. */
 export const toMessage = (text: string, room: RoomId): string => applyTextCommand(withMentions(text, room));
 
-/** The first members of the room whose name begins with `query`. The roles that do become known too. */
+/** The first members of the room whose name starts with `query`. Also caches the matching roles. */
 export async function findMembers(room: RoomId, query: string, signal: AbortSignal): Promise<User[]> {
     const { users, roles } = await suggestMentions(client.api, room, query, { signal });
     client.people.learn(users);

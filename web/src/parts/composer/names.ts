@@ -1,13 +1,13 @@
 /**
- * People, roles and rooms in what somebody writes, and in what is sent: `@ada` is `<@ID>` there, `#general` is `<#ID>`.
- * Names in code and in URLs stay names.
+ * Converts mentions between their typed and sent forms: `@ada` is sent as `<@ID>`, and `#general` as `<#ID>`. Names in
+ * code and URLs are left alone.
  */
 
 import type { RoomId, UserId } from "@hubbub/sdk";
 import { isInUrl } from "@/parts/markdown/links.ts";
 import { verbatimRanges } from "@/parts/markdown/positions.ts";
 
-/** Who and what can be named. */
+/** Lookups for mentionable people, roles and rooms. */
 export interface Names {
     userOf(name: string): UserId | undefined;
     nameOf(user: UserId): string | undefined;
@@ -27,10 +27,10 @@ const ROOM = /(?<![\p{L}\p{N}_#/&<])#(?=[^\s#])/gu;
 const MENTION = /<(@&?|#)([0-7][0-9A-HJKMNP-TV-Z]{12})>/g;
 const EVERYONE = ["everyone", "here"];
 
-/** The shortest name of an account. */
+/** The minimum length of a username. */
 export const NAME_MIN = 3;
 
-/** The names in `text` that mean somebody or some room, in order. */
+/** The names in `text` that resolve to a mention, in order. */
 export function namesIn(text: string, names: Names): Named[] {
     if (!/[@#]/.test(text)) return [];
     const found: Named[] = [];
@@ -79,10 +79,10 @@ function isNamedAt(text: string, at: number, name: string): boolean {
     );
 }
 
-/** What is sent for a text as it stands in the field. */
+/** Converts typed text to its sent form. */
 export const toSource = (text: string, names: Names): string => withSources(text, namesIn(text, names));
 
-/** The same for who has looked for the names already. */
+/** Like `toSource`, with the names already found. */
 export function withSources(text: string, found: readonly Named[]): string {
     let source = "";
     let after = 0;
@@ -94,7 +94,7 @@ export function withSources(text: string, found: readonly Named[]): string {
     return source + text.slice(after);
 }
 
-/** What stands in the field for a text that was sent. A name that would not lead back stays an id. */
+/** Converts sent text to its editable form. A mention that would not round-trip stays an id. */
 export function toShown(source: string, names: Names): string {
     return source.replace(MENTION, (mention, kind: string, id: string) => {
         const name =

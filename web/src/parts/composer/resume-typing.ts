@@ -1,7 +1,7 @@
 import type { TempField } from "@/lib/temp-field.ts";
 import type { Writing } from "./use-writing.ts";
 
-/** Continues in the real field what was begun in its temporary field: appends `words` and takes the caret. */
+/** Takes over from the temporary field: appends `words` and takes the focus. */
 export function resumeTyping(writing: Writing, words: string, { isLeft, area }: TempField): void {
     const field = writing.field.current;
     const isTyped = !isLeft && !words.includes("\n");

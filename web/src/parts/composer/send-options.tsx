@@ -39,7 +39,7 @@ interface AlsoToRoomProps {
     onChange: (checked: boolean) => void;
 }
 
-/** Nothing outside threads, and where the server would refuse it. */
+/** Renders nothing outside threads, or where the server would refuse the copy. */
 export function AlsoToRoom(props: AlsoToRoomProps) {
     // Most threads are not in the room list.
     const kind = useRoomMetadata(props.thread)?.kind ?? "thread";

@@ -1,4 +1,4 @@
-/** What fits a word that was begun with `@`, `#`, `:` or `/`. */
+/** Suggestions for a word that starts with `@`, `#`, `:` or `/`. */
 
 import { can, isTextCommand, type RoomId, TEXT_COMMANDS, type User } from "@hubbub/sdk";
 import { AtSign, Shield, Smile } from "lucide-react";
@@ -16,7 +16,7 @@ import type { Trigger } from "./trigger.ts";
 
 export interface Suggestion {
     key: string;
-    /** What takes the place of the word. */
+    /** The replacement text. */
     words: string;
     icon: ReactNode;
     label: string;
@@ -25,13 +25,13 @@ export interface Suggestion {
 
 const SHOWN_MAX = 8;
 
-/** What is known at once, and what the server or a list that is loaded late adds to it. */
+/** Immediate suggestions, and later ones from the server or a lazily loaded list. */
 export interface Suggested {
     now: Suggestion[];
     later?: (signal: AbortSignal) => Promise<Suggestion[]>;
 }
 
-/** The server's last answer. Those of it who still fit stay listed while the next one is awaited. */
+/** The server's last results. Those that still match stay listed until the next ones arrive. */
 let lastFound: { room: RoomId; users: readonly User[] } | null = null;
 
 export function suggest({ kind, query }: Trigger, room: RoomId): Suggested {
@@ -79,13 +79,13 @@ function suggestCommands(query: string, room: RoomId): Suggested {
     };
 }
 
-/** A name that was typed in full comes before those that only begin so. */
+/** Ranks exact matches above prefix matches. */
 function wholeFirst(items: Suggestion[], word: string): Suggestion[] {
     const rank = ({ words }: Suggestion) => Number(plain(words.trim()) !== plain(word));
     return items.sort((one, other) => rank(one) - rank(other));
 }
 
-/** Who wrote here, the last one first. */
+/** The room's authors, most recent first. */
 function peopleHere(room: RoomId): User[] {
     const messages = client.state.timelines.get(room)?.messages ?? [];
     const ids = new Set(messages.map(({ by }) => by).reverse());

@@ -1,10 +1,10 @@
 /**
- * The list of suggestions for the word at the caret, and the keys that work it.
+ * The suggestion list for the word at the caret, and its keyboard handling.
  *
  * Invariants
- *  - the list is always that of the word as it stands now, never of fewer letters;
- *  - Enter and Tab do the same at any typing speed: where a pending answer could change their meaning they wait for it,
- *    and what is typed meanwhile follows them in order.
+ *  - the list always matches the current word, never an earlier prefix;
+ *  - Enter and Tab do the same at any typing speed: if a pending response could change their effect, they wait for it,
+ *    and keys typed meanwhile are replayed in order.
  */
 
 import { createStore } from "@/lib/store.ts";
@@ -13,9 +13,9 @@ import type { Suggested, Suggestion } from "./suggest.tsx";
 import { type Trigger, triggerAt } from "./trigger.ts";
 import type { Field } from "./use-writing.ts";
 
-/** The pause in typing after which the server is asked. */
+/** Debounces requests to the server. */
 const ASK_AFTER_MS = 120;
-/** After this time a waiting key acts on what is known. */
+/** After this time, a waiting key uses the local suggestions. */
 const WAIT_MS_MAX = 5_000;
 const MODIFIERS = ["Shift", "Control", "Alt", "AltGraph", "Meta", "CapsLock"];
 
@@ -45,7 +45,7 @@ export class Suggester {
     readonly offer = createStore<Offer | null>(null);
     /** Where the list was closed: the same word does not open it again. */
     private closedAt: number | null = null;
-    /** The question about the current word, until it is answered. */
+    /** The pending request for the current word. */
     private pending: { ask(): void; cancel(): void } | null = null;
     /** A key that waits for the answer, and those pressed since. */
     private held: { keys: Key[]; ends: AbortController } | null = null;
@@ -91,13 +91,13 @@ export class Suggester {
         const caret = field?.caret();
         if (!trigger || !item || !caret) return;
         const end = trigger.from + trigger.query.length + 1;
-        // A blank that is there already is not doubled.
+        // Do not add a second space.
         const hasBlank = /^\s/.test(caret.text.slice(end));
         field?.replace(trigger.from, end, hasBlank ? item.words.trimEnd() : item.words);
         this.close();
     };
 
-    /** Returns whether the key was used up. */
+    /** Returns whether the key was handled. */
     takes(event: KeyboardEvent): boolean {
         const { key, shiftKey } = event;
         if (MODIFIERS.includes(key)) return false;
@@ -124,7 +124,7 @@ export class Suggester {
         return true;
     }
 
-    /** Waits no longer: held keys act on what is known. */
+    /** Stops waiting, and applies the held keys to the current suggestions. */
     settle = (): void => {
         while (this.held) this.release();
     };
@@ -169,7 +169,7 @@ export class Suggester {
         this.pending?.ask();
     }
 
-    /** Presses the held keys again. One of them may begin another wait, which then holds the rest. */
+    /** Replays the held keys. One of them may start another wait, which then holds the rest. */
     private release(): void {
         const { held } = this;
         if (!held) return;

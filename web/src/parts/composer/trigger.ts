@@ -1,18 +1,18 @@
-/** What the word at the caret asks for: a person, a room, an emoji or a command. */
+/** Detects whether the word at the caret starts a mention, a room, an emoji or a command. */
 
 import { codeRanges } from "@/parts/markdown/positions.ts";
 
 export interface Trigger {
     readonly kind: "@" | "#" | ":" | "/";
     readonly query: string;
-    /** Where the sign stands. */
+    /** The offset of the trigger character. */
     readonly from: number;
 }
 
-/** Letters of any script, and what names of people and emoji have besides. */
+/** Letters of any script, plus the other characters in usernames and emoji names. */
 const WORD = /(?:^|[\s([{"'*_~|>])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 const WORD_MAX = 40;
-/** `:)` and `:D` are not yet a question. */
+/** `:)` and `:D` do not open suggestions. */
 const EMOJI_MIN = 2;
 
 export function triggerAt(text: string, caret: number): Trigger | null {

@@ -13,7 +13,7 @@ interface Rich {
 const COMPOSING_MS = 50;
 
 let loaded: Rich | null = null;
-/** It is told once that it cannot be loaded, and tried again with every message. */
+/** A failed load is reported once, and retried with each message. */
 let isMissing = false;
 
 async function load(): Promise<Rich> {
@@ -26,8 +26,8 @@ async function load(): Promise<Rich> {
 }
 
 /**
- * The field for rich text, once it can take over from the other one, and a way back for a text that it would change:
- * that one stays in Markdown until it is sent.
+ * Returns the rich text field once it can take over, and a function that falls back to Markdown until the current text
+ * is sent.
  */
 export function useRich(writing: Writing, room: RoomId): [Rich["Field"] | null, () => void] {
     const isWanted = usePreferences().writing === "rich";

@@ -2,7 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client, useValue } from "@/lib/client.ts";
 
-/** Seconds until the room takes the person's next message. */
+/** Seconds until slow mode allows the user's next message. */
 export function useSlowMode(room: RoomId): number {
     const until = useValue(client.state.slowUntil.of(room));
     const [now, setNow] = useState(Date.now);

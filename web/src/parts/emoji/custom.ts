@@ -22,8 +22,8 @@ client.on("push", (push) => {
 });
 
 /**
- * Those that are known for a room; the first call for a community asks the server. Most threads are not in the room
- * list, so the open room stands in for them.
+ * The custom emoji loaded for a room; the first call for a community fetches them. Most threads are not in the room
+ * list, so the open room is used for them.
  */
 export function customEmojiIn(room?: RoomId | null): readonly CustomEmoji[] {
     const rooms = client.state.rooms.get();

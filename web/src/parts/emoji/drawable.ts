@@ -1,8 +1,8 @@
-/** Which of the newer emoji this device has pictures for. */
+/** Detects which newer emoji this device can render. */
 
 import { type Emoji, emojiList } from "./list.ts";
 
-/** Everybody has the emoji of 2021. */
+/** The Emoji version that all devices are assumed to support. */
 const SURE = 13;
 const SIZE = 16;
 
@@ -14,7 +14,7 @@ export function drawableEmoji(): readonly Emoji[] {
     return emojiList.filter(({ since }) => since <= (newest ?? SURE));
 }
 
-/** A picture has its own colours; the box that stands for a missing one takes the colour of the text. */
+/** A supported emoji has its own colours, whereas a missing glyph is drawn in the text colour. */
 function newestDrawn(): number {
     const canvas = document.createElement("canvas");
     canvas.width = SIZE;

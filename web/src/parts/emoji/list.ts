@@ -1,15 +1,15 @@
-/** All emoji in Unicode's order. `names.json` is written by a test of the server, from the list that it judges by. */
+/** All emoji in Unicode order. A server test generates `names.json` from the list that the server validates against. */
 
 import groups from "./names.json";
 
 export interface Emoji {
     readonly emoji: string;
-    /** In Unicode's words: "waving hand". */
+    /** The Unicode name: "waving hand". */
     readonly label: string;
-    /** Between colons: `wave`. */
+    /** Shortcodes, without the colons: `wave`. */
     readonly names: readonly string[];
     readonly hasTones: boolean;
-    /** The release of Unicode's list that brought it. */
+    /** The Emoji version that introduced it. */
     readonly since: number;
     readonly group: number;
 }

@@ -15,7 +15,7 @@ export function loadEmojiNames(): void {
                 new Map(emojiList.flatMap(({ emoji, names }) => names.map((name) => [name, emoji] as const))),
             ),
         () => {
-            // The next name that is drawn asks again.
+            // Retry when the next name is rendered.
             isAsked = false;
         },
     );

@@ -1,10 +1,10 @@
-/** The emoji that the person uses most, lately above all. */
+/** The user's most used emoji, weighted towards recent use. */
 
 import { load, save } from "@/lib/storage.ts";
 
 const FIRST = ["👍", "❤️", "😂", "🎉", "👀", "🙏", "😮", "😢", "🔥", "✅", "👋", "🚀"];
 const KEPT_MAX = 36;
-/** What an earlier use is worth after another one. */
+/** The decay of earlier uses with each new one. */
 const FADE = 0.96;
 
 type Uses = [emoji: string, worth: number][];

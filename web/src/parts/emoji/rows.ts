@@ -9,7 +9,7 @@ export interface Section {
 
 export type Row =
     | { readonly title: string }
-    /** `first` is the place of its first emoji among all that are shown. */
+    /** `first` is the index of the row's first emoji among all that are shown. */
     | { readonly first: number; readonly emoji: readonly Emoji[] };
 
 export function rowsOf(sections: readonly Section[], columns: number): Row[] {
@@ -30,7 +30,7 @@ export function rowsOf(sections: readonly Section[], columns: number): Row[] {
 export const rowAt = (rows: readonly Row[], place: number): number =>
     rows.findIndex((row) => "first" in row && place >= row.first && place < row.first + row.emoji.length);
 
-/** Where an arrow leads from `place`; -1 is the field above all rows. */
+/** The index after an arrow key; -1 is the search field. */
 export function moved(rows: readonly Row[], place: number, key: string): number {
     const lines = rows.filter((row) => "first" in row);
     const last = lines.at(-1);

@@ -1,4 +1,4 @@
-/** Finds emoji by the beginnings of words: their names first, then what they are about. */
+/** Finds emoji by word prefix: in names first, then in keywords. */
 
 import { type Emoji, emojiList } from "./list.ts";
 import words from "./words.json";
@@ -18,7 +18,7 @@ const partsOf = (name: string): string[] =>
         .split(/[^\p{L}\p{N}+]+/u)
         .filter(Boolean);
 
-/** All that fit, the best first. */
+/** All matches, best first. */
 export function findEmoji(query: string, max = Number.POSITIVE_INFINITY): Emoji[] {
     entries ??= emojiList.map((emoji, at) => ({
         emoji,

@@ -32,7 +32,7 @@ export function AddFiles({ room }: { room: RoomId }) {
     const [dropArea, setDropArea] = useState<DOMRect | null>(null);
     const mayAttach = usePermissions({ room })("attach");
 
-    // Without the right, the server's refusal says why nothing is added.
+    // Without the permission, the server's refusal explains why nothing is added.
     useEffect(() => {
         const pane =
             input.current?.closest<HTMLElement>("dialog, form") ??

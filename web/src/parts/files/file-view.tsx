@@ -120,7 +120,7 @@ function Player({ file, Element }: { file: Attachment; Element: "video" | "audio
         if (currentTarget.readyState)
             place.current = { time: currentTarget.currentTime, isPlaying: !currentTarget.paused };
     };
-    // A new URL starts from the beginning.
+    // A new URL resets playback, so restore the position.
     const goOn = ({ currentTarget }: SyntheticEvent<HTMLMediaElement>) => {
         const { time, isPlaying } = place.current;
         if (time) currentTarget.currentTime = time;

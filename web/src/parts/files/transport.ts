@@ -1,4 +1,4 @@
-/** How a browser uploads: with progress, and going on as soon as it is online again. */
+/** The browser's upload transport: it reports progress, and resumes as soon as it is back online. */
 
 import { asRefusal, type Put, type StoredFile, type UploadOptions, upload } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";

@@ -1,8 +1,8 @@
 /**
- * The files that are being added to messages. They upload from the moment they are chosen, and go on in other rooms.
+ * Attachments of unsent messages. Uploads start when files are chosen, and continue across rooms.
  *
- * A message that is sent before its files are there waits here with its text. Nothing here survives a reload, so that
- * text then returns to the room's draft.
+ * A message sent before its uploads finish waits here. This state does not survive a reload, so the message's text then
+ * returns to the room's draft.
  */
 
 import {
@@ -150,7 +150,7 @@ async function described({ stored, description, voice }: Upload): Promise<Attach
 
 const beingSent = new Set<WaitingMessage>();
 
-/** Starts the uploads that have a place, and sends the messages whose files are there. */
+/** Starts uploads while slots are free, and sends the messages whose uploads have finished. */
 function advance(): void {
     const free = AT_ONCE - uploads.get().filter(isRunning).length;
     for (const upload of uploads

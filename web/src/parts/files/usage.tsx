@@ -6,7 +6,7 @@ import { Panel, Row } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import { sizeOf } from "./size.ts";
 
-/** How much room the files of a community take, or else those of the person. */
+/** The storage used by a community's files, or else by the user's. */
 export function Usage({ community }: { community?: CommunityId }) {
     const { value, refusal, reload } = useLoaded(community ?? "", () => readFileUsage(client.api, community));
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;

@@ -19,7 +19,7 @@ import css from "./thread-card.module.css";
 import { ThreadLabels } from "./thread-labels.tsx";
 
 const EXCERPT_MAX = 240;
-/** The server counts no further. */
+/** The server caps its count at this. */
 const NEW_REPLIES_MAX = 99;
 
 interface ThreadCardProps {

@@ -2,7 +2,6 @@ import { type ListedThread, listSimilarPosts, type RoomId } from "@hubbub/sdk";
 import { useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 
-/** A pause in typing. */
 const DEBOUNCE_MS = 300;
 /** Two characters are a word in Chinese. */
 const TITLE_MIN = 2;

@@ -1,31 +1,30 @@
 /**
- * Which lines of a text are paragraphs, quotes, lists, code, tables and headings.
+ * The block parser: paragraphs, quotes, lists, code, tables and headings.
  *
- * CommonMark as far as people use it in a chat: a line break is a line break, a quote or a list ends with its lines, and
- * there is no code by indentation. `protocol/src/markdown/blocks.rs` reads the same blocks; a shared corpus keeps the two
- * in step.
+ * A subset of CommonMark for chat: line breaks are kept, and there are no lazy continuation lines or indented code
+ * blocks. `protocol/src/markdown/blocks.rs` parses the same blocks; a shared corpus keeps the two in step.
  */
 
 import type { Align, Block, Item } from "./tree.ts";
 
 export interface Line {
     readonly text: string;
-    /** Where it begins in the whole text. */
+    /** The line's offset in the whole text. */
     readonly at: number;
 }
 
 export interface Reader<T> {
     words(lines: readonly Line[]): T;
-    /** A row of a table, by cells. */
+    /** Splits a table row into cells. */
     cells(line: Line): T[];
     code(lines: readonly Line[]): string;
 }
 
-/** Quotes and lists within each other; what is deeper is read as words. */
+/** The maximum nesting depth of quotes and lists. Deeper ones are parsed as text. */
 const DEPTH_MAX = 8;
 const TAB = 4;
 
-/** `>50%` and `>>> print(1)` are words. */
+/** `>50%` and `>>> print(1)` are not quotes. */
 const QUOTE_BEGIN = /^[ \t]*> [ \t]*[^ \t]/;
 const QUOTE = /^[ \t]*>(?: |$)/;
 const BULLET = /^([ \t]*)(?:[-*+]|(\d{1,9})[.)])[ \t]+(?=[^ \t])/;
@@ -48,7 +47,7 @@ export function readBlocks<T>(text: string, reader: Reader<T>): Block<T>[] {
 
 class Blocks<T> {
     private readonly blocks: Block<T>[] = [];
-    /** The lines of the paragraph under way. */
+    /** The lines of the current paragraph. */
     private open: Line[] = [];
     private at = 0;
 
@@ -80,7 +79,7 @@ class Blocks<T> {
         return new Blocks(lines, this.depth + 1, this.reader).read();
     }
 
-    /** The block that begins with `line`, and `at` behind it; null where a paragraph goes on. */
+    /** Parses the block that starts at `line`, and advances `at`. Null if the line is paragraph text. */
     private blockAt(line: Line): Block<T> | null {
         const fence = fenceOf(line.text);
         if (fence) return this.code(fence);
@@ -139,7 +138,7 @@ class Blocks<T> {
         return { type: "list", start: number === undefined ? null : Number(number), items };
     }
 
-    /** The lines of an item: those that are indented under it, and a fence it begins up to the fence's end. */
+    /** A list item's lines: those indented under it, and the whole of any fence that it opens. */
     private item(first: Line, indent: number, width: number): Line[] {
         const lines = [first];
         let fence = fenceOf(withoutBullets(first.text));
@@ -147,7 +146,7 @@ class Blocks<T> {
             const line = this.lines[this.at] as Line;
             const isUnder = indentOf(line.text) >= indent + 2;
             if (isBlank(line.text) && !fence) {
-                // Empty lines belong to it if it goes on behind them.
+                // Blank lines belong to the item if it continues after them.
                 const next = this.nextWords();
                 if (indentOf(this.lines[next]?.text ?? "") < indent + 2) break;
                 lines.push(line);
@@ -183,7 +182,7 @@ class Blocks<T> {
 
 // ── Lines ────────────────────────────────────────────────────────────────────────────────────────
 
-/** Whether a line begins with something other than words, or could. */
+/** Whether a line could start a block other than a paragraph. */
 export const beginsBlock = (text: string): boolean =>
     [QUOTE_BEGIN, BULLET, TASK, FENCE, HEADING, RULE].some((mark) => mark.test(text)) || !!alignOf(text);
 
@@ -199,7 +198,7 @@ function fenceOf(text: string): Fence | null {
     const run = marks?.[1];
     if (!marks || !run) return null;
     const info = text.slice(marks[0].length);
-    // With a backtick behind it, it is a span in a line.
+    // With another backtick on the line, this is an inline code span.
     if (run[0] === "`" && info.includes("`")) return null;
     const language = /[^\s{},.=]+/.exec(info)?.[0] ?? "";
     return { mark: run[0] as string, length: run.length, indent: indentOf(text), language };
@@ -212,7 +211,7 @@ function endsFence({ mark, length }: Fence, text: string): boolean {
 
 const isBlank = (text: string): boolean => trimmed(text) === "";
 
-/** Without spaces and tabs around it: other white space is part of the words, here as on the server. */
+/** Trims only spaces and tabs, as the server does. */
 function trimmed(text: string): string {
     let [begin, end] = [0, text.length];
     while (begin < end && isSpace(text[begin])) begin++;
@@ -249,7 +248,7 @@ function withoutBullets(text: string): string {
     return rest;
 }
 
-/** `# Title #` may end as it begins; a backslash keeps the last signs. */
+/** Removes the closing hashes of `# Title #`, unless they are escaped. */
 function withoutHashes(line: Line): Line {
     let end = line.text.length;
     while (isSpace(line.text[end - 1])) end--;
@@ -260,7 +259,7 @@ function withoutHashes(line: Line): Line {
     return { text: line.text.slice(0, end).replace(/([ \t])\\(\\*#+)$/, "$1$2"), at: line.at };
 }
 
-/** How the columns are aligned by the line under a table's head, or null if it is no such line. */
+/** The column alignments of a table's delimiter row, or null if the line is not one. */
 function alignOf(text: string): Align[] | null {
     if (!text.includes("|") || !text.includes("-")) return null;
     const cells = trimmed(text).split("|").map(trimmed);

@@ -1,4 +1,4 @@
-/** Code within a run of words: from a run of backticks to the next of the same length, as CommonMark has it. */
+/** Inline code spans, as in CommonMark: from a run of backticks to the next run of the same length. */
 
 export interface Span {
     readonly from: number;
@@ -7,7 +7,7 @@ export interface Span {
     readonly marks: number;
 }
 
-/** The spans in order. Takes a time that grows with the text and no faster, whatever it holds. */
+/** The spans in order. Runs in linear time on any input. */
 export function codeSpans(text: string): Span[] {
     if (!text.includes("`")) return [];
     const runs: { at: number; length: number; escaped: number; end?: number | undefined }[] = [];
@@ -17,7 +17,7 @@ export function codeSpans(text: string): Span[] {
         if (run[0] === "`") runs.push({ at: index, length: run.length, escaped });
         else slashes = { end: index + run.length, isOdd: run.length % 2 === 1 };
     }
-    // A backslash takes the first backtick away from what the run begins; a span ends with all of them.
+    // A backslash escapes the first backtick of an opening run, but not of a closing one.
     const next = new Map<number, number>();
     for (let at = runs.length - 1; at >= 0; at--) {
         const run = runs[at] as (typeof runs)[number];
@@ -35,7 +35,7 @@ export function codeSpans(text: string): Span[] {
     return spans;
 }
 
-/** What a span holds, without its backticks and the blanks that keep them apart. */
+/** A span's content, without its backticks and padding spaces. */
 export function codeOf(text: string, { from, to, marks }: Span): string {
     const code = text.slice(from + marks, to - marks).replaceAll("\n", " ");
     const isApart = code.startsWith(" ") && code.endsWith(" ") && code.trim() !== "";

@@ -22,7 +22,7 @@ interface Mentions {
 /** The server reads the mentions out of the same texts. */
 const corpus: Case[] = JSON.parse(readFileSync("../protocol/tests/markdown.json", "utf8"));
 
-/** Whom a tree shows, wherever they stand in it. */
+/** Collects all mentions in a tree. */
 function mentionsIn(node: unknown, found: Mentions = { users: [], roles: [], everyone: false }): Mentions {
     if (typeof node !== "object" || node === null) return found;
     const { type, id = "" } = node as { type?: string; id?: string };

@@ -1,24 +1,24 @@
 /**
- * Which marks belong together: CommonMark's rules for `*` and `_`, and the same for `~~`. `||` pairs up whatever
- * stands beside it, since a spoiler that fails to close gives its secret away.
+ * Pairs delimiters: CommonMark's rules for `*` and `_`, and the same for `~~`. `||` pairs regardless of the adjacent
+ * characters, since an unclosed spoiler would reveal its text.
  *
- * Marks form a chain from the last to the first. Looking back for a partner stops where an earlier search of the same
- * kind ended in vain, so that all of it takes a time that grows with the text and no faster.
+ * Delimiters form a linked list. A backward search for an opener stops where an earlier search of the same kind failed,
+ * which keeps the total time linear.
  */
 
 export type Mark = "strong" | "emphasis" | "strike" | "spoiler";
 
 /** A run of the same mark, such as `**`. */
 export interface Run {
-    /** Its place in the chain of all marks. */
+    /** The run's index in the delimiter list. */
     at: number;
     readonly char: string;
     readonly length: number;
     readonly canOpen: boolean;
     readonly canClose: boolean;
-    /** Marks that have no partner yet. */
+    /** The number of delimiters that are still unpaired. */
     left: number;
-    /** What ends here, and what begins, outermost last. */
+    /** The spans that close and open here, outermost last. */
     closes: number;
     readonly opens: Mark[];
     before: Run | null;
@@ -27,7 +27,7 @@ export interface Run {
 
 const SPACE = /[\s\p{Cc}]/u;
 const SIGN = /[\p{P}\p{S}]/u;
-/** Scripts without blanks between words: a sign beside their letters says nothing of where a word ends. */
+/** Scripts written without spaces, in which adjacent punctuation says nothing about word boundaries. */
 const UNSPACED =
     /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\u3000-\u303f\uff00-\uffef]/u;
 
@@ -41,13 +41,13 @@ function neighbour(char: string): Neighbour {
     return UNSPACED.test(char) ? `unspaced ${kind}` : kind;
 }
 
-/** The whole character before `at`, and the one behind `end`; "" at an edge. */
+/** The code point before `at`, and the one after `end`; "" at an edge. */
 export const before = (text: string, at: number): string =>
     text.slice(/[\udc00-\udfff]/.test(text[at - 1] ?? "") ? Math.max(0, at - 2) : Math.max(0, at - 1), at);
 export const after = (text: string, end: number): string =>
     text.slice(end, end + (/[\ud800-\udbff]/.test(text[end] ?? "") ? 2 : 1));
 
-/** What stands beside a run decides what it may do. */
+/** The adjacent characters determine whether a run can open or close. */
 export function runOf(mark: string, previous: string, next: string): Run {
     const [before, after] = [neighbour(previous), neighbour(next)];
     const isBar = mark[0] === "|";
@@ -64,7 +64,7 @@ export function runOf(mark: string, previous: string, next: string): Run {
     };
 }
 
-/** The chain of marks that still look for a partner. */
+/** The linked list of unpaired delimiter runs. */
 export class Chain {
     last: Run | null = null;
     private length = 0;
@@ -82,7 +82,7 @@ export class Chain {
         else this.last = run.before;
     }
 
-    /** Joins the marks behind `floor`, and takes them out of the chain. */
+    /** Pairs the delimiters after `floor`, and removes them from the list. */
     join(floor: Run | null): void {
         const floors = new Map<string, number>();
         let closer = floor ? floor.after : this.first();
@@ -105,7 +105,7 @@ export class Chain {
             closer.closes++;
             opener.left -= marks;
             closer.left -= marks;
-            // What stands between the two has found nobody.
+            // Delimiters between the pair stay unmatched.
             opener.after = closer;
             closer.before = opener;
             if (!opener.left) this.remove(opener);

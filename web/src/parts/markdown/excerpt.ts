@@ -1,4 +1,4 @@
-/** A message in plain words, for where nothing can be drawn: notifications, titles, what is read aloud. */
+/** A message as plain text, for notifications, titles and screen readers. */
 
 import { client, nameAt, type Place } from "@/lib/client.ts";
 import { text as say } from "@/lib/text/text.ts";
@@ -9,7 +9,7 @@ import type { Inline } from "./tree.ts";
 
 /** `place` is where the text was written, which decides the nicknames of the people it mentions. */
 export function excerptOf(text: string, max = 200, place?: Place): string {
-    // All of it is read: a spoiler that is cut before its end would be none.
+    // Parse before truncating, or a cut-off spoiler would be revealed.
     const plain = wordsOf(parse(text))
         .map((node) => plainOf(node, place))
         .join("")

@@ -1,4 +1,4 @@
-/** Colours for code, by highlight.js. Loaded with the first block that names a language, each language by itself. */
+/** Syntax highlighting by highlight.js. It and each grammar load on first use. */
 
 import type { LanguageFn } from "highlight.js";
 import engine from "highlight.js/lib/core";
@@ -55,7 +55,7 @@ const OTHER_NAMES: Record<string, string> = {
     zsh: "bash",
 };
 
-/** highlight.js names what it finds in some forty ways; a reader tells eight apart. */
+/** Maps about forty highlight.js scopes to eight colours. */
 const KINDS: Record<string, Kind> = {
     addition: "added",
     attr: "name",
@@ -96,7 +96,7 @@ export async function highlight(code: string, language: string): Promise<readonl
     if (!load) return null;
     if (!engine.getLanguage(name)) engine.registerLanguage(name, (await load()).default);
     const result = engine.highlight(code, { language: name, ignoreIllegals: true });
-    // The pieces behind its HTML, which is not used.
+    // Use the token tree instead of the HTML output.
     const { rootNode } = result._emitter as unknown as { rootNode: Node };
     return tokensOf(rootNode.children);
 }

@@ -1,24 +1,24 @@
 /** URLs in a text: where they end, and which are safe to follow. */
 
-/** Where a URL ends for certain. Marks that turn the direction of writing would hide where it leads. */
+/** Characters that always end a URL. These include bidi controls, which could disguise its target. */
 const STOP = /[\s\p{Cc}<>`|\\"、。，．！？；：「」『』（）【】《》\u200e\u200f\u202a-\u202e\u2066-\u2069()[\]]/gu;
 /** A URL without brackets around it also ends at the quotation marks and brackets of any language. */
 const BARE_STOP = new RegExp(`${STOP.source}|[\\p{Ps}\\p{Pe}\\p{Pi}\\p{Pf}＂＇｡､…]`, "gu");
-/** Such a mark that opens within a URL, as in `/Крейсер_«Аврора»`. */
+/** A bracket or quotation mark that opens inside a URL, as in `/Крейсер_«Аврора»`. */
 const OPENING = /[([{]|(?<=[/_=+(-])[\p{Ps}\p{Pi}](?<![「『（【《])(?=[\p{L}\p{N}])/uy;
 const CLOSING = /[\p{Pe}\p{Pi}\p{Pf}](?<![」』）】》])/uy;
 const APOSTROPHE = /’\p{Script=Latin}/uy;
-/** Punctuation that belongs to the sentence when it stands last. */
+/** Trailing punctuation, which belongs to the sentence. */
 const TRAILING = /(?:[?!.,:;*_~']|(?![!-~])[\p{Po}\p{Pd}])$/u;
-/** The beginning of a URL that is no link, such as `example.org/?u=`. */
+/** The start of a URL that is not linked, such as `example.org/?u=`. */
 const URL_PATTERN = /(?:\.[A-Za-z]{2,}|:\/)\/[\w/?#&=%+.,;:~@!$*-]*$/;
-/** How far back it is looked for. */
+/** How far back to search for `URL_PATTERN`. */
 const URL_LENGTH_MAX = 256;
 const EVERYONE = /(?<![\p{Alphabetic}\p{N}/])@(?:everyone|here)(?![\p{Alphabetic}\p{N}])/uy;
-/** Without the flag for both cases: with classes of letters it takes browsers long to prepare. */
+/** Avoids the `i` flag, which makes Unicode classes slow to compile. */
 const SCHEME = /(?:[Hh][Tt][Tt][Pp][Ss]?:\/\/(?=[\p{L}\p{N}[])|[Mm][Aa][Ii][Ll][Tt][Oo]:(?=\w))/uy;
 const TITLE = /[ \t\n]+"[^"@<`\\]*"[ \t\n]*/y;
-/** Brackets open at once within a URL. */
+/** The maximum bracket depth in a URL. */
 const OPEN_MAX = 4;
 
 const matchAt = (pattern: RegExp, text: string, at: number): string | null => {
@@ -26,7 +26,7 @@ const matchAt = (pattern: RegExp, text: string, at: number): string | null => {
     return pattern.exec(text)?.[0] ?? null;
 };
 
-/** Whether the place is within a URL, one without a scheme included. */
+/** Whether `at` is inside a URL, even one without a scheme. */
 export const isInUrl = (text: string, at: number): boolean =>
     URL_PATTERN.test(text.slice(Math.max(0, at - URL_LENGTH_MAX), at));
 
@@ -36,7 +36,7 @@ export function everyoneAt(text: string, at: number): string | null {
     return word && !isInUrl(text, at) ? word : null;
 }
 
-/** The end of the URL that is under way at `at`. */
+/** The end of the URL that contains `at`. */
 function endOf(text: string, at: number, stops = STOP): number {
     let open = 0;
     stops.lastIndex = at;
@@ -56,7 +56,7 @@ export interface Found {
     readonly end: number;
 }
 
-/** A URL that stands in the text by itself; a full stop or a mark behind it is none of it. */
+/** A bare URL, without trailing punctuation or delimiters. */
 export function bareLink(text: string, at: number): Found | null {
     const scheme = matchAt(SCHEME, text, at);
     const isWww = !scheme && /^[Ww]{3}\.[\p{L}\p{N}]/u.test(text.slice(at, at + 6));
@@ -70,7 +70,7 @@ export function bareLink(text: string, at: number): Found | null {
     return end > at + (scheme?.length ?? 0) ? { href: url, end } : null;
 }
 
-/** `(https://…)` or `(https://… "title")` behind the words of a link. */
+/** `(https://…)` or `(https://… "title")` after a link's label. */
 export function destination(text: string, at: number): Found | null {
     if (text[at] !== "(" || !matchAt(SCHEME, text, at + 1)) return null;
     const end = endOf(text, at + 1);
@@ -87,7 +87,7 @@ export function angleLink(text: string, at: number): Found | null {
 
 const HOST = /@(?:[a-z0-9-]+\.)+[a-z]{2,}/iy;
 
-/** The e-mail address around the `@` at `at`, of which the text from `from` on may be part. */
+/** The e-mail address around the `@` at `at`, starting no earlier than `from`. */
 export function emailAt(text: string, from: number, at: number): (Found & { begin: number }) | null {
     const before = /[a-z0-9](?:[\w.+-]*[a-z0-9])?$/i.exec(text.slice(Math.max(from, at - 64), at));
     const host = before && matchAt(HOST, text, at);

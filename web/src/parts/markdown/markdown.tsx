@@ -1,4 +1,4 @@
-/** A message as it was written, drawn: from a tree of plain values to elements, never through HTML. */
+/** Renders a message's Markdown, from its syntax tree straight to elements and never through HTML. */
 
 import { createElement, lazy, type ReactNode, Suspense, useMemo } from "react";
 import { CodeBlock } from "./code-block.tsx";
@@ -16,9 +16,9 @@ const TableBlock = lazy(() => import("./table-block.tsx").then(({ TableBlock }) 
 
 interface MarkdownProps {
     text: string;
-    /** Set inside the last paragraph, behind its last word. */
+    /** Appended inside the last paragraph. */
     end?: ReactNode;
-    /** One line without blocks, links and buttons, for what is clicked as a whole. */
+    /** Renders one line without blocks, links or buttons, for use inside a clickable element. */
     inline?: boolean;
 }
 
@@ -34,18 +34,18 @@ export function Markdown({ text, end, inline = false }: MarkdownProps) {
     return createElement("div", { className }, ...children);
 }
 
-/** More marks on a letter than any language has: they would be drawn over the neighbours. */
+/** More combining marks than any language needs. They would overlap adjacent lines. */
 const STACKED = /\p{Mn}{5}/u;
 
-// Children are handed over one by one and not as a list: they are never reordered, so they need no keys.
+// Children are spread as arguments: they are never reordered, so they need no keys.
 
-/** `outline` holds the written levels of the headings that the block stands under. */
+/** `outline` holds the source levels of the headings above the block. */
 function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode {
     switch (block.type) {
         case "paragraph":
             return createElement("p", null, ...words(block.children), end);
         case "heading": {
-            // The size is as written; the rank skips none, so that the page's outline stays whole.
+            // The size follows the source, but heading levels skip none, to keep the page's outline valid.
             while ((outline.at(-1) ?? 0) >= block.level) outline.pop();
             const rank = Math.min(outline.push(block.level) + 1, 6);
             return createElement(`h${rank}`, { dir: "auto", "data-level": block.level }, ...words(block.children), end);

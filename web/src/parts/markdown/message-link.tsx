@@ -9,7 +9,7 @@ interface MessageLinkProps {
     children: ReactNode;
 }
 
-/** A link that says where it leads: by its tip, and beside its words when these read like another URL. */
+/** A link that shows its target in a tooltip, and also inline if its label looks like a different URL. */
 export function MessageLink({ href, words, children }: MessageLinkProps) {
     const own = `${location.origin}/`;
     const path = href.slice(own.length - 1);

@@ -1,4 +1,4 @@
-/** From a message's text to the tree that is drawn. */
+/** Parses a message's text into a syntax tree. */
 
 import { type Line, readBlocks } from "./blocks.ts";
 import { codeSpans } from "./code-spans.ts";
@@ -15,7 +15,7 @@ export function parse(text: string): Block[] {
     });
 }
 
-/** A row's cells. A bar in code, or behind a backslash, stands for itself. */
+/** A row's cells. A pipe in code or after a backslash is literal. */
 function cellsOf({ text, at }: Line): Line[] {
     const spans = codeSpans(text);
     const cells: Line[] = [];

@@ -1,4 +1,4 @@
-/** What can be told from a tree without drawing it. */
+/** Queries on a syntax tree. */
 
 import type { Block, Inline } from "./tree.ts";
 
@@ -22,7 +22,7 @@ export function isOnlyEmoji(blocks: readonly Block[]): boolean {
     return count > 0 && count <= LARGE_MAX;
 }
 
-/** All words of the blocks in one line. */
+/** Flattens the blocks' inline content into one line. */
 export function wordsOf(blocks: readonly Block[]): Inline[] {
     const words: Inline[] = [];
     const add = (children: readonly Inline[]) => {

@@ -1,11 +1,11 @@
-/** Where things stand in a text, for what happens while it is written. */
+/** Source positions of Markdown constructs, for the composer. */
 
 import { type Line, readBlocks } from "./blocks.ts";
 import { codeSpans } from "./code-spans.ts";
 import { END, readPieces } from "./inline.ts";
 import { joined } from "./parse.ts";
 
-/** Where a place in the joined `lines` is in the whole text. To be asked from the beginning to the end. */
+/** Maps offsets in the joined `lines` to offsets in the whole text. Call the result in ascending order. */
 export function positionsOf(lines: readonly Line[]): (at: number) => number {
     let [line, start] = [0, 0];
     return (at) => {
@@ -19,10 +19,10 @@ export function positionsOf(lines: readonly Line[]): (at: number) => number {
 
 export type Range = readonly [from: number, to: number];
 
-/** Where `text` is code, in order: there nothing is suggested. */
+/** The code ranges in `text`, in order. They get no suggestions. */
 export const codeRanges = (text: string): Range[] => rangesOf(text, codeSpans);
 
-/** Where `text` is code or a URL, in order: there `@ada` and `#tides` name nobody. */
+/** The code and URL ranges in `text`, in order. Names in them are not mentions. */
 export const verbatimRanges = (text: string): Range[] =>
     rangesOf(text, (words) => {
         const { pieces, starts } = readPieces(words);

@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useRef } from "react";
 
-/** Wide content that scrolls by itself; the keyboard gets there when there is something to scroll. */
+/** A horizontal scroll container, which is focusable only when it overflows. */
 export function Scroller({ className, children }: { className: string | undefined; children: ReactNode }) {
     const box = useRef<HTMLDivElement>(null);
     useEffect(() => {

@@ -1,13 +1,13 @@
-/** How a text looks while it is written: its marks stay, and what they do is shown on the words between them. */
+/** Highlighting of Markdown source: delimiters stay visible, and the text between them is styled. */
 
 import { type Line, readBlocks } from "./blocks.ts";
 import { END, readPieces } from "./inline.ts";
 import { positionsOf } from "./positions.ts";
 import type { Block } from "./tree.ts";
 
-/** Bits, so that several can hold at one place. */
+/** Bit flags, so that styles can combine. */
 export const SourceStyle = {
-    /** A sign that is not shown when the message is. */
+    /** Syntax that the rendered message does not show. */
     mark: 1,
     strong: 2,
     emphasis: 4,
@@ -21,7 +21,7 @@ export const SourceStyle = {
 
 type Stretch = readonly [from: number, to: number, paint: number];
 
-/** What holds for each character of `text`. */
+/** The style flags of each character of `text`. */
 export function sourceStylesOf(text: string): Uint16Array {
     const paint = new Uint16Array(text.length);
     const lay = ([from, to, what]: Stretch, more = 0) => {

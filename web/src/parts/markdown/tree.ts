@@ -1,20 +1,20 @@
-/** A message's text as a tree of plain values. `T` is what stands for a run of words; to be drawn, that is `Inline[]`. */
+/** A message's syntax tree. `T` is the type of inline content, which is `Inline[]` for rendering. */
 
 export type Inline =
-    /** Words as they are written; a line break is kept. */
+    /** Literal text, including line breaks. */
     | string
     | { type: "strong" | "emphasis" | "strike" | "spoiler"; children: Inline[] }
     | { type: "code"; text: string }
     | { type: "link"; href: string; children: Inline[] }
     | { type: "user" | "role" | "room"; id: string }
     | { type: "everyone"; word: string }
-    /** `:wave:`, if there is an emoji of that name; else these are words. */
+    /** `:wave:`. An unknown name is rendered as text. */
     | { type: "emoji"; name: string };
 
 export type Align = "start" | "center" | "end" | null;
 
 export interface Item<T> {
-    /** Of a task; a plain item has none. */
+    /** Null unless the item is a task. */
     checked: boolean | null;
     blocks: Block<T>[];
 }

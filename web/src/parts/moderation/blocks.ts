@@ -30,7 +30,7 @@ export function followBlocks(): () => void {
         const blocks = client.state.preferences.get()?.blocks;
         if (blocks) return show(blocks);
         readBlocks().catch(() => {
-            // The next connection brings it.
+            // Retried after the next connection.
         });
     });
     return () => {

@@ -22,7 +22,7 @@ export function useRaidMode(id: CommunityId, { isDeferred = false } = {}): Loade
     const until = value?.until;
     useEffect(() => {
         if (!until) return;
-        // It runs out without a push.
+        // Raid mode expires without a push.
         const timer = setTimeout(() => change(() => OFF), Date.parse(until) - client.serverNow());
         return () => clearTimeout(timer);
     }, [until, change]);

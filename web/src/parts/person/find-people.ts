@@ -15,7 +15,7 @@ export interface FoundPeople {
     readonly isComplete: boolean;
 }
 
-/** A name as the server is asked for it: "@ana " is "ana". */
+/** Normalises a typed name for lookup: "@ana " becomes "ana". */
 export const nameIn = (typed: string): string => typed.trim().replace(/^@/, "");
 
 /** Whether the server would find this person for `word`, so that an earlier answer may still be shown. */

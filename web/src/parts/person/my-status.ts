@@ -1,4 +1,4 @@
-/** How the person appears to others. The server has the last word; what it forgot over night is told again. */
+/** The user's own status. The server's value wins; if the server has forgotten it, it is sent again. */
 
 import type { Presence, Status } from "@hubbub/sdk";
 import { client, useValue } from "@/lib/client.ts";
@@ -24,7 +24,7 @@ function keep(status: MyStatus): void {
 export const useMyStatus = (): MyStatus => useValue(mine);
 export const myStatus = (): MyStatus => mine.get();
 
-/** Shows the change at once. It is stored once the server has it, and taken back if the server cannot be told. */
+/** Shows the change at once. It is stored when the server confirms it, and rolled back on failure. */
 export async function setMyStatus(change: Partial<MyStatus>): Promise<void> {
     const before = mine.get();
     const next = { ...before, ...change };
@@ -38,7 +38,7 @@ export async function setMyStatus(change: Partial<MyStatus>): Promise<void> {
     }
 }
 
-/** The server's word on it, when the page begins and when another device changes it. */
+/** Applies the server's status, at start-up and when another device changes it. */
 export function receiveMyStatus({ status, text = "", emoji = "" }: Presence): void {
     const isPlain = status === "online" && !text && !emoji;
     const known = mine.get();

@@ -5,7 +5,7 @@ import { Avatar } from "@/ui/avatar.tsx";
 interface PersonAvatarProps {
     id: UserId;
     size?: 16 | 24 | 32 | 36 | 48 | 80;
-    /** Whether to follow and show if they are there. */
+    /** Whether to watch and show the user's presence. */
     presence?: boolean;
 }
 

@@ -11,7 +11,7 @@ interface PersonFilterProps {
     community: CommunityId;
     value: User | null;
     onChange: (user: User | null) => void;
-    /** The name of the choice of no person, if that is offered. */
+    /** The label of the "no person" option, if there is one. */
     none?: string;
 }
 

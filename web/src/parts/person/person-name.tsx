@@ -2,7 +2,7 @@ import type { UserId } from "@hubbub/sdk";
 import { useUser } from "@/lib/client.ts";
 import css from "./person-name.module.css";
 
-/** A name among other words, whatever direction it is written in; its place while it is looked up. */
+/** A name with its text direction isolated, or a placeholder while it loads. */
 export const Name = ({ name }: { name: string | undefined }) =>
     name ? <bdi>{name}</bdi> : <i className={css.unknown} />;
 

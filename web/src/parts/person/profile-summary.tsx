@@ -22,7 +22,7 @@ interface ProfileSummaryProps {
     isOwner?: boolean;
 }
 
-/** Who somebody is: the top of their card, and its preview in the settings. */
+/** The header of a profile card, also previewed in the settings. */
 export function ProfileSummary({
     user,
     name = user.display,

@@ -4,7 +4,7 @@ import { createStore } from "@/lib/store.ts";
 export interface ShownPerson {
     user: UserId;
     opener: HTMLElement;
-    /** Where they were met: what can be done about them depends on it. */
+    /** The room in which the card was opened, which determines its actions. */
     room: RoomId | null;
 }
 

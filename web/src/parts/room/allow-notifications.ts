@@ -3,14 +3,14 @@ import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { canPush, turnPushOn } from "./web-push.ts";
 
-/** Whether this browser could show notifications, and has not been told never to. */
+/** Whether this browser supports notifications and has not denied them. */
 export const canNotify = (): boolean => "Notification" in globalThis && Notification.permission !== "denied";
 
-/** Asks the browser. Only ever called from a click. */
+/** Requests the browser's permission. Must be called from a click. */
 export async function allowNotifications(): Promise<void> {
     const isAllowed = "Notification" in globalThis && (await Notification.requestPermission()) === "granted";
     if (!isAllowed) return toast(text("notify.refused"));
     setPreferences({ notify: true });
-    // The settings say what is wrong, if the person looks there.
+    // The settings page shows any failure.
     if (canPush()) turnPushOn().catch(() => {});
 }

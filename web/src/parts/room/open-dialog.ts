@@ -1,4 +1,4 @@
-/** The dialog that is open over everything else, opened from wherever it is offered. */
+/** The current app-wide dialog, which any view can open. */
 
 import type { CommunityId, Member, RoomId, ScheduledMessage, Seq, UserId } from "@hubbub/sdk";
 import { createStore } from "@/lib/store.ts";
@@ -30,7 +30,7 @@ export type OpenDialog =
 
 export const openedDialog = createStore<OpenDialog | null>(null);
 
-/** What is typed from now on is for the dialog, which may still have to be loaded. */
+/** Opens a dialog, and buffers keys for it while it loads. */
 export function openDialog(dialog: OpenDialog | null): void {
     if (dialog) typeAhead();
     else takeTyped();

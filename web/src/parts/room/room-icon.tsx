@@ -2,7 +2,7 @@ import { isConversation, type RoomEntry } from "@hubbub/sdk";
 import { Hash, Lock, Megaphone, MessagesSquare } from "lucide-react";
 import { ConversationAvatar } from "./conversation-avatar.tsx";
 
-/** What kind of room it is; of a conversation, who it is with. */
+/** The icon for a room's kind, or a conversation's avatar. */
 export function RoomIcon({ room, size = 18 }: { room: RoomEntry; size?: 16 | 18 }) {
     if (isConversation(room)) return <ConversationAvatar room={room} size={24} />;
     const Icon = iconOf(room);

@@ -14,7 +14,7 @@ const FINAL = ["bad_request", "forbidden", "not_found", "not_member"];
 const levels = new NotificationLevels(client);
 const { notificationLevels, rooms } = client.state;
 
-/** Sets the level of a room, thread or community; for `seconds`, or for good. */
+/** Sets the level of a room, thread or community, for `seconds` or permanently. */
 export function setLevel(room: RoomId, level: Level, seconds?: number): void {
     const { [room]: _, ...others } = notificationLevels.get();
     const until = seconds ? new Date(client.serverNow() + seconds * 1_000).toISOString() : undefined;

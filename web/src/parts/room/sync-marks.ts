@@ -16,7 +16,7 @@ import { MARKS_COPY, type RoomMarks, roomMarks } from "@/lib/room-marks.ts";
 import { save } from "@/lib/storage.ts";
 import { attempt } from "@/ui/attempt.ts";
 
-/** Counts reads and changes, so that an answer which a later one has overtaken is dropped. */
+/** Counts reads and changes, so that stale responses are dropped. */
 let version = 0;
 /** Changes are sent one after another, so that a mark and its removal cannot overtake each other. */
 let sending: Promise<unknown> = Promise.resolve();

@@ -1,4 +1,4 @@
-/** Where a search begins from elsewhere: a key, the header of a room, the quick switcher. */
+/** Opens the search from a shortcut, a room's header or the quick switcher. */
 
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
@@ -9,7 +9,7 @@ import { inRoom } from "./room-filter.ts";
 import { writeFilter } from "./search-text.ts";
 import { searchPath, shownIn } from "./search-url.ts";
 
-/** How often somebody has asked to write into the field; it takes the focus each time. */
+/** Incremented to request the focus for the search field. */
 export const fieldAsked = createStore(0);
 
 const openRoom = () => location.pathname.match(/^\/rooms\/([^/]+)/)?.[1];
@@ -25,8 +25,8 @@ export function openSearch(text = ""): void {
 }
 
 /**
- * Follows the keys that browsers search a page with: they search the open room. Pressed again in the field they are the
- * browser's own. Says whether they were taken.
+ * Handles the browser's find shortcut by searching the open room. A second press, in the field, goes to the browser.
+ * Returns whether it was handled.
  */
 export function takeFind(): boolean {
     const id = openRoom();

@@ -1,4 +1,4 @@
-/** How a search names a room: `in:general`, or by its id where the name would not lead there. */
+/** A room's search filter: `in:general`, or its id if the name would not resolve to it. */
 
 import { isConversation, type RoomEntry } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
@@ -19,7 +19,7 @@ export function inRoom(room: RoomEntry): Filter {
     return { operator: "in", value: isOnly ? room.name : room.id, isExcluded: false };
 }
 
-/** The room that a filter names, if it is one room that the reader has. */
+/** The room that a filter names, if it matches exactly one of the user's rooms. */
 export function roomOf(value: string): RoomEntry | undefined {
     const [room, ...others] = named(value);
     return client.state.rooms.get().get(value) ?? (others.length ? undefined : room);

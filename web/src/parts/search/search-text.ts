@@ -1,7 +1,7 @@
 /**
- * What is searched for, as text and in its parts: `from:ana in:general tides` is two filters and a word.
+ * Parses and writes search queries: `from:ana in:general tides` is two filters and a word.
  *
- * `libs/search/src/query/pieces.rs` cuts it in the same way, and has the last word on what a part means.
+ * `libs/search/src/query/pieces.rs` tokenises in the same way, and is authoritative.
  */
 
 export const OPERATORS = ["from", "in", "has", "is", "mentions", "before", "after", "during"] as const;
@@ -9,9 +9,9 @@ export type Operator = (typeof OPERATORS)[number];
 
 export interface Filter {
     readonly operator: Operator;
-    /** Without the quotes that hold it together, and without the sign before a name. */
+    /** Without enclosing quotes or a name's `@` or `#`. */
     readonly value: string;
-    /** Messages of which it is not true. */
+    /** The filter is negated. */
     readonly isExcluded: boolean;
 }
 
@@ -20,7 +20,7 @@ export interface Query {
     readonly words: string;
 }
 
-/** The server takes no longer text. */
+/** The server's limit on a query's length. */
 export const TEXT_MAX = 1_000;
 
 const QUOTE = '["“”„‟]';
@@ -49,11 +49,11 @@ function piecesOf(text: string): Piece[] {
 }
 
 export interface Taken extends Query {
-    /** Where the caret is in what is left. */
+    /** The caret's offset in the remaining text. */
     readonly caret: number;
 }
 
-/** Takes the filters out of a text, but for the one at the caret: that is still being written. */
+/** Extracts the filters from a text, except the one still being typed at the caret. */
 export function takeFilters(text: string, caret = -1): Taken {
     const pieces = piecesOf(text);
     const isTaken = ({ filter, from, to }: Piece) => filter !== null && (caret < from || caret > to);
@@ -61,7 +61,7 @@ export function takeFilters(text: string, caret = -1): Taken {
     let [words, end, at] = ["", 0, caret];
     for (const [index, piece] of pieces.entries()) {
         const [before, after] = [pieces[index - 1], pieces[index + 1]];
-        // Of several people or rooms one is enough, so that OR between two says nothing more.
+        // Several people or rooms are already alternatives, so an OR between them is redundant.
         const joins = piece.isOr && before && after && isTaken(before) && isTaken(after);
         if (!isTaken(piece) && !joins) continue;
         if (piece.filter) filters.push(piece.filter);
@@ -88,7 +88,7 @@ export const writeQuery = ({ filters, words }: Query): string =>
 
 const isSame = (one: Filter, other: Filter) => writeFilter(one).toLowerCase() === writeFilter(other).toLowerCase();
 
-/** With these as well; none stands there twice. */
+/** Adds filters, without duplicates. */
 export function withFilters(query: Query, more: readonly Filter[]): Query {
     const filters = [...query.filters];
     for (const filter of more) if (!filters.some((known) => isSame(known, filter))) filters.push(filter);
@@ -100,17 +100,17 @@ export const withoutFilter = (query: Query, gone: Filter): Query => ({
     filters: query.filters.filter((filter) => !isSame(filter, gone)),
 });
 
-/** Whether there are words to weigh: without any, the newest messages come first. */
+/** Whether there are words to rank by. Without any, the newest messages come first. */
 export const hasWords = ({ words }: Query): boolean => words.split(/\s+/).some((word) => word && !word.startsWith("-"));
 
-/** Whether it asks for something: the name of a room alone only says where. */
+/** Whether the query searches for anything. A room filter alone only sets the scope. */
 export const isAsked = ({ filters, words }: Query): boolean =>
     words !== "" || filters.some(({ operator, isExcluded }) => operator !== "in" || isExcluded);
 
 /** A part of the written query: one of the filters, or a stretch of the words. */
 export type Place = { readonly filter: Filter } | { readonly from: number; readonly to: number };
 
-/** Where in `query` the characters from `from` to `to` of its text are, as the server counts them. */
+/** Maps the server's character range in a query to a filter, or to a range of its words. */
 export function placeIn(query: Query, [from = 0, to = from]: readonly number[]): Place {
     let at = 0;
     for (const filter of query.filters) {

@@ -1,4 +1,4 @@
-/** URLs of a search. Its results stand beside a room, and stay there while one of them is shown. */
+/** Search URLs. The results are a pane beside a room, which stays open while a result is shown. */
 
 import type { RoomId, Seq } from "@hubbub/sdk";
 import { routes } from "@/lib/routes.ts";
@@ -13,7 +13,7 @@ export interface Shown {
 
 export function searchPath(room: RoomId, text: string, sort: Sort = "relevance", shown?: Shown): string {
     const place = ["search", shown?.thread, shown?.seq].filter(Boolean).join("/");
-    // As readable as a URL can be.
+    // Keep the URL readable by encoding as little as possible.
     const words = encodeURIComponent(text).replaceAll("%20", "+").replaceAll("%3A", ":");
     const asked = [text && `q=${words}`, sort === "newest" && "sort=newest"].filter(Boolean).join("&");
     return routes.pane(room, place) + (asked && `?${asked}`);
@@ -30,6 +30,6 @@ export function shownIn(path: string): Shown | undefined {
     return seq ? { seq: Number(seq), thread } : undefined;
 }
 
-/** Where closing the results leads: what is shown stays. */
+/** The URL after closing the results, which keeps the open message. */
 export const withoutSearch = (path: string): string =>
     path.replace(/\/search\/([^/]+)\/(\d+)$/, "/thread/$1/$2").replace(/\/search(?=\/|$)/, "");

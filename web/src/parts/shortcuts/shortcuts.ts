@@ -1,4 +1,4 @@
-/** Every key that does something, for the lists of them. */
+/** All keyboard shortcuts, for the help lists. */
 
 import type { Key } from "@/lib/text/text.ts";
 import { FORMATS, shortcutOf } from "@/parts/composer/formats.ts";
@@ -8,7 +8,7 @@ const [COMMAND, ALT] = isMac ? ["⌘", "⌥"] : ["Ctrl", "Alt"];
 
 interface ShortcutGroup {
     readonly title: Key;
-    /** What is done, and by which keys: those of one combination have a space between them. */
+    /** Each action with its shortcuts. The keys of one combination are separated by spaces. */
     readonly keys: readonly (readonly [Key, readonly string[]])[];
 }
 

@@ -70,7 +70,7 @@ export default function RecorderBar(props: RecorderBarProps) {
         );
         return () => stop.abort("listen");
     }, []);
-    // Stop, and then Play. The focus is left alone if the person is busy elsewhere.
+    // Focuses Stop, and later Play, unless the user is working elsewhere.
     useLayoutEffect(() => {
         if (!recording || document.activeElement?.matches("body, [data-composer] *"))
             bar.current?.querySelectorAll("button")[1]?.focus();
@@ -80,7 +80,7 @@ export default function RecorderBar(props: RecorderBarProps) {
         if (event.key !== "Escape") return;
         event.preventDefault();
         event.stopPropagation();
-        // One stray key does not cost a long recording.
+        // One stray key must not discard a long recording.
         if (!event.repeat) end(recording ? "discard" : "listen");
     };
     return (

@@ -5,7 +5,7 @@ import { client } from "@/lib/client.ts";
 import { createStore } from "@/lib/store.ts";
 import type { Recording } from "./recorder.ts";
 
-/** At most 48 MB. The oldest gives way to another. */
+/** At most 48 MB. Beyond this, the oldest is dropped. */
 const UNSENT_MAX = 10;
 
 /** A finished recording, or one that is being made. */

@@ -31,7 +31,7 @@ function nextSpeed(): void {
 }
 
 interface VoicePlayerProps {
-    /** When it changes, playing goes on from the same place. */
+    /** If it changes, playback continues from the same position. */
     src: string | undefined;
     voice: Voice;
     onError?: () => void;
@@ -78,7 +78,7 @@ export function VoicePlayer({ src, voice, onError }: VoicePlayerProps) {
                 preload="none"
                 onLoadedMetadata={() => time && seek(time)}
                 onTimeUpdate={({ currentTarget }) => currentTarget.readyState && setTime(currentTarget.currentTime)}
-                // The system's media keys work the element directly.
+                // The system's media keys control the element directly.
                 onPlay={({ currentTarget }) => currentTarget.paused || playing.set(currentTarget)}
                 onPause={({ currentTarget }) => currentTarget.paused && !currentTarget.error && paused()}
                 onEnded={() => seek(0)}

@@ -1,6 +1,6 @@
 /** The numbers behind a voice message's bars and times. */
 
-/** The most that the server takes. */
+/** The server's limit. */
 const BARS = 64;
 /** A recording that stays below this level is silence, and is not scaled up to full bars. */
 const QUIET = 0.05;

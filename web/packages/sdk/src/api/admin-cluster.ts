@@ -1,27 +1,27 @@
-/** Changes to the cluster. Each answers at once; `readCluster` tells how far it has got. */
+/** Changes to the cluster. Each call returns at once; `readCluster` reports progress. */
 
 import type { Api } from "../api.ts";
 import type { ClusterView, CreateJoinToken, JoinToken, MadeJoinToken, NodeId, WishView } from "../types.ts";
 
 export const readCluster = (api: Api): Promise<ClusterView> => api.call("GET", "/v1/admin/cluster");
 
-/** Moves all that a node orders to the others. */
+/** Moves a node's shards to the other nodes. */
 export const drainNode = (api: Api, node: NodeId): Promise<WishView> => wish(api, `nodes/${node}/drain`);
 
 export const undrainNode = (api: Api, node: NodeId): Promise<WishView> => wish(api, `nodes/${node}/undrain`);
 
-/** For good: a removed node joins again only as a new one. */
+/** Permanent: a removed node can rejoin only as a new node. */
 export const removeNode = (api: Api, node: NodeId): Promise<WishView> => wish(api, `nodes/${node}/remove`);
 
 export const moveShard = (api: Api, shard: number, to: NodeId): Promise<WishView> =>
     wish(api, `shards/${shard}/move`, { to });
 
-/** Has all nodes use what the version `version` brings; there is no way back. */
+/** Enables the features of `version` on all nodes. This cannot be undone. */
 export const finalizeVersion = (api: Api, version: number): Promise<WishView> => wish(api, "finalize", { version });
 
 export const listJoinTokens = (api: Api): Promise<JoinToken[]> => api.list("/v1/admin/join-tokens");
 
-/** `token` is told this once. */
+/** `token` is returned only here. */
 export const createJoinToken = (api: Api, body: CreateJoinToken): Promise<MadeJoinToken> =>
     api.call("POST", "/v1/admin/join-tokens", body);
 

@@ -6,7 +6,7 @@ import type { ImportUpload, ReadImport } from "../types.ts";
 
 const PATH = "/v1/admin/import/upload";
 const PIECE_BYTES = 8 * 1024 * 1024;
-/** Failures in a row after which the upload is given up; choosing the file again continues it. */
+/** Consecutive failures before the upload stops. Choosing the file again resumes it. */
 const TRIES_MAX = 6;
 
 /** This node's upload, if it has one. */
@@ -35,7 +35,7 @@ async function sendPiece(api: Api, file: Blob, offset: number): Promise<ImportUp
     return answer;
 }
 
-/** Uploads a file from where the node has it, and goes on after a lost connection. */
+/** Uploads a file from the node's current offset, and resumes after a lost connection. */
 export async function uploadImport(
     api: Api,
     file: File,

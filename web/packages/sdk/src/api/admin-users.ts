@@ -4,7 +4,7 @@ import type { Api } from "../api.ts";
 import type { Account, CommunityId, CreateUser, OwnedCommunity, Page, PasswordReset, Token, UserId } from "../types.ts";
 import { query } from "./query.ts";
 
-/** A page of accounts; with `name` those whose name begins so. */
+/** A page of accounts. `name` filters by prefix. */
 export const listAccounts = (api: Api, name?: string, cursor?: string | null): Promise<Page<Account>> =>
     api.page(`/v1/admin/users${query({ name })}`, cursor ?? "");
 
@@ -27,11 +27,11 @@ export const promoteAccount = (api: Api, id: UserId): Promise<Account> =>
 export const demoteAccount = (api: Api, id: UserId, successor?: string): Promise<Account> =>
     api.call("POST", `/v1/admin/users/${id}/demote`, { successor });
 
-/** Without a password of one's own, the answer has one that is good once, and the page to replace it. */
+/** Without `password`, the response has a one-time password and a link for replacing it. */
 export const resetPassword = (api: Api, id: UserId, password?: string): Promise<PasswordReset> =>
     api.call("POST", `/v1/admin/users/${id}/reset-password`, { password });
 
-/** Tokens for programs: all, or one account's. */
+/** All API tokens, or one account's. */
 export const listAllTokens = (api: Api, user?: UserId, cursor?: string | null): Promise<Page<Token>> =>
     api.page(`/v1/admin/tokens${query({ user })}`, cursor ?? "");
 

@@ -20,8 +20,10 @@ const of = (id: CommunityId) => `/v1/communities/${id}`;
 export const importedPeople = (api: Api, id: CommunityId, q: string, cursor = ""): Promise<Page<ImportedPerson>> =>
     api.page(`${of(id)}/people${query({ q })}`, cursor);
 
-/** Makes a link for one person, or for all who are unclaimed. Their earlier links stop working.
- * With `mail`, a language, they are sent to the addresses in the export. */
+/**
+ * Creates claim links for one person, or for all unclaimed people, and revokes their earlier links. `mail` is the
+ * language in which to mail the links to the addresses in the export.
+ */
 export async function makeClaimLinks(api: Api, id: CommunityId, person?: UserId, mail?: string): Promise<ClaimLink[]> {
     const links: ClaimLink[] = [];
     let cursor: string | undefined;
@@ -70,7 +72,7 @@ export const claimByLink = (api: Api, token: string): Promise<unknown> => api.ca
 export const registerByClaim = (api: Api, body: { token: string; name: string; password: string }): Promise<SignedIn> =>
     api.enter("/v1/claims/register", body);
 
-/** Where the message that a link of another platform leads to is now. */
+/** Resolves another platform's message link to the imported message. */
 export const movedMessage = (api: Api, url: string): Promise<MovedMessage> =>
     api.call("GET", `/v1/moved${query({ url })}`);
 

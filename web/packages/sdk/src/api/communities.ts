@@ -32,25 +32,25 @@ export const readCommunity = (api: Api, id: CommunityId): Promise<Community> =>
 export const updateCommunity = (api: Api, id: CommunityId, changes: UpdateCommunity): Promise<Community> =>
     api.call("PATCH", `/v1/communities/${id}`, changes);
 
-/** What `retention_days` would remove now from the rooms that have none of their own. */
+/** Previews what `retention_days` would remove from rooms without their own retention. */
 export const previewCommunityRetention = (api: Api, id: CommunityId, days: number): Promise<RetentionPreview> =>
     api.call("GET", `/v1/communities/${id}/retention${query({ days })}`);
 
 export const deleteCommunity = (api: Api, id: CommunityId): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}`);
 
-/** Gives the community to another member. */
+/** Transfers ownership to another member. */
 export const handOverCommunity = (api: Api, id: CommunityId, user: UserId): Promise<Community> =>
     api.call("PUT", `/v1/communities/${id}/owner`, { user });
 
-/** A page of the communities that anyone may join; with `q` those whose name or description has these words. */
+/** A page of public communities. `q` searches names and descriptions. */
 export const listOpenCommunities = (
     api: Api,
     asked: { q?: string; limit?: number; cursor?: string | null } = {},
     options?: CallOptions,
 ): Promise<Page<OpenCommunity>> => api.call("GET", `/v1/directory${query(asked)}`, undefined, options);
 
-/** The open community that has this id, or a room or thread with it. */
+/** Looks up a public community by its id, or by that of one of its rooms or threads. */
 export const previewCommunity = (api: Api, id: CommunityId | RoomId): Promise<Community> =>
     api.call("GET", `/v1/directory/${encodeURIComponent(id)}`);
 
@@ -58,7 +58,7 @@ export const previewCommunity = (api: Api, id: CommunityId | RoomId): Promise<Co
 export const joinCommunity = (api: Api, id: CommunityId): Promise<Joined> =>
     api.call("PUT", `/v1/communities/${id}/members/@me`);
 
-/** Its owner names the next one, unless nobody else is there. */
+/** The owner must name a successor, unless there are no other members. */
 export const leaveCommunity = (api: Api, id: CommunityId, successor?: UserId): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}/members/@me${query({ successor })}`);
 
@@ -88,13 +88,13 @@ export const readMember = (api: Api, id: CommunityId, user: UserId): Promise<Mem
 export const removeMember = (api: Api, id: CommunityId, user: UserId, reason?: string): Promise<null> =>
     api.call("DELETE", `/v1/communities/${id}/members/${user}${query({ reason })}`);
 
-/** What happened in the community, from the event after `after` on. Needs the right `viewAudit`. */
+/** The community's events after `after`. Requires `viewAudit`. */
 export const readCommunityLog = (api: Api, id: CommunityId, after: Seq = 0, limit = 100): Promise<Page<RoomEvent>> =>
     api.call("GET", `/v1/communities/${id}/events${query({ after, limit })}`);
 
 // ── Invites ──────────────────────────────────────────────────────────────────────────────────────
 
-/** One's own invites; all of them for who manages invites. */
+/** The user's own invites, or all of them with permission to manage invites. */
 export const listInvites = (api: Api, id: CommunityId): Promise<Invite[]> => api.list(`/v1/communities/${id}/invites`);
 
 export const createInvite = (api: Api, id: CommunityId, body: CreateInvite = {}): Promise<Invite> =>

@@ -18,7 +18,7 @@ export const deleteFile = (api: Api, id: string): Promise<null> => api.call("DEL
 export const listMyFiles = (api: Api, cursor = ""): Promise<Page<StoredFile>> =>
     api.page("/v1/users/@me/files", cursor);
 
-/** Of a community, or else of the person. */
+/** The storage used by `community`, or by the user if it is omitted. */
 export const readFileUsage = (api: Api, community?: CommunityId): Promise<FileUsage> =>
     api.call("GET", `/v1/${community ? `communities/${community}` : "users/@me"}/file-usage`);
 

@@ -1,4 +1,4 @@
-/** What a room's messages have beside their text: earlier texts, pins, who reacted, polls, forwards and moves. */
+/** Message endpoints: edit history, pins, reactions, polls, forwards and moves. */
 
 import type { Api, CallOptions } from "../api.ts";
 import type {
@@ -20,7 +20,7 @@ const pathOf = (room: RoomId, seq: Seq) => `/v1/rooms/${room}/messages/${seq}`;
 
 export const readMessage = (api: Api, room: RoomId, seq: Seq): Promise<Message> => api.call("GET", pathOf(room, seq));
 
-/** The texts that a message had, the first one first. */
+/** A message's edit history, oldest first. */
 export const listEdits = (api: Api, room: RoomId, seq: Seq): Promise<Edit[]> => api.list(`${pathOf(room, seq)}/edits`);
 
 /** The pinned messages of a room; at most 100. */
@@ -35,7 +35,7 @@ export const listReacted = (
     cursor?: string | null,
 ): Promise<Page<User>> => api.page(`${pathOf(room, seq)}/reactions/${encodeURIComponent(emoji)}`, cursor ?? "");
 
-/** Messages around one, or the newest without it. */
+/** The messages around a seq, or the newest ones if none is given. */
 export const readHistory = (
     api: Api,
     room: RoomId,
@@ -47,7 +47,7 @@ export const readHistory = (
 export const createPoll = (api: Api, room: RoomId, key: string, text: string, poll: NewPoll): Promise<Message> =>
     api.call("POST", `/v1/rooms/${room}/messages`, { text, poll }, { headers: { "Idempotency-Key": key } });
 
-/** Replaces the person's vote; no answers withdraw it. */
+/** Replaces the user's vote. An empty list withdraws it. */
 export const vote = (api: Api, room: RoomId, seq: Seq, answers: readonly number[]): Promise<null> =>
     api.call("PUT", `${pathOf(room, seq)}/vote`, { answers });
 

@@ -1,4 +1,4 @@
-/** What a person keeps: favourites, marks as unread, drafts, saved and scheduled messages. */
+/** Personal lists: favourites, unread marks, drafts, and saved and scheduled messages. */
 
 import type { Api, CallOptions } from "../api.ts";
 import type { Draft, Page, RoomId, RoomPreference, SavedMessage, ScheduledMessage, Seq, Timestamp } from "../types.ts";

@@ -1,4 +1,4 @@
-/** `?name=value&…` of what is there; nothing when all is absent or empty. */
+/** Builds a query string, omitting absent and empty values. */
 export function query(values: Record<string, string | number | boolean | null | undefined>): string {
     const given = Object.entries(values).filter(([, value]) => value !== undefined && value !== null && value !== "");
     if (!given.length) return "";

@@ -70,7 +70,7 @@ export type LevelScope = RoomId | { community: CommunityId };
 const levelPath = (of: LevelScope) =>
     `/v1/${typeof of === "string" ? `rooms/${of}` : `communities/${of.community}`}/notification-level`;
 
-/** With `until`, the level ends by itself. */
+/** With `until`, the level expires at that time. */
 export const setNotificationLevel = (
     api: Api,
     of: LevelScope,
@@ -82,11 +82,11 @@ export const setNotificationLevel = (
 export const clearNotificationLevel = (api: Api, of: LevelScope): Promise<null> =>
     api.call("DELETE", levelPath(of), undefined, { keepalive: true });
 
-/** Up to 100 of those who can see the room, from the position `from` of their list. */
+/** Up to 100 entries of the room's member list, starting at `from`. */
 export const readMemberWindow = (api: Api, room: RoomId, from: number): Promise<MemberWindow> =>
     api.call("GET", `/v1/rooms/${room}/member-list?from=${from}&limit=100`);
 
-/** The people and roles that a mention beginning with `q` may mean. */
+/** Suggests people and roles for a mention that starts with `q`. */
 export const suggestMentions = (
     api: Api,
     room: RoomId,

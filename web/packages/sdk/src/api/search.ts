@@ -1,4 +1,4 @@
-/** Searching messages, and what may follow while somebody types. */
+/** Message search and query suggestions. */
 
 import type { Api, CallOptions } from "../api.ts";
 import type { SearchAnswer, Suggestions } from "../types.ts";
@@ -9,11 +9,11 @@ export interface Search {
     q: string;
     sort?: "relevance" | "newest";
     limit?: number;
-    /** `next` of the page before. */
+    /** The previous page's `next`. */
     cursor?: string | null;
     /** Whether matches are counted by room and author. */
     counts?: boolean;
-    /** The time zone in which days begin, as `Intl` names it. */
+    /** The IANA time zone for date filters. */
     zone?: string;
 }
 
@@ -21,14 +21,14 @@ export interface Search {
 export const search = (api: Api, asked: Search, options?: CallOptions): Promise<SearchAnswer> =>
     api.call("GET", `/v1/search${query({ ...asked })}`, undefined, options);
 
-/** What may stand where somebody types: words, filters and their values, people and rooms. */
+/** Suggests words, filters, filter values, people and rooms at the caret. */
 export const suggest = (
     api: Api,
     asked: { q: string; at?: number; limit?: number },
     options?: CallOptions,
 ): Promise<Suggestions> => api.call("GET", `/v1/search/suggest${query(asked)}`, undefined, options);
 
-/** Words that messages have and that begin so. */
+/** Completes a prefix with words from messages. */
 export const suggestWords = async (
     api: Api,
     { beginning, limit }: { beginning: string; limit?: number },

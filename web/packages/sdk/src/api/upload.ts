@@ -1,15 +1,15 @@
 /**
- * Uploads one file: in parts if it is large, and going on with the missing parts after a failure.
+ * Resumable upload of one file, in parts if it is large.
  *
- * Failure: a lost connection is retried with growing pauses. After that, and after any refusal, `upload` rejects; another
- * call with the `id` that `onSlot` gave goes on where this one stopped.
+ * Failure: a lost connection is retried with backoff. When retries run out, or on any refusal, `upload` rejects;
+ * calling it again with the `id` from `onSlot` resumes the upload.
  */
 
 import type { Api } from "../api.ts";
 import { asRefusal, Refusal } from "../refusal.ts";
 import type { Attachment, RoomId, StoredFile, UploadPart, UploadSlot, Voice } from "../types.ts";
 
-/** The pauses before attempts in a row, in milliseconds: about two minutes in all. */
+/** The delays between consecutive attempts: about two minutes in all. */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000, 30_000, 60_000];
 /** How often a storage may answer with an error before the upload gives up. */
 const REFUSED_MAX = 4;
@@ -25,11 +25,11 @@ export type Put = (
 
 export interface UploadOptions {
     name: string;
-    /** The room that it is meant for, so that rights and quota are checked before the upload. */
+    /** The destination room, so that permissions and quota are checked before the upload. */
     room?: RoomId;
     /** Makes it a voice message. */
     voice?: Voice | undefined;
-    /** An upload to go on with. */
+    /** The id of an upload to resume. */
     id?: string | undefined;
     signal?: AbortSignal;
     onSlot?: (id: string) => void;
@@ -65,7 +65,7 @@ export async function upload(api: Api, content: Blob, options: UploadOptions): P
 }
 
 class Job {
-    /** The bytes that the storage has. */
+    /** The number of bytes stored so far. */
     stored = 0;
     private id: string | undefined;
     private refused = 0;
@@ -96,7 +96,7 @@ class Job {
         return this.api.call<T>(method, path, body, signal ? { signal } : {});
     }
 
-    /** Null if all bytes were taken before. */
+    /** Null if all bytes are already uploaded. */
     private async slot(): Promise<UploadSlot | null> {
         if (this.id) {
             return this.call<UploadSlot>("GET", `/v1/files/${this.id}/upload`).catch((error) => {
@@ -123,8 +123,8 @@ class Job {
             [this.stored, this.refused] = [this.stored + size, 0];
             return;
         }
-        // This fails without a connection, and with the node's sentence if it knows why the storage refuses. A bucket
-        // without CORS rules gives no status either, although the node answers.
+        // Throws when offline, or with the node's message if it knows why the storage fails. A bucket without CORS
+        // rules also gives no status, although the node is reachable.
         await this.slot();
         const message =
             status === 413

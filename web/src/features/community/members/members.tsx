@@ -31,7 +31,7 @@ export function Members({ id }: SectionProps) {
     return (
         <>
             <FilterBar community={id} filters={filters} onChange={changeFilters} />
-            {/* Other filters clear the selection, so that an action never reaches members whom they hide. */}
+            {/* Changing the filters clears the selection, so that actions never affect hidden members. */}
             <Matches key={writeFilters(filters)} community={id} filters={filters} actionsOn={actionsOn} />
         </>
     );
@@ -46,7 +46,7 @@ interface MatchesProps {
 /** Shows one page at a time, so its cost does not depend on the size of the community. */
 function Matches({ community, filters, actionsOn }: MatchesProps) {
     const [query] = useState(() => queryOf(filters, client.serverNow()));
-    /** The way from the first page to the current one. */
+    /** The cursors of the pages up to the current one. */
     const [trail, setTrail] = useState<readonly { cursor: string; skipped: number }[]>([]);
     const { cursor = "", skipped = 0 } = trail.at(-1) ?? {};
     const load = (cursor: string) => listMembers(client.api, community, { ...query, cursor });

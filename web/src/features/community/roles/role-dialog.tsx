@@ -168,7 +168,7 @@ function General({ draft, change, isNew, isOwner }: DraftProps & { isNew: boolea
 }
 
 function Permissions({ draft, change, group, role, may }: DraftProps & { group: Group; role: Role | null; may: May }) {
-    // The server wants two steps, since whoever chose the role still has it.
+    // The server requires two steps, since members who self-assigned the role still have it.
     const isRuledOut = (draft.self_assignable || role?.self_assignable) && group !== "basic";
     const isImplied = hasPermission(permissionsOf(draft), "administrator") && group !== "managing";
     return (

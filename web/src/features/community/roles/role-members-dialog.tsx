@@ -72,7 +72,7 @@ export function RoleMembersDialog({ community, role, isEditable, onClose }: Role
         setError("");
         try {
             await setMemberRole(client.api, community, user.id, role.id, false);
-            // The button goes with its row.
+            // Move the focus, since the button is removed with its row.
             button.closest("dialog")?.querySelector<HTMLElement>("footer button")?.focus();
             list.change((page) => ({ ...page, items: page.items.filter((member) => member.user !== user) }));
         } catch (error) {

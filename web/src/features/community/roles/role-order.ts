@@ -1,8 +1,8 @@
 import type { Role } from "@hubbub/sdk";
 
 /**
- * The new positions that put `lower` directly above its neighbour `upper`. `roles` are those that may be moved, the
- * highest first. Peers have no positions to swap, so the role goes up by one, and so do those that it would catch up with.
+ * The new positions that put `lower` directly above its neighbour `upper`. `roles` are the movable roles, highest
+ * first. If the two are tied, `lower` moves up by one, as does each role that it would collide with.
  */
 export function swapped(roles: readonly Role[], upper: Role, lower: Role): [role: string, position: number][] {
     const order = roles.map((role) => (role === upper ? lower : role === lower ? upper : role));

@@ -6,7 +6,7 @@ import type { Names } from "../names.ts";
 import { autolinksOf } from "./autolinks.ts";
 import css from "./rich.module.css";
 
-/** Shows which words will be links and mentions by themselves. */
+/** Highlights text that will become a link or a mention automatically. */
 export function autolinkDecorations(names: () => Names): Plugin<DecorationSet> {
     const decorate = (doc: Node): DecorationSet => {
         const found: Decoration[] = [];
@@ -26,7 +26,7 @@ export function autolinkDecorations(names: () => Names): Plugin<DecorationSet> {
             init: (_, { doc }) => decorate(doc),
             apply: (tr, before) => {
                 if (!tr.docChanged) return before;
-                // An input method loses its word if the elements around that change.
+                // Changing the surrounding elements would abort an IME composition.
                 return tr.getMeta("composition") ? before.map(tr.mapping, tr.doc) : decorate(tr.doc);
             },
         },

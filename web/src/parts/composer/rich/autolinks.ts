@@ -1,4 +1,4 @@
-/** Words that are more than words without any marks around them: URLs, names of people and rooms, `@everyone`. */
+/** Finds text that is linked without markup: URLs, names of people and rooms, and `@everyone`. */
 
 import type { Node } from "prosemirror-model";
 import { readInline, readPieces } from "@/parts/markdown/inline.ts";
@@ -13,7 +13,7 @@ export interface Autolink {
 
 const seen = new WeakMap<Node, Autolink[]>();
 
-/** The same for a text of a document, which is looked at again and again while others change. */
+/** The autolinks of a text node. Cached, since unchanged nodes are scanned again on each edit. */
 export function autolinksOf(node: Node, names: Names | null): Autolink[] {
     const found = seen.get(node) ?? liveIn(node.text ?? "", names);
     seen.set(node, found);
@@ -35,7 +35,7 @@ function liveIn(text: string, names: Names | null): Autolink[] {
 }
 
 function withoutNames(text: string, offset: number): Autolink[] {
-    // What is typed there stands for itself, and signs that end a URL still end it.
+    // Backslashes and backticks are literal in rich text, but still end a URL.
     const { pieces, starts } = readPieces(text.replace(/[\\`]/g, '"').replaceAll("](", ")("));
     return pieces.flatMap((piece, index) => {
         if (!("type" in piece) || piece.type === "code") return [];

@@ -1,4 +1,4 @@
-/** What goes from the rich field to other programs, and what comes from them. */
+/** Copy and paste for the rich text field. */
 
 import { type DOMOutputSpec, DOMParser, DOMSerializer, type Node, type ParseOptions, Slice } from "prosemirror-model";
 import { Plugin } from "prosemirror-state";
@@ -11,11 +11,11 @@ import { inlineOf, read } from "./read.ts";
 import { schema } from "./schema.ts";
 import { urlOf } from "./url.ts";
 
-/** Pages of other programs hold much more than their words. What is longer comes as words alone. */
+/** Longer HTML is pasted as plain text. Other programs produce far more markup than text. */
 const HTML_MAX = 500_000;
 
 interface ClipboardOptions {
-    /** A document as it would stand in the other field. */
+    /** Serialises a document to Markdown. */
     write: (doc: Node) => string;
     toSource: (text: string) => string;
     /** How many characters can still be added. */
@@ -31,14 +31,14 @@ export const clipboard = ({ write, toSource, left }: ClipboardOptions): Plugin =
                 { ...DOMSerializer.nodesFromSchema(schema), mention: named },
                 DOMSerializer.marksFromSchema(schema),
             ),
-            /** Words alone from within a paragraph, Markdown where there is more. */
+            /** Copies plain text from within one paragraph, and Markdown otherwise. */
             clipboardTextSerializer: ({ content }) => {
                 const { firstChild, childCount } = content;
                 if (childCount === 1 && firstChild?.isTextblock) return wordsOf(firstChild);
                 const doc = schema.topNodeType.createAndFill(null, content);
                 return doc ? write(doc) : content.textBetween(0, content.size, "\n", wordsOf);
             },
-            /** Pasted text is read as in the other field; with Shift, every sign stays as it is. */
+            /** Parses pasted text as Markdown, or literally with Shift. */
             clipboardTextParser: (text, _, isPlain) => {
                 if (isPlain) return new Slice(schema.node("paragraph", null, inlineOf([text])).content, 0, 0);
                 const { content } = read(toSource(text));
@@ -60,8 +60,8 @@ export const clipboard = ({ write, toSource, left }: ClipboardOptions): Plugin =
     });
 
 /**
- * The policy of the page lets no markup bring styles or scripts of its own. Styles say what is bold elsewhere, so they are
- * put aside before the markup is read, and set again behind it.
+ * The page's security policy blocks inline styles, but other programs use them for formats such as bold. So they are
+ * renamed before the HTML is parsed, and restored afterwards.
  */
 const withoutStyles = (html: string): string =>
     html.replace(/<[a-z][^>]*>/gi, (tag) => tag.replace(/\s(style|on[a-z]+)(?=\s*=)/gi, " data-pasted-$1"));
@@ -75,7 +75,7 @@ class PastedParser extends DOMParser {
     }
 }
 
-/** Other programs know nobody by an id. */
+/** Copies a mention as its name, since ids mean nothing to other programs. */
 const named = (mention: Node): DOMOutputSpec => [
     "span",
     { "data-mention": mention.attrs.kind, "data-id": mention.attrs.id },
@@ -91,7 +91,7 @@ const wordsOf = (node: Node): string => {
     return `@${client.state.users.get(id)?.name ?? ""}`;
 };
 
-/** The selected words lead to a URL that is pasted over them. */
+/** Links the selection to a pasted URL. */
 function linkSelected({ state, dispatch }: EditorView, text: string): boolean {
     const { from, to, empty, $from, $to } = state.selection;
     const href = urlOf(text.trim());

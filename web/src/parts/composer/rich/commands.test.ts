@@ -7,7 +7,7 @@ import { becomePlain, breakLine, FORMATTING, heldIn, selectWords } from "./comma
 import { read } from "./read.ts";
 import { markdownOf } from "./write.ts";
 
-/** What becomes of a text when these words are typed behind it, and these commands given. */
+/** The Markdown that results from typing and running `steps` at the end of `text`. */
 function after(text: string, ...steps: (string | Command)[]): EditorState {
     const doc = read(text);
     let state = EditorState.create({ doc, selection: Selection.atEnd(doc) });

@@ -1,4 +1,4 @@
-/** What formats and keys do to a rich text. */
+/** Formatting and key commands for rich text. */
 
 import { chainCommands, newlineInCode, setBlockType, splitBlock, toggleMark } from "prosemirror-commands";
 import type { Node, NodeType, ResolvedPos } from "prosemirror-model";
@@ -10,7 +10,7 @@ import { schema } from "./schema.ts";
 
 const { nodes, marks } = schema;
 
-/** A paragraph as text in which every character has the place that it has in the document. */
+/** A paragraph as a string whose offsets match those in the document. */
 export const plainText = (parent: Node, from = 0, to = parent.content.size): string =>
     parent.textBetween(from, to, null, ({ type }) => (type === nodes.lineBreak ? "\n" : "\ufffc"));
 
@@ -20,7 +20,7 @@ const lineBefore = ({ parent, parentOffset }: ResolvedPos): string => {
     return text.slice(text.lastIndexOf("\n") + 1);
 };
 
-/** Makes a paragraph of every line that is selected, so that a quote or a list takes no other lines with it. */
+/** Splits the selected lines into paragraphs, so that a quote or a list wraps only those lines. */
 export function separate(tr: Transaction): Transaction {
     const { from, to } = tr.selection;
     const breaks: number[] = [];
@@ -50,7 +50,7 @@ export function around({ selection }: EditorState, type: NodeType): { node: Node
 export function wrapInList(tr: Transaction, start: number | null): boolean {
     const range = tr.selection.$from.blockRange(tr.selection.$to);
     if (!range || !wrapRangeInList(tr, range, nodes.list, { start })) return false;
-    // It goes on with the list above, if that is of its kind.
+    // Join the list above if it is of the same kind.
     const { $from } = tr.selection;
     for (let depth = $from.depth; depth > 0; depth--) {
         if ($from.node(depth).type !== nodes.list) continue;
@@ -85,7 +85,7 @@ const quoted: Command = (state, dispatch) => {
     return true;
 };
 
-/** Takes what is selected out of the block at `depth`. */
+/** Lifts the selection out of the block at `depth`. */
 const outOf =
     (depth: number): Command =>
     ({ selection: { $from, $to }, tr }, dispatch) => {
@@ -95,7 +95,7 @@ const outOf =
         return true;
     };
 
-/** Code in the line, or a block of its own for several lines. */
+/** Inline code, or a code block for several lines. */
 const coded: Command = (state, dispatch) => {
     const { $from, $to, from, to } = state.selection;
     if ($from.parent.type === nodes.codeBlock) return setBlockType(nodes.paragraph)(state, dispatch);
@@ -109,7 +109,7 @@ const coded: Command = (state, dispatch) => {
     return true;
 };
 
-/** By the names of the toolbar's formats. A link asks for its URL first. */
+/** Commands by toolbar format. Links are separate, since they prompt for a URL. */
 export const FORMATTING: Partial<Record<Key, Command>> = {
     "composer.strong": toggleMark(marks.strong),
     "composer.emphasis": toggleMark(marks.emphasis),
@@ -120,7 +120,7 @@ export const FORMATTING: Partial<Record<Key, Command>> = {
     "composer.numbers": listed(1),
 };
 
-/** The formats that hold at the caret, or for all that is selected. */
+/** The formats active at the caret, or across the whole selection. */
 export function heldIn(state: EditorState): Key[] {
     const { $from, from, to, empty } = state.selection;
     const list = around(state, nodes.list);
@@ -143,7 +143,7 @@ export function heldIn(state: EditorState): Key[] {
 
 const FENCE = /^```([\w#+.-]*)$/;
 
-/** Whether the line of the caret is the first one of a block of code, as it is typed in Markdown. */
+/** Whether the caret's line is an opening code fence. */
 export const isFence = ({ selection: { $from } }: EditorState): boolean =>
     $from.parent.type === nodes.paragraph && FENCE.test(lineBefore($from));
 
@@ -161,7 +161,7 @@ const fenced: Command = (state, dispatch) => {
     return true;
 };
 
-/** The line under the head of a table makes it one, which is written on as Markdown. */
+/** A delimiter row turns the lines into a table, which is then edited as Markdown. */
 const tabled: Command = ({ selection: { $from, empty }, tr }, dispatch) => {
     const lines = plainText($from.parent, 0, $from.parentOffset).split("\n").slice(-2).join("\n");
     if (!empty || $from.parent.type !== nodes.paragraph || parse(lines)[0]?.type !== "table") return false;
@@ -179,7 +179,7 @@ const lineAcross: Command = ({ selection: { $from, empty }, tr }, dispatch) => {
     return true;
 };
 
-/** A third empty line, or the marks that end code in Markdown, lead out of it. */
+/** A third empty line or a closing fence exits the code block. */
 const leaveCode: Command = ({ selection: { $from, empty }, tr }, dispatch) => {
     const { parent } = $from;
     const end = /(?:^|\n)```$|\n\n$|^\n$/.exec(parent.textContent)?.[0];
@@ -202,7 +202,7 @@ const nextItem: Command = (state, dispatch) => {
     return splitListItem(nodes.item, { checked: item.node.attrs.checked === null ? null : false })(state, dispatch);
 };
 
-/** An empty line at the end of a quote leads out of it. */
+/** An empty line at the end of a quote exits it. */
 const leaveQuote: Command = ({ selection: { $from, empty }, tr }, dispatch) => {
     const { parent, parentOffset, depth } = $from;
     if (!empty || $from.node(-1)?.type !== nodes.quote || parentOffset !== parent.content.size) return false;
@@ -226,7 +226,7 @@ const breakWords: Command = ({ tr }, dispatch) => {
     return true;
 };
 
-/** A new line, which goes on with what it comes from. */
+/** Inserts a line that continues the current block. */
 export const breakLine = chainCommands(
     fenced,
     tabled,
@@ -240,7 +240,7 @@ export const breakLine = chainCommands(
     breakWords,
 );
 
-/** At the beginning of a block with a look of its own, Backspace takes that look away first. */
+/** At the start of a formatted block, Backspace first removes the format. */
 export const becomePlain: Command = (state, dispatch, view) => {
     const { $from, empty } = state.selection;
     if (!empty || $from.parentOffset > 0) return false;
@@ -251,14 +251,14 @@ export const becomePlain: Command = (state, dispatch, view) => {
     return outer === nodes.quote && outOf($from.depth - 1)(state, dispatch, view);
 };
 
-/** All words, and not the document around them: formats ask for the blocks at both ends. */
+/** Selects all text instead of the document node, because formats need a block at each end. */
 export const selectWords: Command = ({ doc, tr }, dispatch) => {
     const [first, last] = [Selection.atStart(doc), Selection.atEnd(doc)];
     dispatch?.(tr.setSelection(TextSelection.between(first.$from, last.$to)));
     return true;
 };
 
-/** Above and below all else there is always a line to write in, for who goes there. */
+/** Adds an empty paragraph when the caret moves past the first or last block. */
 export const leaveBlock =
     (side: -1 | 1): Command =>
     (state, dispatch, view) => {

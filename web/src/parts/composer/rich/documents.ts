@@ -1,4 +1,4 @@
-/** Markdown as it stands in a field, with names of people and rooms, as a document of the rich field and back. */
+/** Converts between the composer's Markdown, with names as typed, and rich text documents. */
 
 import type { RoomId } from "@hubbub/sdk";
 import type { Node } from "prosemirror-model";
@@ -7,10 +7,10 @@ import { type Names, toShown, toSource } from "../names.ts";
 import { open } from "./read.ts";
 import { markdownOf } from "./write.ts";
 
-/** Null if the text would say something else then. */
+/** Null if the conversion would change the text's meaning. */
 export const documentOf = (text: string, names: Names): Node | null => open(toSource(text, names));
 
-/** Whether a text can be written on in the rich field. */
+/** Whether a text can be edited as rich text. */
 export const canOpen = (text: string, room: RoomId): boolean => documentOf(text, knownNames(room)) !== null;
 
 export function textOf(doc: Node, names: Names): string {

@@ -21,27 +21,27 @@ import { positionInDocument, positionInText } from "./positions.ts";
 import { inlineOf } from "./read.ts";
 import { schema } from "./schema.ts";
 
-/** Quotes and lists within each other that a message can have. */
+/** The maximum nesting depth of quotes and lists. */
 const DEPTH_MAX = 8;
 
 interface EditorOptions {
     text: string;
     names: () => Names;
-    /** How long a text can get before it is cut. */
+    /** The length at which input is truncated. */
     lengthMax: () => number;
     attributes: () => Record<string, string>;
     onType: (text: string) => void;
     onMove: (held: Key[]) => void;
-    /** The link at the caret or for what is selected is to be made or changed. */
+    /** Called to create or edit the link at the selection. */
     onLink: () => void;
-    /** A text was put there that rich text would change. */
+    /** Called when the field is given text that rich text cannot represent. */
     onSource: () => void;
 }
 
-/** The field for rich text. What it holds is Markdown for everybody else. */
+/** The rich text editor. Its interface reads and writes Markdown. */
 export class Editor implements Field {
     readonly view: EditorView;
-    /** What was put there last: as long as nobody changes it, not one sign of it changes. */
+    /** The last text that was set. It is returned verbatim until the document is edited. */
     private given: { text: string; doc: Node };
     private readonly plugins: readonly Plugin[];
 
@@ -53,7 +53,7 @@ export class Editor implements Field {
         this.plugins = [
             typedMarkdown(),
             keymap({
-                // Those of keyboards on screens, which other keys do not reach.
+                // For on-screen keyboards, whose Enter bypasses the other key handlers.
                 Enter: breakLine,
                 "Shift-Enter": breakLine,
                 Backspace: chainCommands(undoInputRule, becomePlain),
@@ -99,7 +99,7 @@ export class Editor implements Field {
         return doc.eq(this.given.doc) ? this.given.text : this.write(doc);
     }
 
-    /** What is selected, as places in the Markdown; null where nobody writes. */
+    /** The selection as offsets in the Markdown; null without the focus. */
     selected(): Selected | null {
         const { doc, selection } = this.view.state;
         if (!this.view.hasFocus()) return null;

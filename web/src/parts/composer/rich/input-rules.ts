@@ -1,4 +1,4 @@
-/** Markdown that is typed in the rich field becomes what it means at once. Backspace takes that back. */
+/** Input rules that turn typed Markdown into formatting. Backspace undoes them. */
 
 import { InputRule, inputRules } from "prosemirror-inputrules";
 import type { MarkType, Node } from "prosemirror-model";
@@ -10,7 +10,7 @@ import { urlOf } from "./url.ts";
 
 const { nodes, marks } = schema;
 
-/** Marks of `size` signs around the words that `pattern` takes. */
+/** A rule that applies a mark to the delimited text that `pattern` matches. */
 const marked = (pattern: RegExp, type: MarkType): InputRule =>
     new InputRule(
         pattern,
@@ -22,7 +22,7 @@ const marked = (pattern: RegExp, type: MarkType): InputRule =>
         { inCodeMark: false },
     );
 
-/** Words without blanks at their ends, and without the sign that marks them. */
+/** Matches text that neither contains the delimiter nor starts or ends with whitespace. */
 const within = (sign: string): string => `([^\\s${sign}](?:[^${sign}]*[^\\s${sign}])?)`;
 const START = "(?<![\\p{L}\\p{N}*_])";
 
@@ -56,7 +56,7 @@ const emoji = new InputRule(
     { inCodeMark: false },
 );
 
-/** A sign at the beginning of a line, which becomes a block of its own. */
+/** A rule that turns a line prefix into a block. */
 const begun = (sign: string, change: (tr: Transaction, found: string) => Transaction | null): InputRule =>
     new InputRule(new RegExp(`(?:^|\ufffc)${sign}$`), ({ tr }, [all, found = ""], start, end) => {
         const { parent } = tr.doc.resolve(start);

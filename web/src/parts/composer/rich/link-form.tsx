@@ -11,7 +11,7 @@ import { urlOf } from "./url.ts";
 
 const { link } = schema.marks;
 
-/** Asks where the selected words lead, or the link at the caret. */
+/** Prompts for the URL of the selection, or of the link at the caret. */
 export function LinkForm({ view, onClose }: { view: EditorView; onClose: () => void }) {
     const [{ from, to, href }] = useState(() => linkAt(view));
     const [at] = useState(() => {
@@ -66,7 +66,7 @@ export function LinkForm({ view, onClose }: { view: EditorView; onClose: () => v
     );
 }
 
-/** What is selected, or the whole link at the caret. */
+/** The selection, or the whole link at the caret. */
 function linkAt({ state: { doc, selection } }: EditorView): { from: number; to: number; href: string } {
     const { from, to, empty, $from } = selection;
     const mark = link.isInSet($from.marks()) ?? link.isInSet($from.nodeAfter?.marks ?? []);

@@ -12,7 +12,7 @@ const corpus: string[] = JSON.parse(readFileSync("../protocol/tests/markdown.jso
     ({ text }: { text: string }) => text,
 );
 
-/** Numbers from 0 to 1 that are the same in every run. */
+/** Seeded pseudo-random numbers from 0 to 1. */
 function seeded(state: number): () => number {
     return () => {
         state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -29,7 +29,7 @@ test("message syntax round-trips through the rich field", () => {
         const doc = open(text);
         if (doc) expect(parse(markdownOf(doc)), text).toEqual(parse(text));
     }
-    // A spoiler that ends in a space, marks within the same marks, and an emoji's name as words stay in the other field.
+    // These stay in Markdown: a spoiler that ends in a space, a mark nested in itself, and a literal emoji name.
     const spaced = "||secret|| a ||the gardener did it. || c || d";
     expect(corpus.filter((text) => !open(text))).toEqual([spaced, "*(*inner*)*", "\\:wave:"]);
 });

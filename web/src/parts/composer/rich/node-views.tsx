@@ -1,4 +1,4 @@
-/** People, rooms, emoji and tasks look in the rich field as they do in a message. */
+/** Renders mentions, emoji and tasks in the rich text field as they appear in messages. */
 
 import type { Node } from "prosemirror-model";
 import type { EditorView, NodeView, NodeViewConstructor } from "prosemirror-view";

@@ -1,10 +1,10 @@
-/** The same place in a Markdown text and in its document, found by a letter that is put there and looked for. */
+/** Maps positions between Markdown and its document, by inserting a sentinel character and finding it again. */
 
 import type { Node } from "prosemirror-model";
 import { EditorState, Selection } from "prosemirror-state";
 import { read } from "./read.ts";
 
-/** No text has it: it is of nobody's alphabet. */
+/** The sentinel, from Unicode's private use area. */
 const LETTER = "\ue000";
 
 export function positionInDocument(doc: Node, text: string, at: number, toSource: (text: string) => string): number {
@@ -12,7 +12,7 @@ export function positionInDocument(doc: Node, text: string, at: number, toSource
     if (at >= text.length) return end;
     const marked = read(toSource(text.slice(0, at) + LETTER + text.slice(at)));
     let found = end;
-    // Beside some signs the letter changes what they mean.
+    // Next to some delimiters, the sentinel changes how the text parses.
     if (marked.content.size !== doc.content.size + 1) return end;
     marked.descendants((node, place) => {
         const offset = node.text?.indexOf(LETTER) ?? -1;

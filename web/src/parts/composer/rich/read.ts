@@ -1,4 +1,4 @@
-/** Markdown as what stands in the rich field. */
+/** Parses Markdown into a rich text document. */
 
 import type { Mark, Node } from "prosemirror-model";
 import { readBlocks } from "@/parts/markdown/blocks.ts";
@@ -10,7 +10,7 @@ import { tableOf } from "./table-source.ts";
 import { markdownOf } from "./write.ts";
 import { isSame } from "./write-inline.ts";
 
-/** A row of a table stays as it was written. */
+/** Table rows stay as source text. */
 type Words = Inline[] | string;
 
 const { nodes, marks: markTypes } = schema;
@@ -30,7 +30,7 @@ export function read(text: string): Node {
     return nodes.doc.create(null, blocksOf(blocks));
 }
 
-/** Where there must be something, and is nothing, a line to write in. */
+/** Adds an empty paragraph where the schema requires content. */
 const blocksOf = (blocks: readonly Block<Words>[]): Node[] =>
     blocks.length ? blocks.map(blockOf) : [nodes.paragraph.create()];
 
@@ -81,7 +81,7 @@ function wordsOf(node: Inline, marks: readonly Mark[]): Node[] {
             return [nodes.mention.create({ kind: node.type, id: node.id }, null, marks)];
         case "link": {
             const [shown] = node.children;
-            // A URL that stands by itself is a link by what it says, so that it can be changed like any word.
+            // A bare URL stays plain text and is autolinked, so it can be edited like any word.
             if (typeof shown === "string" && isSame(readInline(shown), [node])) return [schema.text(shown, marks)];
             return inlineOf(node.children, markTypes.link.create({ href: node.href }).addToSet(marks));
         }

@@ -1,8 +1,8 @@
-/** Words with the marks that hold for them, as the rich field has them, and how they nest. */
+/** Runs of text with their marks, as in the rich text field, and their conversion to a tree. */
 
 import type { Inline } from "@/parts/markdown/tree.ts";
 
-/** A link is named with its URL, so that marks can be compared. */
+/** A link's mark includes its URL, so that marks can be compared as strings. */
 export type Mark = "emphasis" | "strong" | "strike" | "spoiler" | `link ${string}`;
 
 export interface Run {
@@ -10,7 +10,7 @@ export interface Run {
     readonly marks: readonly Mark[];
 }
 
-/** The runs as a tree: the mark that holds for longest is the outermost. */
+/** Nests the runs, with the longest-lasting mark outermost. */
 export function nested(runs: readonly Run[]): Inline[] {
     const children: Inline[] = [];
     for (let from = 0; from < runs.length; ) {
@@ -48,11 +48,11 @@ const isLink = (mark: Mark): mark is `link ${string}` => mark.startsWith("link "
 const without = ({ node, marks }: Run, mark: Mark): Run => ({ node, marks: marks.filter((one) => one !== mark) });
 
 interface End {
-    /** What can leave a mark at its beginning, what stays, and what can leave it at its end. */
+    /** Splits a text into a prefix that may move out of the mark, the core, and such a suffix. */
     readonly parts: RegExp;
-    /** Whether it has to leave, by the character outside. */
+    /** Whether the edge must move out of the mark, given the adjacent character. */
     isDue(outside: string): boolean;
-    /** Whether code, people and rooms can leave as well. */
+    /** Whether code and mentions may move out too. */
     hasNodes: boolean;
 }
 
@@ -63,10 +63,10 @@ const SIGN: End = {
     hasNodes: true,
 };
 
-/** Marks without the blanks at their ends: beside a blank, a mark would be no mark. */
+/** Moves edge whitespace out of marks, since a delimiter next to whitespace has no effect. */
 export const withoutBlanks = (runs: readonly Run[]): Run[] => shrunk(runs, BLANK);
 
-/** Marks that end between a letter and a sign, where none can, end with their letters. */
+/** Moves edge punctuation out of marks where a delimiter between it and a letter would have no effect. */
 export const withoutSigns = (runs: readonly Run[]): Run[] => shrunk(runs, SIGN);
 
 function shrunk(runs: readonly Run[], { parts, isDue, hasNodes }: End): Run[] {

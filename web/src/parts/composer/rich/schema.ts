@@ -1,4 +1,4 @@
-/** What can stand in the rich field: what the parser of messages knows, and nothing else. */
+/** The rich text schema: exactly what the message parser supports. */
 
 import { type Attrs, type DOMOutputSpec, type MarkSpec, type NodeSpec, Schema } from "prosemirror-model";
 import { text } from "@/lib/text/text.ts";
@@ -52,7 +52,7 @@ const nodes = {
                 : ["ol", { start: String(start), style: `--digits: ${String(start + childCount).length}` }, 0],
     },
     item: {
-        /** Of a task; a plain item has none. */
+        /** Null unless the item is a task. */
         attrs: { checked: { default: null } },
         content: "block+",
         defining: true,
@@ -142,7 +142,7 @@ function isChecked(item: HTMLElement): boolean | null {
     );
 }
 
-/** The first one is the outermost where several hold for the same words, as the parser has it. */
+/** Ordered from outermost to innermost, like the parser's output. */
 const marks = {
     emphasis: {
         parseDOM: [{ tag: "i" }, { tag: "em" }, { style: "font-style=italic" }],
@@ -151,7 +151,7 @@ const marks = {
     strong: {
         parseDOM: [
             { tag: "strong" },
-            // Some programs put all they copy into such an element.
+            // Some programs wrap all copied content in a `<b>` of normal weight.
             { tag: "b", getAttrs: (dom) => dom.style.fontWeight !== "normal" && null },
             { style: "font-weight", getAttrs: (weight) => /^(?:bold|bolder|[6-9]00)$/.test(weight) && null },
         ],

@@ -1,4 +1,4 @@
-/** Tables are written as their Markdown: a field in a chat is no place for a grid with handles. */
+/** Tables are edited as Markdown source; a grid editor would be too much for a composer. */
 
 import { Fragment, type Schema } from "prosemirror-model";
 import type { Align } from "@/parts/markdown/tree.ts";
@@ -11,7 +11,7 @@ export const tableOf = ([head = "", ...body]: readonly string[], align: readonly
 
 const MARKS = /[\\`*_~|[\]<]/g;
 
-/** A table of another page or of a spreadsheet, by its words. */
+/** Converts the text of a pasted HTML table. */
 export function tableFrom(table: HTMLTableElement, schema: Schema): Fragment {
     const rows = [...table.rows].map((row) =>
         [...row.cells].map((cell) => (cell.textContent ?? "").trim().replace(/\s+/g, " ").replace(MARKS, "\\$&")),

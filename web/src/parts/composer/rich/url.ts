@@ -1,10 +1,10 @@
 import { readInline } from "@/parts/markdown/inline.ts";
 import { isUrl } from "../edits.ts";
 
-/** What a URL can hold in a message as it is. */
+/** The characters that need no encoding in a message's URL. */
 const PLAIN = /[\p{L}\p{N}%/:?#&=+$,;.!~*'_-]/u;
 
-/** A URL as a message can have it, or null if nobody should follow it from there. */
+/** Encodes a URL for use in a message. Null if it is unsafe to link to. */
 export function urlOf(href: string): string | null {
     if (!isUrl(href)) return null;
     const [link] = readInline(`[a](${href})`);

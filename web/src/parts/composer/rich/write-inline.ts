@@ -1,4 +1,4 @@
-/** Words back as Markdown. Whether it reads as the same words is not guessed but asked of the parser. */
+/** Serialises inline content to Markdown. Each candidate is parsed again to check that it round-trips. */
 
 import { readInline, readPieces } from "@/parts/markdown/inline.ts";
 import type { Inline } from "@/parts/markdown/tree.ts";
@@ -10,9 +10,9 @@ interface Style {
     strong: string;
     strike: string;
     spoiler: string;
-    /** Signs that could be marks have a backslash. */
+    /** Escape characters that could be delimiters. */
     isEscaped: boolean;
-    /** URLs have brackets, where a letter follows them. */
+    /** Wrap URLs in angle brackets, for when a letter follows them. */
     isAngled: boolean;
 }
 
@@ -25,7 +25,7 @@ const STYLES: readonly Style[] = [false, true].flatMap((isAngled) =>
 );
 const ESCAPED = STYLES.map((style) => ({ ...style, isEscaped: true }));
 
-/** `finish` adds what the place of the words needs, and `read` reads them there. */
+/** `finish` applies the escaping that the enclosing block needs, and `read` parses in that context. */
 export function writeInline(
     runs: readonly Run[],
     finish: (words: string) => string,
@@ -33,7 +33,7 @@ export function writeInline(
 ): string {
     const lines = linesOf(withoutBlanks(runs));
     let words = "";
-    // Signs that mean nothing in their line can find a partner in another one.
+    // A delimiter that is unmatched in its own line may pair with one in another.
     for (const styles of [[...STYLES, ...ESCAPED], ESCAPED]) {
         const written = lines.map((line) => writeLine(line, styles));
         const said = written.flatMap(({ runs }, at) => (at ? [{ node: "\n", marks: [] }, ...runs] : runs));
@@ -44,7 +44,7 @@ export function writeInline(
     return words;
 }
 
-/** The lines by themselves, but for those that a mark holds together. */
+/** Splits runs into lines, except where a mark spans a line break. */
 function linesOf(runs: readonly Run[]): Run[][] {
     const lines: Run[][] = [[]];
     for (const run of runs) {
@@ -56,13 +56,13 @@ function linesOf(runs: readonly Run[]): Run[][] {
 
 interface Line {
     words: string;
-    /** The same before idle backslashes are taken out. */
+    /** The text before unnecessary backslashes are removed. */
     escaped: string;
-    /** What they say. */
+    /** The runs that the text represents. */
     runs: readonly Run[];
 }
 
-/** Only one line changes with a letter, and some have much to try. */
+/** Caches lines: a key press changes only one, and some need many attempts. */
 const known = new Map<string, Line>();
 const KNOWN_MAX = 500;
 
@@ -74,10 +74,7 @@ function writeLine(runs: readonly Run[], styles: readonly Style[]): Line {
     return line;
 }
 
-/**
- * Marks that Markdown cannot have at a place, as between a letter and a bracket, move to the next letter, or are left
- * out.
- */
+/** Marks that Markdown cannot express, as between a letter and a bracket, are shifted or dropped. */
 function tryLine(runs: readonly Run[], styles: readonly Style[]): Line {
     const unmarked = runs.map(({ node }) => ({ node, marks: [] }));
     for (const plainer of [runs, withoutSigns(runs), unmarked]) {
@@ -141,7 +138,7 @@ function markOf(node: Exclude<Inline, string>, style: Style): string {
     }
 }
 
-/** What may be a mark. An underscore within a word never is. */
+/** Potential delimiters. An underscore inside a word is never one. */
 const SIGNS = /[\\`<[\]*~|]|!$|(?<=[\p{L}\p{N}])(_+)(?=[\p{L}\p{N}])|_/gu;
 
 const wordsOf = (text: string, { isEscaped }: Style): string =>

@@ -1,4 +1,4 @@
-/** What stands in the rich field as Markdown. */
+/** Serialises a rich text document to Markdown. */
 
 import type { Node } from "prosemirror-model";
 import { readBlocks } from "@/parts/markdown/blocks.ts";
@@ -20,7 +20,7 @@ class Writer {
             const block = this.block(node);
             if (!block) return;
             const { name } = node.type;
-            // A list would take an indented line for its own.
+            // An indented line after a list would become part of it.
             text += before && (isTight(before, name) ? "\n" : "\n\n");
             text += before === "list" ? block.replace(/^[ \t]+/, "") : block;
             before = name;
@@ -54,7 +54,7 @@ class Writer {
         const marks = `${"#".repeat(node.attrs.level)} `;
         const words = writeInline(
             this.runs(node),
-            // Signs at its end would be taken for those that may close it.
+            // Trailing `#` characters would be parsed as the heading's closing sequence.
             (words) => words.replace(/^[ \t]+|[ \t]+$/g, "").replace(/(?<=[ \t])(?=\\*#+$)/, "\\"),
             (words) => {
                 const [block, next] = parse(marks + words);
@@ -73,7 +73,7 @@ class Writer {
             const text = this.blocks(item)
                 .replace(/^[ \t]+/, "")
                 .replace(isWords ? /^(?=\[[ xX]\][ \t]+[^ \t\n])/ : /^$/, isWords ? "\\" : "")
-                // A line across behind a bullet of the same sign would be a longer line.
+                // `- ---` would be parsed as one rule, not as a rule inside a list item.
                 .replace(/^---(?=\n|$)/, "***");
             if (!text) return;
             const bullet = number === null ? "- " : `${number++}. `;
@@ -112,7 +112,7 @@ class Writer {
     }
 }
 
-/** Whether a block can follow the other on the next line, here and in the Markdown of others. */
+/** Whether two blocks need no blank line between them, in this and other Markdown parsers. */
 const isTight = (before: string, next: string): boolean =>
     before === "paragraph"
         ? /^(?:list|quote|codeBlock|heading)$/.test(next)
@@ -126,10 +126,10 @@ const writeParagraph = (runs: readonly Run[]): string =>
 
 const NOTHING = { words: () => null, cells: () => [], code: () => "" };
 
-/** Puts a backslash before the signs that would make something else of a line. */
+/** Escapes characters that would start a block. */
 const startingPlain = (words: string): string =>
     words.replace(/^[ \t]*(?:\d{1,9}(?=[.)])|(?=[-#>*+_~|:])).*/gm, (line) => {
-        // Under a line with a bar, it could be the second one of a table.
+        // After a line with a pipe, this could be a table's delimiter row.
         const [block, next] = readBlocks(`|\n${line}`, NOTHING);
         return block?.type === "paragraph" && !next ? line : line.replace(/^[ \t]*\d*/, "$&\\");
     });
@@ -140,7 +140,7 @@ function codeOf({ textContent: text, attrs: { language } }: Node): string {
     return `${fence}${language}\n${text && `${text}\n`}${fence}`;
 }
 
-/** What is no table any more is words. */
+/** Source that no longer parses as a table is written as plain text. */
 function tableOf(text: string): string {
     const [block, next] = parse(text);
     if (block?.type === "table" && !next) return text;
