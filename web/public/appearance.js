@@ -8,7 +8,7 @@ try {
     if (chosen.density === "compact") document.documentElement.dataset.density = "compact";
     if (chosen.textSize > 0) document.documentElement.style.setProperty("--text-size", String(chosen.textSize / 100));
     mark = kept("session");
-    if (mark.signedIn) askAhead();
+    if (mark.signedIn) prefetch();
     else loadSignIn();
 } catch {
     // Storage is blocked, so the system theme applies.
@@ -23,7 +23,7 @@ if (mark?.signedIn === undefined) {
 }
 
 /** Prefetches a token, and the messages of the URL's room unless they are cached or the page is hidden. */
-function askAhead() {
+function prefetch() {
     const signal = AbortSignal.timeout(30_000);
     const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];
     const isKept = localStorage.getItem("hubbub.look")?.includes(`"line":{"room":"${room}"`);

@@ -11,7 +11,7 @@ const PAGE = "/";
 /** Builds whose files are kept: the newest, and the one before. */
 const BUILDS_MAX = 2;
 /** A server that is slower than this counts as unreachable. */
-const PATIENCE_MS = 4_000;
+const TIMEOUT_MS = 4_000;
 const NO_ADDRESS = /^\/(v1|first|c)(\/|$)|\.\w+$/;
 const FILE = /^\/([\w-]+\.\w+|assets\/.+)$/;
 
@@ -62,7 +62,7 @@ async function show(address) {
 async function page(event) {
     const answer = Promise.resolve(event.preloadResponse).then((early) => early ?? fetch(event.request));
     event.waitUntil(answer.then(keepIfPossible, () => {}));
-    const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
+    const patience = new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS));
     const first = await Promise.race([answer.catch(() => null), patience]);
     if (first && first.status < 500) return first;
     return (await kept(PAGE)) ?? answer;

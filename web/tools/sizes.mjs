@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 
 /** In kB, gzipped. */
-const MOST = { "first script": 60, "first load": 110, "lazy script": 75 };
+const LIMITS = { "first script": 60, "first load": 110, "lazy script": 75 };
 
 const folder = process.argv[2] ?? "dist";
 const manifest = JSON.parse(readFileSync(join(folder, ".vite/manifest.json"), "utf8"));
@@ -34,8 +34,8 @@ const found = {
     "lazy script": largest ? size(largest) : 0,
 };
 for (const [name, kilobytes] of Object.entries(found)) {
-    const isTooLarge = kilobytes > MOST[name];
+    const isTooLarge = kilobytes > LIMITS[name];
     if (isTooLarge) process.exitCode = 1;
     const which = name === "lazy script" ? ` (${largest})` : "";
-    console.log(`${name}: ${kilobytes.toFixed(1)} kB of ${MOST[name]}${which}${isTooLarge ? ": TOO LARGE" : ""}`);
+    console.log(`${name}: ${kilobytes.toFixed(1)} kB of ${LIMITS[name]}${which}${isTooLarge ? ": TOO LARGE" : ""}`);
 }

@@ -8,7 +8,7 @@ import { followOtherTabs } from "./other-tabs.ts";
 import { showRefusedChanges } from "./refused-changes.ts";
 import { saveSnapshotOnHide } from "./save-snapshot.ts";
 
-const KEEP_AFTER_MS = 2_000;
+const REGISTER_DELAY_MS = 2_000;
 
 followOtherTabs();
 saveSnapshotOnHide();
@@ -16,12 +16,12 @@ showRefusedChanges();
 if (session.get() !== "signed-in") void settleSignOut();
 
 /** Registers `sw.js`, except in development, where it would serve stale files. */
-async function keepPage(): Promise<void> {
+async function registerServiceWorker(): Promise<void> {
     if (import.meta.env.PROD) await navigator.serviceWorker?.register("/sw.js");
 }
 // Caching all chunks costs as much CPU as rendering the page, so it is delayed.
 setTimeout(() => {
-    keepPage().catch(() => {
+    registerServiceWorker().catch(() => {
         // Service workers are blocked, so the page cannot start offline.
     });
-}, KEEP_AFTER_MS);
+}, REGISTER_DELAY_MS);

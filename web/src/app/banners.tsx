@@ -10,9 +10,9 @@ import { ModerationBanners } from "@/parts/moderation/banners.tsx";
 import css from "./banners.module.css";
 
 /** Most connections recover before a banner is worth showing. */
-const CALM_MS = 2_000;
+const BANNER_DELAY_MS = 2_000;
 /** After this delay, plus up to as much at random, check whether only the WebSocket is blocked. */
-const DOUBT_MS = 15_000;
+const PROBE_DELAY_MS = 15_000;
 /** A WebSocket that is not blocked has opened by then. */
 const OPEN_MS_MAX = 5_000;
 /** When the page was last connected, by `performance.now()`. It starts disconnected. */
@@ -65,7 +65,7 @@ function useIsLost(): boolean {
     const isReady = phase === "ready";
     useEffect(() => {
         if (!isReady) {
-            const timer = setTimeout(() => setLost(true), connectedAt + CALM_MS - performance.now());
+            const timer = setTimeout(() => setLost(true), connectedAt + BANNER_DELAY_MS - performance.now());
             return () => clearTimeout(timer);
         }
         setLost(false);
@@ -82,7 +82,7 @@ function useIsBlocked(isLost: boolean): boolean {
     useEffect(() => {
         if (!isLost) return setBlocked(false);
         let timer: ReturnType<typeof setTimeout>;
-        const look = async () => {
+        const probe = async () => {
             const isThere = await fetch("/v1/.well-known/jwks.json").then(
                 ({ ok }) => ok,
                 () => false,
@@ -91,7 +91,7 @@ function useIsBlocked(isLost: boolean): boolean {
             // Connecting in the meantime cancels this timer.
             timer = isThere ? setTimeout(() => setBlocked(true), OPEN_MS_MAX) : lookLater();
         };
-        const lookLater = () => setTimeout(look, DOUBT_MS * (1 + Math.random()));
+        const lookLater = () => setTimeout(probe, PROBE_DELAY_MS * (1 + Math.random()));
         timer = lookLater();
         return () => clearTimeout(timer);
     }, [isLost]);

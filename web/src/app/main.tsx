@@ -12,7 +12,7 @@ import { chooseLanguage } from "@/lib/text/language.ts";
 import { App } from "./app.tsx";
 
 const page = document.getElementById("app");
-if (!page) throw new Error("index.html has the element #app");
+if (!page) throw new Error("index.html lacks the element #app");
 
 /** Requests the room's messages early, so that they are on their way before the room is drawn. */
 const [, room] = /^\/rooms\/(\w+)$/.exec(location.pathname) ?? [];

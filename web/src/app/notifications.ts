@@ -30,9 +30,9 @@ export function useNotifications(): void {
     useEffect(() => {
         renewPush().catch(() => {});
         const ends = [
-            client.on("notify", ({ room, seq, reason }) => void tell(room, seq, reason)),
+            client.on("notify", ({ room, seq, reason }) => void notifyOf(room, seq, reason)),
             client.on("push", onPush),
-            client.on("restored", () => told.clear()),
+            client.on("restored", () => notified.clear()),
         ];
         return () => ends.forEach((end) => void end());
     }, []);
@@ -43,7 +43,7 @@ function onPush(push: Push): void {
     if (push.ev === "reminder") remind(push.room, push.seq);
     if (push.ev === "thread" && client.state.notificationLevels.get()[push.room] !== "mentions") {
         // A mention in the same message arrives first and takes precedence.
-        void tell(push.room, push.seq, "news");
+        void notifyOf(push.room, push.seq, "news");
     }
     const isUnread = push.ev === "unread";
     // The open room pushes each message; once the page has been hidden for a while, `unread` instead.
@@ -51,29 +51,29 @@ function onPush(push: Push): void {
     if ((!isUnread && !isMessage) || levelOf(push.room) !== "all") return;
     // The level of a room covers its threads only for their followers.
     if (entryOf(push.room)?.parent && !client.state.notificationLevels.get()[push.room]) return;
-    void tell(push.room, isUnread ? push.head : push.seq, "news");
+    void notifyOf(push.room, isUnread ? push.head : push.seq, "news");
 }
 
 function remind(room: RoomId, seq: Seq): void {
     const [title, path] = [text("notify.reminder"), routes.message(room, seq)];
-    if (isLookedAt() || !preferences().notify || !show(`${room} ${seq}`, title, "", path))
+    if (isPageActive() || !preferences().notify || !show(`${room} ${seq}`, title, "", path))
         toast(title, { label: text("notify.show"), run: () => navigate(path) });
 }
 
 /** Prevents duplicates: a mention in a room with the level `all` is reported twice. */
-const told = new Set<string>();
+const notified = new Set<string>();
 /** Old entries can be dropped, since the two reports of a message arrive moments apart. */
-const TOLD_MAX = 500;
+const NOTIFIED_MAX = 500;
 
-const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
+const isPageActive = () => document.visibilityState === "visible" && document.hasFocus();
 const isOpen = (room: RoomId) => location.pathname.split("/").includes(room);
 const entryOf = (room: RoomId | undefined) => client.state.rooms.get().get(room ?? "");
 
-async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
+async function notifyOf(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     const key = `${id} ${seq}`;
-    if (told.has(key) || (isLookedAt() && isOpen(id))) return;
-    told.add(key);
-    for (const old of told) if (told.size > TOLD_MAX) told.delete(old);
+    if (notified.has(key) || (isPageActive() && isOpen(id))) return;
+    notified.add(key);
+    for (const old of notified) if (notified.size > NOTIFIED_MAX) notified.delete(old);
     if (levelOf(id) === "none" || isQuiet(notificationSettings.get()?.quiet_hours, client.serverNow())) return;
     if (await isUndisturbed()) return;
     // A thread, or a room that was joined a moment ago, may not be known yet.
@@ -86,14 +86,14 @@ async function tell(id: RoomId, seq: Seq, reason: Reason): Promise<void> {
     if (reason === "news" && message?.by === client.state.me.get()?.id) return;
     await learnNames(message ? [message.by, ...message.mentions.users] : []);
     // It may have been read in another tab or on another device.
-    if (!isLookedAt()) await new Promise((resolve) => setTimeout(resolve, READ_MS_MAX));
+    if (!isPageActive()) await new Promise((resolve) => setTimeout(resolve, READ_MS_MAX));
     // An edit can add a mention to a message that was read long ago.
     const isRead = (entryOf(id)?.read ?? 0) >= seq && !(message?.edited_at && entryOf(id)?.mentions);
     if (isRead) return;
     const title = titleOf(placeOf(room), nameNow(message?.by ?? "", id), reason);
     const path = pathOf(id, parent, reason === "news" ? null : seq);
     const body = excerptOf(wordsOf(message), BODY_MAX, id);
-    if (!isLookedAt() && preferences().notify && show(key, title, body, path)) return;
+    if (!isPageActive() && preferences().notify && show(key, title, body, path)) return;
     toast(title, { label: text("notify.show"), run: () => navigate(path) });
     offerOnce();
 }
@@ -159,8 +159,8 @@ function show(tag: string, title: string, body: string, path: string): boolean {
 
 /** Offers browser notifications once, after the first mention. */
 function offerOnce(): void {
-    const isAsked = load("notify-offered", { yes: false }).yes;
-    if (isAsked || !("Notification" in globalThis) || Notification.permission !== "default") return;
+    const wasOffered = load("notify-offered", { yes: false }).yes;
+    if (wasOffered || !("Notification" in globalThis) || Notification.permission !== "default") return;
     save("notify-offered", { yes: true });
     toast(text("notify.offer"), { label: text("notify.turnOn"), run: () => void allowNotifications() });
 }

@@ -8,7 +8,7 @@ import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 /** Slack, Discord, Zulip, Matrix, Rocket.Chat and Gitter. Only a prefilter: the node resolves the link. */
-const OLD =
+const FOREIGN_LINK =
     /\/archives\/\w+\/p\d|\/channels\/[^/]+\/\d+\/\d|#narrow\/.*\/(near|with)\/\d|matrix\.to\/#\/.*\/(\$|%24)|[?&](msg|at)=\w/;
 
 async function follow(url: string, replace = false): Promise<void> {
@@ -18,7 +18,7 @@ async function follow(url: string, replace = false): Promise<void> {
 
 function onClick(event: MouseEvent): void {
     const href = (event.target as Element).closest?.<HTMLAnchorElement>("article a[target=_blank]")?.href;
-    if (!href || !OLD.test(href) || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    if (!href || !FOREIGN_LINK.test(href) || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     follow(href).catch(() => open(href, "_blank", "noopener,noreferrer"));
 }
@@ -27,7 +27,7 @@ function onClick(event: MouseEvent): void {
 export function followOldLinks(): () => void {
     const opened = new URL(performance.getEntriesByType("navigation")[0]?.name ?? location.href);
     const url = opened.pathname === "/moved" ? opened.searchParams.get("url") : opened.href;
-    if (url && OLD.test(url)) follow(url, true).catch(() => toast(text("claims.notImported")));
+    if (url && FOREIGN_LINK.test(url)) follow(url, true).catch(() => toast(text("claims.notImported")));
     document.addEventListener("click", onClick);
     return () => document.removeEventListener("click", onClick);
 }

@@ -8,28 +8,28 @@ import { expect, test } from "vitest";
 const ORIGIN = "http://node";
 const SOURCE = readFileSync(new URL("../../public/sw.js", import.meta.url), "utf8");
 
-type Asked = string | { url: string };
-const pathOf = (asked: Asked) => new URL(typeof asked === "string" ? asked : asked.url, ORIGIN).pathname;
+type RequestLike = string | { url: string };
+const pathOf = (request: RequestLike) => new URL(typeof request === "string" ? request : request.url, ORIGIN).pathname;
 
 function browser(filesMax: number) {
     const server = { build: "one", isUp: true, isStorageBroken: false };
     const builds = new Map<string, Map<string, string>>();
-    const fetch = async (asked: Asked) => {
+    const fetch = async (request: RequestLike) => {
         if (!server.isUp) throw new TypeError("offline");
-        const path = pathOf(asked);
+        const path = pathOf(request);
         if (path !== "/") return new Response(path === "/parts.json" ? "[]" : `file ${path}`);
         return new Response(`<script src="/assets/${server.build}.js">`, { headers: { "content-type": "text/html" } });
     };
     const open = (name: string) => {
         const files = builds.get(name) ?? new Map<string, string>();
         builds.set(name, files);
-        const put = async (asked: Asked, answer: Response) => {
+        const put = async (request: RequestLike, answer: Response) => {
             const count = [...builds.values()].reduce((sum, build) => sum + build.size, 0);
             if (count >= filesMax) throw new DOMException("full", "QuotaExceededError");
-            files.set(pathOf(asked), await answer.text());
+            files.set(pathOf(request), await answer.text());
         };
-        const match = async (asked: Asked) =>
-            files.has(pathOf(asked)) ? new Response(files.get(pathOf(asked))) : undefined;
+        const match = async (request: RequestLike) =>
+            files.has(pathOf(request)) ? new Response(files.get(pathOf(request))) : undefined;
         const addAll = (paths: string[]) => Promise.all(paths.map(async (path) => put(path, await fetch(path))));
         return { put, match, addAll };
     };
@@ -48,7 +48,7 @@ function browser(filesMax: number) {
     runInNewContext(SOURCE, { self, caches, fetch, URL, setTimeout() {}, location: { origin: ORIGIN }, navigator: {} });
 
     /** Dispatches an event, awaits all of its work, and returns the response's text. */
-    async function tell(type: string, path = "/") {
+    async function dispatch(type: string, path = "/") {
         const work: Promise<unknown>[] = [];
         let answer: Promise<Response> | undefined;
         listeners.get(type)?.({
@@ -60,7 +60,7 @@ function browser(filesMax: number) {
         await Promise.all(work);
         return response?.text();
     }
-    return { server, install: () => tell("install"), ask: (path: string) => tell("fetch", path) };
+    return { server, install: () => dispatch("install"), ask: (path: string) => dispatch("fetch", path) };
 }
 
 test("chunk is served when the cache is full", async () => {

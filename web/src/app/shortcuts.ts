@@ -86,7 +86,7 @@ function unreadElsewhere(): string | null {
 }
 
 /** Focus targets within a region, in order of preference. */
-const ENTRIES = [
+const FOCUS_TARGETS = [
     "[aria-current=page]",
     "textarea, [contenteditable=true]",
     "[role=log] [tabindex='0'], [role=log][tabindex='0']",
@@ -107,7 +107,7 @@ function moveToRegion(step: number): void {
 }
 
 function enter(region: HTMLElement): boolean {
-    for (const entry of ENTRIES) {
+    for (const entry of FOCUS_TARGETS) {
         const target = [...region.querySelectorAll<HTMLElement>(entry)].find((element) => element.offsetParent);
         target?.focus();
         if (target && document.activeElement === target) return true;

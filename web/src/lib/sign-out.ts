@@ -11,7 +11,7 @@ import { session } from "./session.ts";
 import { clearSnapshot } from "./snapshot.ts";
 import { load, save } from "./storage.ts";
 
-const PATIENCE_MS = 4_000;
+const TIMEOUT_MS = 4_000;
 
 export async function signOut(): Promise<void> {
     // Cleared first, so that a full storage has room for the sign-out flag.
@@ -19,7 +19,7 @@ export async function signOut(): Promise<void> {
     save("recent-searches", null);
     save(LEVELS_COPY, null);
     save("session", { signedIn: false, isOwed: true });
-    const patience = new Promise<false>((resolve) => setTimeout(resolve, PATIENCE_MS, false));
+    const patience = new Promise<false>((resolve) => setTimeout(resolve, TIMEOUT_MS, false));
     if (await Promise.race([client.signOut(), patience])) {
         save("session", { signedIn: false });
         // A full page load leaves none of this person's data in memory.

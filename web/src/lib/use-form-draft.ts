@@ -24,9 +24,9 @@ export function useFormDraft<T extends Record<string, string | boolean>>(name: s
     };
     useEffect(() => {
         if (!isChanged) return;
-        const ask = (event: BeforeUnloadEvent) => event.preventDefault();
-        addEventListener("beforeunload", ask);
-        return () => removeEventListener("beforeunload", ask);
+        const warn = (event: BeforeUnloadEvent) => event.preventDefault();
+        addEventListener("beforeunload", warn);
+        return () => removeEventListener("beforeunload", warn);
     }, [isChanged]);
     return {
         value: { ...saved, ...changes },

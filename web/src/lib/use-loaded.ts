@@ -19,8 +19,8 @@ interface State<T> {
     refusal: Refusal | null;
 }
 
-/** Calls `load`, and again when `key` changes. With `everyMs`, also polls while the page is visible. */
-export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): Loaded<T> {
+/** Calls `load`, and again when `key` changes. With `intervalMs`, also polls while the page is visible. */
+export function useLoaded<T>(key: string, load: () => Promise<T>, intervalMs = 0): Loaded<T> {
     const [state, setState] = useState<State<T>>({ key, value: undefined, refusal: null });
     const newest = useRef({ key, load, reads: 0 });
     newest.current.key = key;
@@ -45,14 +45,14 @@ export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): 
 
     useEffect(() => {
         void reload();
-        if (!everyMs) return;
+        if (!intervalMs) return;
         let timer: ReturnType<typeof setTimeout>;
         let isStopped = false;
         const again = async () => {
             if (document.visibilityState === "visible") await reload();
-            if (!isStopped) timer = setTimeout(again, everyMs);
+            if (!isStopped) timer = setTimeout(again, intervalMs);
         };
-        timer = setTimeout(again, everyMs);
+        timer = setTimeout(again, intervalMs);
         const seen = () => {
             if (document.visibilityState === "visible") void reload();
         };
@@ -62,7 +62,7 @@ export function useLoaded<T>(key: string, load: () => Promise<T>, everyMs = 0): 
             clearTimeout(timer);
             document.removeEventListener("visibilitychange", seen);
         };
-    }, [key, everyMs, reload]);
+    }, [key, intervalMs, reload]);
 
     const change = useCallback((change: (value: T) => T) => {
         setState((before) => (before.value === undefined ? before : { ...before, value: change(before.value) }));

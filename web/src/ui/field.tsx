@@ -21,7 +21,7 @@ interface FieldProps extends InputHTMLAttributes<HTMLInputElement>, Labels {
 
 export function Field({ label, hint, error, end, className = "", ...rest }: FieldProps) {
     const id = useId();
-    const input = <input id={id} {...rest} className={css.input} {...told(id, hint, error)} />;
+    const input = <input id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)} />;
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
             {end ? (
@@ -46,7 +46,7 @@ export function TextArea({
     const id = useId();
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
-            <textarea id={id} {...rest} className={css.input} {...told(id, hint, error)} />
+            <textarea id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)} />
         </Labelled>
     );
 }
@@ -62,14 +62,14 @@ export function Select({
     const id = useId();
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
-            <select id={id} {...rest} className={css.input} {...told(id, hint, error)}>
+            <select id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)}>
                 {children}
             </select>
         </Labelled>
     );
 }
 
-const told = (id: string, hint: ReactNode, error: string | undefined) => ({
+const ariaProps = (id: string, hint: ReactNode, error: string | undefined) => ({
     "aria-invalid": error ? true : undefined,
     "aria-describedby": error || hint ? `${id}-note` : undefined,
 });

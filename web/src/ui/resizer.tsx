@@ -17,7 +17,7 @@ interface ResizerProps {
 /** An edge that sets the width of its parent: by dragging or the arrow keys. A double click resets it. */
 export function Resizer({ label, side, width, min, max, onResize, onReset }: ResizerProps) {
     const isAtRight = (side === "end") !== (document.documentElement.dir === "rtl");
-    const resize = (wanted: number) => onResize(Math.round(Math.max(min, Math.min(max, wanted))));
+    const resize = (requested: number) => onResize(Math.round(Math.max(min, Math.min(max, requested))));
     const begin = (event: PointerEvent<HTMLElement>) => {
         const edge = event.currentTarget;
         const box = edge.parentElement?.getBoundingClientRect();

@@ -7,7 +7,7 @@ import css from "./tooltips.module.css";
 const CAN_HOVER = matchMedia("(hover: hover)");
 const AFTER_MS = 450;
 /** Within this time after one tooltip, the next shows without a delay. */
-const STILL_READING_MS = 400;
+const SKIP_DELAY_MS = 400;
 
 export default function Tooltips() {
     const tip = useRef<HTMLDivElement>(null);
@@ -43,7 +43,7 @@ export default function Tooltips() {
             const isByKeyboard = event.type === "focusin" && element?.matches(":focus-visible");
             if (!element || isTouch || (event.type === "focusin" && !isByKeyboard)) return;
             owner = element;
-            const isReading = performance.now() - hiddenAt < STILL_READING_MS;
+            const isReading = performance.now() - hiddenAt < SKIP_DELAY_MS;
             timer = setTimeout(() => show(element), isReading ? 0 : AFTER_MS);
         };
         const ends = ["pointerdown", "keydown", "wheel", "blur"] as const;

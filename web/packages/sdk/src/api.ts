@@ -8,7 +8,7 @@
  *  - a token is returned only if it stays valid for at least `TOKEN_LEFT_MS_MIN`.
  */
 
-import { patiently } from "./backoff.ts";
+import { withRetries } from "./backoff.ts";
 import { encode } from "./encode.ts";
 import { newKey } from "./key.ts";
 import { Refusal } from "./refusal.ts";
@@ -16,15 +16,15 @@ import { plainTimers } from "./timers.ts";
 import type { InvitePreview, Page, SignedIn } from "./types.ts";
 
 /** The error codes for a refresh token that is no longer valid. */
-const OVER = ["unauthorized", "forbidden", "bad_request"];
+const SESSION_ENDED_CODES = ["unauthorized", "forbidden", "bad_request"];
 /** Requests that are safe to repeat. */
 const REPEATABLE = ["GET", "PUT", "DELETE"];
 /** A token that expires within this time is renewed first. No request takes longer. */
 const TOKEN_LEFT_MS_MIN = 30_000;
 const RENEWAL = "hubbub.renewal";
-const ANSWER_MS_MAX = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 /** A tab that takes longer than this to renew the session has been suspended. */
-const TURN_MS_MAX = 35_000;
+const LOCK_TIMEOUT_MS = 35_000;
 
 export interface ApiOptions {
     /** The node's address, such as `https://chat.example.org`. Defaults to the page's origin. */
@@ -124,7 +124,7 @@ export class Api {
     /** One call as the signed-in person. Idempotent calls are repeated after a temporary refusal. */
     call<T>(method: string, path: string, body?: unknown, options: CallOptions = {}): Promise<T> {
         const once = () => this.callOnce<T>(method, path, body, options);
-        return REPEATABLE.includes(method) ? patiently(once, plainTimers) : once();
+        return REPEATABLE.includes(method) ? withRetries(once, plainTimers) : once();
     }
 
     /** A refused token is renewed and the call made once more. */
@@ -187,7 +187,7 @@ export class Api {
                 this.renewal("");
             } catch (refusal) {
                 // Trust only a Hubbub server's refusal: a captive portal may answer 403 as well.
-                const isOver = refusal instanceof Refusal && OVER.includes(refusal.code);
+                const isOver = refusal instanceof Refusal && SESSION_ENDED_CODES.includes(refusal.code);
                 if (!isOver) throw refusal;
                 this.forget();
                 throw Refusal.signedOut();
@@ -219,7 +219,7 @@ export class Api {
     private async inTurn(refresh: () => Promise<void>): Promise<void> {
         if (!this.cookies || !this.locks) return refresh();
         try {
-            await this.locks.request("hubbub.refresh", { signal: AbortSignal.timeout(TURN_MS_MAX) }, refresh);
+            await this.locks.request("hubbub.refresh", { signal: AbortSignal.timeout(LOCK_TIMEOUT_MS) }, refresh);
         } catch (error) {
             if (error instanceof Refusal) throw error;
             // Go ahead without the lock if the browser blocks locks, or a suspended tab holds it.
@@ -239,7 +239,7 @@ export class Api {
         if (/^[^?]*([\\\t-\r]|\/(\.|%2e)+([/?]|$))/i.test(path)) {
             throw new Refusal({ code: "not_found", message: "There is no such id.", retryable: false });
         }
-        const timeout = AbortSignal.timeout(ANSWER_MS_MAX);
+        const timeout = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
         const init: RequestInit = {
             method,
             keepalive,

@@ -6,7 +6,7 @@ import type { Timers } from "./timers.ts";
 const BACKOFF_MS_MIN = 500;
 const BACKOFF_MS_MAX = 30_000;
 /** These errors usually clear in well under a second. */
-const PASSING = ["moving", "busy", "unavailable", "rate_limited"];
+const TRANSIENT_CODES = ["moving", "busy", "unavailable", "rate_limited"];
 const TRIES_MAX = 4;
 /** A user is waiting, so fail instead of delaying a retry for longer than this. */
 const WAIT_MS_MAX = 5_000;
@@ -17,14 +17,14 @@ export function backoffMs(attempt: number, random: () => number): number {
 }
 
 /** Retries a request after transient errors. Only for idempotent requests. */
-export async function patiently<T>(ask: () => Promise<T>, timers: Timers, random = Math.random): Promise<T> {
+export async function withRetries<T>(request: () => Promise<T>, timers: Timers, random = Math.random): Promise<T> {
     for (let attempt = 0; ; attempt++) {
         try {
-            return await ask();
+            return await request();
         } catch (error) {
             const { code, retryAfterMs } = asRefusal(error);
             const ms = retryAfterMs ?? backoffMs(attempt, random);
-            if (!PASSING.includes(code) || attempt + 1 >= TRIES_MAX || ms > WAIT_MS_MAX) throw error;
+            if (!TRANSIENT_CODES.includes(code) || attempt + 1 >= TRIES_MAX || ms > WAIT_MS_MAX) throw error;
             await new Promise<void>((resolve) => void timers.set(resolve, ms));
         }
     }

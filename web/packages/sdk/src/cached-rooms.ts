@@ -63,8 +63,8 @@ export class CachedRooms {
         if (!line?.loaded) return;
         if (line.moreAfter || line.stale) {
             // The end of the room is not in memory, so the copy cannot be corrected.
-            const takesBack = line.recent.some(({ type }) => /^messages?\.(edited|deleted|purged)$/.test(type));
-            if (takesBack || line.stale) this.remove(room);
+            const removesText = line.recent.some(({ type }) => /^messages?\.(edited|deleted|purged)$/.test(type));
+            if (removesText || line.stale) this.remove(room);
             return;
         }
         const messages = line.messages.slice(-MESSAGES_KEPT);
@@ -76,44 +76,44 @@ export class CachedRooms {
         void this.storage.write("recent", this.recent);
     }
 
-    /** Brings all copies up to date, one room at a time, for as long as `goesOn`. */
-    async sweep(goesOn: () => boolean): Promise<void> {
+    /** Brings all copies up to date, one room at a time, for as long as `shouldContinue`. */
+    async sweep(shouldContinue: () => boolean): Promise<void> {
         const { state, timelines } = this.options;
         const stored = new Map((await this.storage.list("room/")) as [RoomId, CachedRoom][]);
         // Tabs overwrite each other's `recent`, which leaves copies that no list names.
         const unlisted = [...stored.keys()].filter((room) => !this.recent.includes(room));
         for (const [room, kept] of stored) {
             const isSurplus = unlisted.indexOf(room) >= ROOMS_KEPT;
-            if (!goesOn() || (kept.restoredAt === state.restoredAt && !isSurplus)) continue;
+            if (!shouldContinue() || (kept.restoredAt === state.restoredAt && !isSurplus)) continue;
             this.remove(room);
             stored.delete(room);
         }
         const inMemory = [...state.timelines.keys()].filter((room) => timelines.get(room).loaded);
         for (const room of new Set([...stored.keys(), ...inMemory])) {
-            if (!goesOn()) return;
-            await this.refresh(room, stored.get(room), goesOn).catch((error) => {
-                if (goesOn() && !asRefusal(error).retryable) this.drop(room);
+            if (!shouldContinue()) return;
+            await this.refresh(room, stored.get(room), shouldContinue).catch((error) => {
+                if (shouldContinue() && !asRefusal(error).retryable) this.drop(room);
             });
         }
     }
 
-    private async refresh(room: RoomId, kept: CachedRoom | undefined, goesOn: () => boolean): Promise<void> {
+    private async refresh(room: RoomId, kept: CachedRoom | undefined, shouldContinue: () => boolean): Promise<void> {
         const { state, api, timelines } = this.options;
         const isLive = timelines.isLive(room);
         const line = timelines.get(room);
         // A room that is followed live is saved whenever its end is in memory.
         if (isLive && !line.moreAfter) return;
-        const told = isLive ? null : await api.call<Room>("GET", `/v1/rooms/${room}`);
-        const head = told?.head ?? line.applied;
-        if (!goesOn()) return;
+        const fetched = isLive ? null : await api.call<Room>("GET", `/v1/rooms/${room}`);
+        const head = fetched?.head ?? line.applied;
+        if (!shouldContinue()) return;
         if (!timelines.isLive(room) && line.loaded && head !== line.applied) await timelines.catchUp(room, head);
         const now = timelines.get(room);
-        if (!kept || kept.applied === head || !goesOn()) return;
+        if (!kept || kept.applied === head || !shouldContinue()) return;
         if (now.loaded && !now.moreAfter && now.applied >= head) return this.save(room);
         this.remove(room);
         const { restoredAt } = state;
         const page = await api.call<History>("GET", `/v1/rooms/${room}/messages?limit=${MESSAGES_KEPT}`);
-        if (!goesOn() || restoredAt !== state.restoredAt) return;
+        if (!shouldContinue() || restoredAt !== state.restoredAt) return;
         const messages = page.messages.map((message) => ({ ...PLAIN, ...message, asOf: page.head }));
         this.write(room, { messages, applied: page.head, moreBefore: page.more_before });
     }

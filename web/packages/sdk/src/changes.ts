@@ -29,7 +29,7 @@ const QUEUE_MAX = 200;
 /** With backoff, these attempts take about a minute. */
 const TRIES_MAX = 8;
 /** A tab that holds the lock longer than a request can take has been suspended. */
-const TURN_MS_MAX = 20_000;
+const LOCK_TIMEOUT_MS = 20_000;
 /** The longest wait for the storage. */
 const STORAGE_MS_MAX = 1_000;
 const REFUSED_MAX = 20;
@@ -70,7 +70,7 @@ export class Changes {
         this.sender = new ChangeSender(options.state, options.api, options.connection);
         options.timelines.preview = (room, line) => this.preview(room, line);
         this.cache = options.cache.then(async (cache) => {
-            if (cache) cache.onChangeNews = (news) => this.hear(news);
+            if (cache) cache.onChangeNews = (news) => this.receive(news);
             this.hasStorage = cache !== null;
             await cache?.loaded;
             return cache;
@@ -126,7 +126,7 @@ export class Changes {
         void this.run();
     }
 
-    private hear(news: ChangeNews): void {
+    private receive(news: ChangeNews): void {
         if ("waiting" in news) this.adopt(news.waiting);
         const entry = "over" in news && this.queue.find(({ queued }) => queued.id === news.over);
         if (entry) this.settle(entry, news.why && new Refusal(news.why));
@@ -169,7 +169,7 @@ export class Changes {
         } catch (error) {
             const refusal = asRefusal(error);
             // Kept for when the same person signs in again.
-            if (refusal.code === "signed_out" && ++entry.tries < TRIES_MAX) return TURN_MS_MAX;
+            if (refusal.code === "signed_out" && ++entry.tries < TRIES_MAX) return LOCK_TIMEOUT_MS;
             if (refusal.retryable && ++entry.tries < TRIES_MAX) {
                 return refusal.code === "disconnected"
                     ? 0
@@ -250,7 +250,7 @@ export class Changes {
         const { locks } = this.options.api;
         if (!locks || !this.hasStorage) return send();
         // Go ahead without the lock if the browser blocks locks, or a suspended tab holds it.
-        return locks.request("hubbub.changes", { signal: AbortSignal.timeout(TURN_MS_MAX) }, send).catch(send);
+        return locks.request("hubbub.changes", { signal: AbortSignal.timeout(LOCK_TIMEOUT_MS) }, send).catch(send);
     }
 
     private pause(ms: number): Promise<void> {

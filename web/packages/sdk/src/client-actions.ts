@@ -91,10 +91,10 @@ export abstract class ClientActions extends Emitter<ClientEvents> {
     }
 
     async setPresence(status: Exclude<Status, "offline">, text?: string, emoji?: string): Promise<void> {
-        const told = { status, ...(text ? { text } : {}), ...(emoji ? { emoji } : {}) };
-        await this.request("presence", told);
+        const fields = { status, ...(text ? { text } : {}), ...(emoji ? { emoji } : {}) };
+        await this.request("presence", fields);
         const me = this.state.me.get();
-        if (me) this.state.presence.set(me.id, { user: me.id, ...told });
+        if (me) this.state.presence.set(me.id, { user: me.id, ...fields });
     }
 
     /** The direct conversation with these people, created if there is none. */

@@ -1,7 +1,7 @@
 /** The client of one signed-in person: keeps `state` up to date from the connection. No DOM. */
 
 import { Api } from "./api.ts";
-import { patiently } from "./backoff.ts";
+import { withRetries } from "./backoff.ts";
 import { until } from "./cell.ts";
 import { ClientActions } from "./client-actions.ts";
 import type { ClientOptions, Drafts } from "./client-options.ts";
@@ -53,7 +53,7 @@ export class Client extends ClientActions {
     private preferences: Preferences | undefined;
     private isHidden = false;
     /** The visibility last reported on this connection. */
-    private toldHidden = false;
+    private reportedHidden = false;
     private pauseTimer: Timer | null = null;
 
     constructor(private readonly options: ClientOptions = {}) {
@@ -66,7 +66,7 @@ export class Client extends ClientActions {
         this.clock = new Clock(now);
         this.api = new Api(options);
         this.state = new State(options.schedule);
-        const learned = () => this.keep((cache) => cache.touch("people"));
+        const learned = () => this.withCache((cache) => cache.touch("people"));
         this.people = new People(this.state, this.api, connection, now, timers, learned);
         this.timelines = new Timelines(this.state, this.api, connection, timers, {
             restore: async (room) => (await this.cache)?.restore(room),
@@ -86,7 +86,7 @@ export class Client extends ClientActions {
             now,
             connection,
             apply: (room, action) => this.timelines.apply(room, action),
-            changed: (room, key, row) => this.keep((cache) => cache.outgoing(room, key, row)),
+            changed: (room, key, row) => this.withCache((cache) => cache.outgoing(room, key, row)),
         });
         this.markers = new ReadMarkers(this.state, connection, timers, isOpen);
         this.directory = new Directory(this.state, this.api, connection, this.timelines, this.people);
@@ -108,7 +108,7 @@ export class Client extends ClientActions {
             of: (room) => this.state.drafts.of(room),
             set: (room, text) => {
                 this.state.drafts.set(room, text);
-                this.keep((cache) => cache.draft(room));
+                this.withCache((cache) => cache.draft(room));
                 this.emit("draft", room);
             },
         };
@@ -138,7 +138,7 @@ export class Client extends ClientActions {
             tokenLeftMs: () => this.api.tokenLeftMs(),
             cursors: () => this.timelines.cursors(),
             sync: () => {
-                this.toldHidden = this.isHidden;
+                this.reportedHidden = this.isHidden;
                 const cursors = this.directory.cursors();
                 return {
                     cursors: this.state.accepts(this.restoredAt) ? cursors : {},
@@ -156,7 +156,7 @@ export class Client extends ClientActions {
                 identified: (answer, synced) => this.identified(answer, synced),
                 resumed: (answer, synced) => this.resumed(answer, synced),
                 push: (push) => {
-                    this.pushes.hear(push);
+                    this.pushes.receive(push);
                     if (push.ev === "notify") this.emit("notify", push);
                     this.emit("push", push);
                 },
@@ -175,7 +175,7 @@ export class Client extends ClientActions {
         this.pause();
         this.closeParts();
         this.threads.close();
-        this.keep((cache) => cache.pause());
+        this.withCache((cache) => cache.pause());
         this.save();
     }
 
@@ -220,7 +220,7 @@ export class Client extends ClientActions {
     setHidden(isHidden: boolean): void {
         if (isHidden === this.isHidden) return;
         this.isHidden = isHidden;
-        this.tellVisibility();
+        this.reportVisibility();
         if (isHidden && this.connection) this.pauseTimer = this.timers.set(() => this.pause(), PAUSE_AFTER_MS);
         else this.pause();
     }
@@ -231,17 +231,17 @@ export class Client extends ClientActions {
         this.people.pause(this.isHidden);
     }
 
-    private tellVisibility(): void {
-        if (this.toldHidden === this.isHidden || !this.connection?.isReady) return;
-        this.toldHidden = this.isHidden;
-        patiently(() => this.request("visibility", { hidden: this.isHidden }), this.timers).catch(() => {
+    private reportVisibility(): void {
+        if (this.reportedHidden === this.isHidden || !this.connection?.isReady) return;
+        this.reportedHidden = this.isHidden;
+        withRetries(() => this.request("visibility", { hidden: this.isHidden }), this.timers).catch(() => {
             // The next connection reports visibility with `sync`.
         });
     }
 
     /** Stores pending changes. To be called when the page may be closed. */
     save(): void {
-        this.keep((cache) => cache.save());
+        this.withCache((cache) => cache.save());
     }
 
     /** Resolves once the client is connected and knows its rooms. */
@@ -287,11 +287,11 @@ export class Client extends ClientActions {
         }
         if (!this.state.accepts(this.restoredAt)) this.restored();
         this.state.me.set({ ...this.state.me.get(), ...answer.user });
-        this.keep((cache) => void cache.own(answer.user));
+        this.withCache((cache) => void cache.own(answer.user));
         this.people.learn([answer.user]);
         this.learnPreferences(synced);
         this.directory.identified(answer, synced);
-        this.comeBack({});
+        this.onConnected({});
     }
 
     /** Discards the state from before the server was restored from a backup. The new session reloads it. */
@@ -302,14 +302,14 @@ export class Client extends ClientActions {
         this.state.lists.set(new Map());
         this.timelines.reset();
         this.people.reset();
-        this.keep((cache) => cache.restored());
+        this.withCache((cache) => cache.restored());
         this.emit("restored", this.restoredAt);
     }
 
     private resumed(answer: Resumed, synced: Synced): void {
         this.learnPreferences(synced);
         this.directory.resumed(answer, synced);
-        this.comeBack(answer.rooms ?? {});
+        this.onConnected(answer.rooms ?? {});
     }
 
     private learnPreferences({ preferences = this.preferences }: Synced = {}): void {
@@ -318,24 +318,24 @@ export class Client extends ClientActions {
         if (preferences) this.state.me.set(preferences.me);
     }
 
-    private comeBack(subscribed: Resumed["rooms"]): void {
-        this.tellVisibility();
+    private onConnected(subscribed: Resumed["rooms"]): void {
+        this.reportVisibility();
         this.timelines.connected(subscribed);
         this.threads.follow();
         this.outbox.resume();
-        this.markers.tell();
+        this.markers.flush();
         this.people.watchSoon();
-        this.keep((cache) => cache.sweepSoon(this.options.defer));
+        this.withCache((cache) => cache.sweepSoon(this.options.defer));
         this.changes.resume();
     }
 
     private changed(room: RoomId, action: TimelineAction): void {
-        this.keep((cache) => cache.touch(`room/${room}`));
+        this.withCache((cache) => cache.touch(`room/${room}`));
         if ("page" in action) {
             this.people.learn(action.page.users ?? []);
             for (const { by } of action.page.messages) this.people.need(by);
         }
-        if (action.type === "event") this.threads.hear(action.event);
+        if (action.type === "event") this.threads.receive(action.event);
         if (action.type === "thread") {
             const { room: id, title: name } = action.thread;
             this.state.changeRoom(id, (entry) => (name && name !== entry.name ? { ...entry, name } : entry));
@@ -344,7 +344,7 @@ export class Client extends ClientActions {
         if (bringsThreads) this.threads.follow();
     }
 
-    private keep(use: (cache: OfflineCache) => void): void {
+    private withCache(use: (cache: OfflineCache) => void): void {
         void this.cache.then((cache) => cache && use(cache));
     }
 }

@@ -27,9 +27,9 @@ const HELLO_MS_MAX = 20_000;
 /** The longest wait for `close` after a socket error. */
 const ERROR_MS = 500;
 /** The longest wait for an answer. The server's own timeout for a slow store is much shorter. */
-const ANSWER_MS_MAX = 15_000;
+const RESPONSE_TIMEOUT_MS = 15_000;
 /** The longest wait for an answer when the connection may be dead. */
-const PROBE_MS_MAX = 5_000;
+const PROBE_TIMEOUT_MS = 5_000;
 /** The server allows 32 requests in flight; some are reserved for heartbeats and a second caller. */
 const IN_FLIGHT_MAX = 24;
 /** The limit for queued requests. Only a caller stuck in a loop reaches 1,000. */
@@ -70,7 +70,7 @@ export class Connection {
     private readonly options: Required<ConnectionOptions>;
     private readonly pending = new Map<number, Request>();
     private readonly queue: Request[] = [];
-    /** Pushes during the handshake, which ends within `ANSWER_MS_MAX`. */
+    /** Pushes during the handshake, which ends within `RESPONSE_TIMEOUT_MS`. */
     private readonly early: Push[] = [];
     private socket: Socket | null = null;
     private session: string | null = null;
@@ -111,7 +111,7 @@ export class Connection {
 
     /** Sends a request on the identified connection; refuses with `disconnected` while there is none. */
     request<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
-        return this.ready ? this.ask(op, fields) : Promise.reject(Refusal.disconnected());
+        return this.ready ? this.sendRequest(op, fields) : Promise.reject(Refusal.disconnected());
     }
 
     /** Requests the changes to the lists. */
@@ -155,14 +155,14 @@ export class Connection {
         this.socket = mine;
         this.set("hello", () => this.drop(mine), Math.min(HELLO_MS_MAX, HELLO_MS * (this.attempt || 1)));
         mine.onmessage = ({ data }) => {
-            if (mine === this.socket) this.hear(String(data));
+            if (mine === this.socket) this.receive(String(data));
         };
         mine.onclose = ({ code }) => mine === this.socket && this.lost(code);
         // `close` normally follows with a code, but Node.js 20 omits it when the server is not listening.
         mine.onerror = () => void this.options.timers.set(() => this.drop(mine), ERROR_MS);
     }
 
-    private hear(text: string): void {
+    private receive(text: string): void {
         const frame = decode<Answer | Push>(text);
         if (!frame) {
             // Not a Hubbub node, or a proxy interfered. A new connection may work.
@@ -194,9 +194,9 @@ export class Connection {
             const cursors = this.options.cursors();
             // A refused `sync`, as from an older node during an upgrade, ends in another attempt.
             const [resumed, identified, synced] = await Promise.all([
-                session ? this.ask("resume", { token, session, cursors }) : null,
-                session ? null : this.ask("identify", { token, device, intents: INTENTS }),
-                this.ask("sync", this.options.sync()),
+                session ? this.sendRequest("resume", { token, session, cursors }) : null,
+                session ? null : this.sendRequest("identify", { token, device, intents: INTENTS }),
+                this.sendRequest("sync", this.options.sync()),
             ]);
             if (mine !== this.socket) return;
             this.session = (resumed ?? identified)?.session ?? session;
@@ -274,7 +274,7 @@ export class Connection {
 
     private beat(ms: number): void {
         const next = () => {
-            this.heartbeat(ANSWER_MS_MAX);
+            this.heartbeat(RESPONSE_TIMEOUT_MS);
             this.beat(this.heartbeatMs * 0.9);
         };
         this.set("heart", next, ms);
@@ -284,7 +284,7 @@ export class Connection {
     private probe(): void {
         if (!this.ready || this.probing) return;
         this.probing = true;
-        this.heartbeat(PROBE_MS_MAX);
+        this.heartbeat(PROBE_TIMEOUT_MS);
     }
 
     /** Bypasses the queue, which never moves on a dead connection. */
@@ -294,10 +294,10 @@ export class Connection {
             if (mine === this.socket) this.probing = false;
             if (time) this.options.on.time?.(time);
         };
-        const asked = new Promise<AnswerOf<"heartbeat">>((resolve, reject) => {
+        const response = new Promise<AnswerOf<"heartbeat">>((resolve, reject) => {
             this.send({ op: "heartbeat", fields: {}, resolve: resolve as (ok: unknown) => void, reject }, ms);
         });
-        asked.then(answered, () => this.drop(mine));
+        response.then(answered, () => this.drop(mine));
     }
 
     private scheduleReauth(): void {
@@ -305,7 +305,7 @@ export class Connection {
         if (!ms || !Number.isFinite(ms)) return;
         const renew = async () => {
             try {
-                await this.ask("reauth", { token: await this.options.token(true) });
+                await this.sendRequest("reauth", { token: await this.options.token(true) });
                 this.scheduleReauth();
             } catch (refusal) {
                 if (refusal instanceof Refusal && refusal.code === "signed_out") this.end(refusal);
@@ -315,7 +315,7 @@ export class Connection {
         this.set("reauth", () => void renew(), Math.min(ms, 2 ** 31 - 1));
     }
 
-    private ask<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
+    private sendRequest<O extends Op>(op: O, fields: FieldsOf<O>): Promise<AnswerOf<O>> {
         if (!this.socket) return Promise.reject(Refusal.disconnected());
         if (this.queue.length >= QUEUE_MAX) {
             const message = "Too many requests wait for their turn.";
@@ -331,7 +331,7 @@ export class Connection {
         while (this.socket && this.pending.size < IN_FLIGHT_MAX) {
             const request = this.queue.shift();
             if (!request) return;
-            this.send(request, ANSWER_MS_MAX);
+            this.send(request, RESPONSE_TIMEOUT_MS);
         }
     }
 

@@ -11,7 +11,7 @@ import type { State } from "./state.ts";
 import type { Community, CommunityId, ListChange, Member, Room, RoomId, Synced, ThreadState, UserId } from "./types.ts";
 
 /** Concurrent requests for background work. */
-const LANES = 3;
+const CONCURRENCY = 3;
 /** The server's limit for one look-up of people. */
 const PEOPLE_MAX = 100;
 
@@ -84,7 +84,7 @@ export class DirectoryReader {
             ({ id, parent, permissions }) =>
                 renewed.includes(parent?.room ?? "") && (permissions || this.state.access.get(id)),
         );
-        await Promise.all([this.name(), forEachConcurrently(threads, LANES, ({ id }) => this.readRights(id))]);
+        await Promise.all([this.name(), forEachConcurrently(threads, CONCURRENCY, ({ id }) => this.readRights(id))]);
     }
 
     private async readRights(id: RoomId): Promise<void> {
@@ -153,7 +153,7 @@ export class DirectoryReader {
         if (id === undefined) {
             const mine = (await this.api.list<Community>("/v1/communities")).map((community) => community.id);
             const places = new Set([null, ...mine, ...this.state.communities.get().keys()]);
-            return forEachConcurrently(places, LANES, (place) => this.readByRest(place));
+            return forEachConcurrently(places, CONCURRENCY, (place) => this.readByRest(place));
         }
         const me = this.state.me.get()?.id;
         const synced = await this.readList(id).catch((error): Synced => {
@@ -173,7 +173,7 @@ export class DirectoryReader {
         ]);
         const known = this.state.rooms.get();
         const people = new Map<RoomId, UserId[]>();
-        await forEachConcurrently(found.filter(isConversation), LANES, async ({ id }) => {
+        await forEachConcurrently(found.filter(isConversation), CONCURRENCY, async ({ id }) => {
             const members = await this.api.list<Member>(`/v1/rooms/${id}/members`);
             const users = members.map(({ user }) => user);
             this.people.learn(users);

@@ -13,7 +13,7 @@ import type { CommunityId, Identified, Resumed, RoomId, Synced } from "./types.t
 export class Directory {
     private readonly reader: () => Promise<DirectoryReader>;
     /** The cursors of the last `sync` request. */
-    private asked: ListCursors = {};
+    private sentCursors: ListCursors = {};
 
     constructor(
         private readonly state: State,
@@ -35,9 +35,9 @@ export class Directory {
 
     /** The cursors for a `sync` request that is about to be sent. */
     cursors(): ListCursors {
-        this.asked = {};
-        for (const [key, { cursor }] of this.state.lists.get()) if (cursor) this.asked[key] = cursor;
-        return { ...this.asked };
+        this.sentCursors = {};
+        for (const [key, { cursor }] of this.state.lists.get()) if (cursor) this.sentCursors[key] = cursor;
+        return { ...this.sentCursors };
     }
 
     /** Applies the responses to `identify` and `sync`. */
@@ -70,7 +70,7 @@ export class Directory {
     /** Applies an answer to `sync`, or a push. */
     apply(synced: Synced, isAnswer = false): void {
         const known = this.state.rooms.get();
-        const { renewed, isBehind } = applySync(this.state, synced, isAnswer ? this.asked : undefined);
+        const { renewed, isBehind } = applySync(this.state, synced, isAnswer ? this.sentCursors : undefined);
         const rooms = this.state.rooms.get();
         if (isBehind) void this.readAll();
         // An open thread may be missing from `rooms`, in which case its parent is unknown.

@@ -71,7 +71,7 @@ export class DraftSync {
             connection.subscribe(() => this.connectionChanged()),
             me.subscribe(() => me.get() || this.reset()),
             this.client.on("draft", (key) => this.edited(key)),
-            this.client.on("push", (push) => push.ev === "draft" && this.hear(push)),
+            this.client.on("push", (push) => push.ev === "draft" && this.receive(push)),
         ];
         this.connectionChanged();
         return () => {
@@ -160,7 +160,7 @@ export class DraftSync {
         }
     }
 
-    private hear(draft: Draft): void {
+    private receive(draft: Draft): void {
         const progress = this.progress(draft.room);
         progress.pushes = [...progress.pushes, remoteOf(draft)].slice(-REMEMBERED_MAX);
         if (!this.session?.isRead) void this.read();

@@ -27,8 +27,8 @@ export class LazyThreads {
         this.use((threads) => threads.news(room));
     }
 
-    hear(event: RoomEvent): void {
-        this.use((threads) => threads.hear(event));
+    receive(event: RoomEvent): void {
+        this.use((threads) => threads.receive(event));
     }
 
     close(): void {

@@ -15,19 +15,19 @@ const TYPES = ["member.joined", "member.left", "member.removed", "message.pinned
 export type Notice = Extract<RoomEvent, { type: (typeof TYPES)[number] }>;
 
 /** An inclusive range of seqs. */
-interface Stretch {
+interface SeqRange {
     readonly from: Seq;
     readonly to: Seq;
 }
 
 const LOG_PAGE = 100;
 /** The most events scanned for one range. Notices beyond that are omitted. */
-const LOOKED_THROUGH_MAX = 1_000;
+const SCAN_EVENTS_MAX = 1_000;
 
 const isNotice = (event: RoomEvent): event is Notice => (TYPES as readonly string[]).includes(event.type);
 
 /** The part of the log that a timeline shows. */
-function stretchOf({ messages, moreBefore, moreAfter, applied }: Timeline): Stretch {
+function rangeOf({ messages, moreBefore, moreAfter, applied }: Timeline): SeqRange {
     return {
         from: moreBefore ? (messages[0]?.seq ?? applied + 1) : 1,
         to: moreAfter ? (messages.at(-1)?.seq ?? 0) : applied,
@@ -35,7 +35,7 @@ function stretchOf({ messages, moreBefore, moreAfter, applied }: Timeline): Stre
 }
 
 /** The first seq from `at` on that is no message of the timeline. */
-function nextHole({ messages }: Timeline, at: Seq): Seq {
+function nextGap({ messages }: Timeline, at: Seq): Seq {
     let hole = at;
     for (const { seq } of messages) {
         if (seq > hole) break;
@@ -47,7 +47,7 @@ function nextHole({ messages }: Timeline, at: Seq): Seq {
 export class Notices implements Readable<readonly Notice[]> {
     private notices: readonly Notice[] = [];
     /** The range scanned so far. */
-    private known: Stretch | null = null;
+    private known: SeqRange | null = null;
     private line: Timeline | null = null;
     private isReading = false;
     private readonly watchers = new Set<() => void>();
@@ -69,12 +69,12 @@ export class Notices implements Readable<readonly Notice[]> {
     follow(line: Timeline): void {
         if (!line.loaded) return;
         this.line = line;
-        this.hear(line);
+        this.receive(line);
         void this.read();
     }
 
     /** Adds live events that directly follow the scanned range. */
-    private hear({ recent, applied }: Timeline): void {
+    private receive({ recent, applied }: Timeline): void {
         const { known } = this;
         const first = recent[0]?.seq;
         if (!known || first === undefined || applied <= known.to || first > known.to + 1) return;
@@ -86,7 +86,7 @@ export class Notices implements Readable<readonly Notice[]> {
         if (this.isReading) return;
         this.isReading = true;
         try {
-            for (let next = this.missing(); next; next = this.missing()) await this.lookThrough(next);
+            for (let next = this.missing(); next; next = this.missing()) await this.scan(next);
         } catch {
             // The messages are still shown, without notices.
         } finally {
@@ -94,9 +94,9 @@ export class Notices implements Readable<readonly Notice[]> {
         }
     }
 
-    private missing(): Stretch | null {
+    private missing(): SeqRange | null {
         if (!this.line) return null;
-        const { from, to } = stretchOf(this.line);
+        const { from, to } = rangeOf(this.line);
         if (from > to) return null;
         if (this.known && (this.known.to < from - 1 || this.known.from > to + 1)) {
             // The reader has jumped to another range.
@@ -110,11 +110,11 @@ export class Notices implements Readable<readonly Notice[]> {
     }
 
     /** Reads the log in the gaps between messages. */
-    private async lookThrough({ from, to }: Stretch): Promise<void> {
+    private async scan({ from, to }: SeqRange): Promise<void> {
         const found: RoomEvent[] = [];
-        const holeFrom = (at: Seq) => (this.line ? nextHole(this.line, at) : at);
+        const holeFrom = (at: Seq) => (this.line ? nextGap(this.line, at) : at);
         let looked = 0;
-        for (let at = holeFrom(from); at <= to && looked < LOOKED_THROUGH_MAX; looked += LOG_PAGE) {
+        for (let at = holeFrom(from); at <= to && looked < SCAN_EVENTS_MAX; looked += LOG_PAGE) {
             const limit = Math.min(LOG_PAGE, to - at + 1);
             const path = `/v1/rooms/${this.room}/events?after=${at - 1}&limit=${limit}`;
             const { items } = await this.api.call<Page<RoomEvent>>("GET", path);

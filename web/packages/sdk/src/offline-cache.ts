@@ -25,7 +25,7 @@ import type { Community, Me, RoomId, Seq, User, UserId } from "./types.ts";
 const SAVE_AFTER_MS = 1_000;
 /** Cached rooms are compared with the server shortly after connecting, and then periodically. */
 const SWEEP_AFTER_MS = 2_000;
-const SWEEP_EVERY_MS = 600_000;
+const SWEEP_INTERVAL_MS = 600_000;
 const PEOPLE_KEPT = 1_000;
 
 /** The parts of the state that are written separately. */
@@ -73,7 +73,7 @@ export class OfflineCache implements AccountStorage {
     private readonly timers: Timers;
     private readonly rooms: CachedRooms;
     private readonly storage: Storage;
-    private readonly tell: ((news: News) => void) | undefined;
+    private readonly broadcast: ((news: News) => void) | undefined;
     private owner: UserId | null = null;
     /** The server signed the person out; their unsent data is kept in case they sign in again. */
     private isLeft = false;
@@ -94,7 +94,7 @@ export class OfflineCache implements AccountStorage {
         this.timers = timers;
         this.rooms = new CachedRooms(this, options);
         this.storage = storage === "browser" ? browserStorage() : storage;
-        this.tell = this.storage.join?.((news) => this.hear(news as News));
+        this.broadcast = this.storage.join?.((news) => this.receive(news as News));
         this.loaded = this.load()
             .catch(() => {})
             .then(() => {
@@ -185,11 +185,11 @@ export class OfflineCache implements AccountStorage {
     /** Compares the stored rooms with the server for as long as this connection lasts. */
     sweepSoon(defer?: () => Promise<unknown>, ms = SWEEP_AFTER_MS): void {
         this.timers.clear(this.sweepTimer);
-        const goesOn = () => this.sweepTimer === timer && this.options.connection()?.isReady === true;
+        const shouldContinue = () => this.sweepTimer === timer && this.options.connection()?.isReady === true;
         const sweep = async () => {
             await Promise.all([this.loaded, defer?.()]);
-            if (goesOn()) await this.rooms.sweep(goesOn);
-            if (goesOn()) this.sweepSoon(undefined, SWEEP_EVERY_MS);
+            if (shouldContinue()) await this.rooms.sweep(shouldContinue);
+            if (shouldContinue()) this.sweepSoon(undefined, SWEEP_INTERVAL_MS);
         };
         const timer = this.timers.set(() => void sweep(), ms);
         this.sweepTimer = timer;
@@ -224,13 +224,13 @@ export class OfflineCache implements AccountStorage {
         const why = row?.refusal?.body() ?? null;
         const kept = isOver ? undefined : { room, row: { ...row, refusal: null }, why, restoredAt };
         void this.write(`outgoing/${key}`, kept satisfies KeptOutgoing | undefined);
-        if (isOver) this.tell?.({ owner: this.owner, room, gone: key });
+        if (isOver) this.broadcast?.({ owner: this.owner, room, gone: key });
         this.saveSoon();
     }
 
     /** Notifies other tabs of a change. */
     share(change: ChangeNews): void {
-        if (this.owner !== null) this.tell?.({ owner: this.owner, change });
+        if (this.owner !== null) this.broadcast?.({ owner: this.owner, change });
     }
 
     /** Writes pending changes now, since the page may be closing. */
@@ -263,7 +263,7 @@ export class OfflineCache implements AccountStorage {
             const draft = this.state.drafts.get(room) ?? "";
             void this.write(`draft/${room}`, draft || undefined);
             this.shared.set(room, draft);
-            this.tell?.({ owner, room, draft });
+            this.broadcast?.({ owner, room, draft });
         }
         this.drafts.clear();
     }
@@ -298,7 +298,7 @@ export class OfflineCache implements AccountStorage {
     }
 
     /** Another tab has changed a draft, or sent or discarded a message. */
-    private hear(news: News): void {
+    private receive(news: News): void {
         if (news.owner !== this.owner) return;
         if ("change" in news) {
             this.onChangeNews?.(news.change);

@@ -7,20 +7,21 @@ import type { Timer, Timers } from "./timers.ts";
 import type { Page, Presence, RoomId, User, UserId } from "./types.ts";
 
 /** People looked up by one request. */
-const LOOKED_UP_MAX = 100;
+const LOOKUP_BATCH_MAX = 100;
 /** The fields of an account that views show. */
-const looksOf = (user: User) => JSON.stringify([user.name, user.display, user.avatar, user.nicknames, user.imported]);
+const fingerprintOf = (user: User) =>
+    JSON.stringify([user.name, user.display, user.avatar, user.nicknames, user.imported]);
 /** The protocol's limit for one `watch`. */
 const WATCHED_MAX = 200;
 const WATCH_AFTER_MS = 200;
-const TYPING_EVERY_MS = 3_000;
+const TYPING_INTERVAL_MS = 3_000;
 /** A typing notice is repeated every 3 s, so it expires after 6 s without one. */
 const TYPING_MS = 6_000;
 
 export class People {
     private readonly waiting: UserId[] = [];
     /** People whose lookup is queued or running. */
-    private readonly asked = new Set<UserId>();
+    private readonly requested = new Set<UserId>();
     /** People read since the client started; others may be known from the last visit. */
     private readonly fresh = new Set<UserId>();
     /** How many views show somebody's presence. */
@@ -30,7 +31,7 @@ export class People {
     private watchTimer: Timer | null = null;
     private isPaused = false;
     /** The server's `watch` is out of date, and is renewed after the pause. */
-    private isOwed = false;
+    private isWatchStale = false;
     private typedAt = 0;
     private readonly typingEnds = new Map<RoomId, Timer>();
 
@@ -46,8 +47,8 @@ export class People {
     /** Looks up a person's name, unless it is known. */
     need(user: UserId): void {
         // A view may be drawn before it has the person's id.
-        if (!user || this.fresh.has(user) || this.asked.has(user)) return;
-        this.asked.add(user);
+        if (!user || this.fresh.has(user) || this.requested.has(user)) return;
+        this.requested.add(user);
         this.waiting.push(user);
         // People drawn in the same frame are looked up in one request.
         if (this.waiting.length === 1) queueMicrotask(() => this.lookUp());
@@ -63,7 +64,7 @@ export class People {
             this.fresh.add(user.id);
             const known = this.state.users.get(user.id);
             // Each page repeats its authors, which must not cause a redraw.
-            if (!known || looksOf(known) !== looksOf(user)) this.state.users.set(user.id, user);
+            if (!known || fingerprintOf(known) !== fingerprintOf(user)) this.state.users.set(user.id, user);
         }
         this.learned();
     }
@@ -78,7 +79,7 @@ export class People {
 
     private lookUp(): void {
         while (this.waiting.length) {
-            const users = this.waiting.splice(0, LOOKED_UP_MAX);
+            const users = this.waiting.splice(0, LOOKUP_BATCH_MAX);
             // Not by `readUsers`, which would bring its whole module into a page's first script.
             this.api
                 .call<Page<User>>("GET", `/v1/users?ids=${users}`)
@@ -87,7 +88,7 @@ export class People {
                     // They are requested again when next shown.
                 })
                 .finally(() => {
-                    for (const user of users) this.asked.delete(user);
+                    for (const user of users) this.requested.delete(user);
                 });
         }
     }
@@ -120,11 +121,11 @@ export class People {
     watchSoon(): void {
         this.watchTimer ??= this.timers.set(() => {
             this.watchTimer = null;
-            this.isOwed = this.isPaused;
+            this.isWatchStale = this.isPaused;
             const users = [...this.watched.keys()].slice(-WATCHED_MAX);
             const { listed } = this;
             if (this.isPaused || (!listed && !users.length)) return;
-            this.look(users, listed).catch(() => {
+            this.sendWatch(users, listed).catch(() => {
                 // Watched again after the next connection.
             });
         }, WATCH_AFTER_MS);
@@ -134,22 +135,22 @@ export class People {
     pause(isPaused: boolean): void {
         this.isPaused = isPaused;
         if (isPaused && this.listed) {
-            this.isOwed = true;
-            this.look([], null).catch(() => {});
+            this.isWatchStale = true;
+            this.sendWatch([], null).catch(() => {});
         }
-        if (!isPaused && this.isOwed) this.watchSoon();
+        if (!isPaused && this.isWatchStale) this.watchSoon();
     }
 
     /** Reads the current presence of any number of people, without following it. */
     async glance(users: readonly UserId[]): Promise<void> {
         for (let at = 0; at < users.length; at += WATCHED_MAX) {
-            await this.look(users.slice(at, at + WATCHED_MAX), this.isPaused ? null : this.listed);
+            await this.sendWatch(users.slice(at, at + WATCHED_MAX), this.isPaused ? null : this.listed);
         }
         this.watchSoon();
     }
 
     /** Each `watch` replaces the previous one. */
-    private async look(users: readonly UserId[], room: RoomId | null): Promise<void> {
+    private async sendWatch(users: readonly UserId[], room: RoomId | null): Promise<void> {
         const connection = this.connection();
         if (!connection?.isReady) return;
         const whom = { users, ...(room ? { room } : {}) };
@@ -170,7 +171,7 @@ export class People {
     /** Tells others that this person is typing; at most one notice is sent every 3 s. */
     type(room: RoomId): void {
         const connection = this.connection();
-        if (Math.abs(this.now() - this.typedAt) < TYPING_EVERY_MS || !connection?.isReady) return;
+        if (Math.abs(this.now() - this.typedAt) < TYPING_INTERVAL_MS || !connection?.isReady) return;
         this.typedAt = this.now();
         connection.request("typing", { room }).catch(() => {
             // The next key press sends it again.
@@ -203,7 +204,7 @@ export class People {
         for (const timer of this.typingEnds.values()) this.timers.clear(timer);
         this.typingEnds.clear();
         this.waiting.length = 0;
-        this.asked.clear();
+        this.requested.clear();
         this.fresh.clear();
     }
 }

@@ -17,7 +17,7 @@ export class Pushes {
         private readonly inThread: (room: RoomId) => void,
     ) {}
 
-    hear(push: Push): void {
+    receive(push: Push): void {
         switch (push.ev) {
             case "room":
                 this.event(push);

@@ -10,14 +10,14 @@ import type { State } from "./state.ts";
 import type { Timer, Timers } from "./timers.ts";
 import type { RoomId, Seq } from "./types.ts";
 
-const TELL_EVERY_MS = 1_000;
+const SEND_INTERVAL_MS = 1_000;
 /** The server clamps this to the room's head. */
 const END = Number.MAX_SAFE_INTEGER;
 
 export class ReadMarkers {
     /** Markers that the server has not acknowledged. */
     readonly unconfirmed = new Map<RoomId, Seq>();
-    private readonly asked = new Set<RoomId>();
+    private readonly inFlight = new Set<RoomId>();
     /** Closed rooms marked as read, whose known head may be old. Only the first attempt skips what came after it. */
     private readonly toEnd = new Set<RoomId>();
     private timer: Timer | null = null;
@@ -41,20 +41,20 @@ export class ReadMarkers {
         if (seq <= (this.unconfirmed.get(room) ?? 0)) return;
         this.state.changeRoom(room, (entry) => withRead(entry, seq));
         this.unconfirmed.set(room, seq);
-        if (this.timer === null) this.tell();
+        if (this.timer === null) this.flush();
     }
 
-    tell(): void {
+    flush(): void {
         const connection = this.connection();
         this.timers.clear(this.timer);
         this.timer = null;
         if (!connection?.isReady || !this.unconfirmed.size) return void this.toEnd.clear();
         for (const [room, seq] of this.unconfirmed) {
-            if (this.asked.has(room)) continue;
-            this.asked.add(room);
-            void this.send(connection, room, seq).finally(() => this.asked.delete(room));
+            if (this.inFlight.has(room)) continue;
+            this.inFlight.add(room);
+            void this.send(connection, room, seq).finally(() => this.inFlight.delete(room));
         }
-        this.timer = this.timers.set(() => this.tell(), TELL_EVERY_MS);
+        this.timer = this.timers.set(() => this.flush(), SEND_INTERVAL_MS);
     }
 
     private async send(connection: Connection, room: RoomId, seq: Seq): Promise<void> {

@@ -20,8 +20,12 @@ export interface Applied {
     isBehind: boolean;
 }
 
-/** `asked` has the cursors of the request, if this is an answer. */
-export function applySync(state: State, { lists = [], left = [], badges = {} }: Synced, asked?: ListCursors): Applied {
+/** `sentCursors` has the cursors of the request, if this is an answer. */
+export function applySync(
+    state: State,
+    { lists = [], left = [], badges = {} }: Synced,
+    sentCursors?: ListCursors,
+): Applied {
     const known = state.rooms.get();
     const rooms = new Map(known);
     const communities = new Map(state.communities.get());
@@ -32,7 +36,9 @@ export function applySync(state: State, { lists = [], left = [], badges = {} }: 
     };
 
     // An answer names every community of the person.
-    const gone = asked ? [...communities.keys()].filter((id) => !lists.some((list) => list.community === id)) : left;
+    const gone = sentCursors
+        ? [...communities.keys()].filter((id) => !lists.some((list) => list.community === id))
+        : left;
     for (const id of gone) {
         communities.delete(id);
         held.delete(id);
@@ -43,9 +49,9 @@ export function applySync(state: State, { lists = [], left = [], badges = {} }: 
         const key = community ?? CONVERSATIONS;
         const before = whole ? { cursor, roles: [], categories: [] } : held.get(key);
         // A push may have advanced the list while the request was in flight.
-        if (!before || (asked && before.cursor !== asked[key] && before.cursor !== cursor)) {
+        if (!before || (sentCursors && before.cursor !== sentCursors[key] && before.cursor !== cursor)) {
             held.delete(key);
-            applied.isBehind ||= !asked || key in asked;
+            applied.isBehind ||= !sentCursors || key in sentCursors;
             continue;
         }
         const roles = list.roles?.sort((one, other) => other.position - one.position) ?? before.roles;

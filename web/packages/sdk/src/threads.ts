@@ -11,7 +11,7 @@ import type { Message, RoomEvent, RoomId, Seq } from "./types.ts";
 /** How many of the newest threads are followed. */
 const FOLLOWED_MAX = 200;
 /** A busy thread's root message is read at most once in this time. */
-const READ_EVERY_MS = 1_000;
+const RELOAD_INTERVAL_MS = 1_000;
 /** With more messages than this in one room, as after a reconnect, a page is read instead. */
 const SINGLE_MAX = 4;
 
@@ -57,7 +57,7 @@ export class Threads {
     }
 
     /** A thread named after its root message loses the name when that text changes. */
-    hear({ room, type, data }: RoomEvent): void {
+    receive({ room, type, data }: RoomEvent): void {
         if (type !== "message.edited" && type !== "message.deleted") return;
         const hasThread = this.timelines.get(room).messages.some(({ seq, thread }) => seq === data.target && thread);
         if (hasThread) this.readSoon(room, data.target);
@@ -65,7 +65,7 @@ export class Threads {
 
     private readSoon(room: RoomId, seq: Seq): void {
         this.due.set(room, (this.due.get(room) ?? new Set<Seq>()).add(seq));
-        this.timer ??= this.timers.set(() => this.count(), READ_EVERY_MS);
+        this.timer ??= this.timers.set(() => this.count(), RELOAD_INTERVAL_MS);
     }
 
     private count(): void {

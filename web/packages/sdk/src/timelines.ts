@@ -10,7 +10,7 @@
  */
 
 import type { Api } from "./api.ts";
-import { patiently } from "./backoff.ts";
+import { withRetries } from "./backoff.ts";
 import type { Connection } from "./connection.ts";
 import { asRefusal } from "./refusal.ts";
 import { can } from "./rights.ts";
@@ -24,10 +24,10 @@ const PAGE = 50;
 /** Timelines kept for a quick return. */
 const TIMELINES_MAX = 30;
 /** Limits concurrent subscription changes, so that a thousand of them do not block other requests. */
-const LANES = 3;
+const CONCURRENCY = 3;
 const LOG_PAGE = 100;
 /** Gaps longer than this are not worth replaying: the newest page is read instead. */
-const HEAL_EVENTS_MAX = 1_000;
+const GAP_EVENTS_MAX = 1_000;
 
 export interface TimelineHooks {
     /** Fills a room's empty timeline from the cache. */
@@ -59,7 +59,7 @@ export class Timelines {
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
     /** The window being loaded, by room. */
-    private readonly wanted = new Map<RoomId, Promise<void>>();
+    private readonly pendingWindows = new Map<RoomId, Promise<void>>();
     /** Rooms in order of last use. */
     private recent: RoomId[] = [];
     /** While this is set, entering a room does not read its counts of replies; `Threads` does when it starts. */
@@ -114,7 +114,7 @@ export class Timelines {
         const { loaded, messages } = this.get(room);
         // A claim changes the author of imported messages without an event in their room.
         const isCurrent = loaded && !(this.cached.delete(room) && messages.some((message) => message.imported));
-        if (this.isLive(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
+        if (this.isLive(room) && !isCurrent && !this.pendingWindows.has(room)) await this.show(room, {});
     }
 
     /** The last handled seq of each room that is followed live, for resuming. */
@@ -187,11 +187,11 @@ export class Timelines {
     leaveClosed(): void {
         const connection = this.connection();
         for (const room of this.left) {
-            if (!connection?.isReady || this.leaving >= LANES) return;
+            if (!connection?.isReady || this.leaving >= CONCURRENCY) return;
             this.left.delete(room);
             this.leaving++;
             // Decided at each attempt, since the room may have been opened again.
-            const ask = async () => {
+            const send = async () => {
                 if (this.isLive(room)) return;
                 const isWanted = [...this.unread.values()].some((rooms) => rooms.has(room));
                 this.unreadHeads.delete(room);
@@ -201,7 +201,7 @@ export class Timelines {
                     (await connection.request("subscribe", { room, mode: "unread" })).head,
                 );
             };
-            void patiently(ask, this.timers)
+            void withRetries(send, this.timers)
                 .catch(({ code }) => code === "disconnected" && this.left.add(room))
                 .then(() => {
                     this.leaving--;
@@ -228,10 +228,10 @@ export class Timelines {
             const line = this.get(room);
             const after = line.loaded ? { after: line.applied } : {};
             const follow = () => connection.request("subscribe", { room, mode: "live", ...after });
-            const followed = patiently(follow, this.timers);
+            const followed = withRetries(follow, this.timers);
             // No need to wait for the answer: the page and later events are merged by seq.
             const newest = () => this.loadNewest(room);
-            const shown = line.loaded ? undefined : (this.wanted.get(room)?.catch(newest) ?? newest());
+            const shown = line.loaded ? undefined : (this.pendingWindows.get(room)?.catch(newest) ?? newest());
             shown?.catch(() => {});
             const { permissions, members, online, head, read, mentions, gap } = await followed;
             this.state.access.set(room, { permissions: BigInt(permissions), members, online });
@@ -244,7 +244,7 @@ export class Timelines {
             this.state.failures.set(room, null);
             const known = this.get(room);
             const isRegained = can(BigInt(permissions), "history") && this.withheld.delete(room);
-            if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.readAnew(room);
+            if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.reload(room);
             else if (!line.loaded && head > known.applied) this.gap(room, head);
             else if (!this.countsLater && line.messages.some(({ thread }) => thread)) await this.countReplies(room);
         } catch (error) {
@@ -256,12 +256,12 @@ export class Timelines {
     /** Brings a room that is not on screen up to `head`. */
     catchUp(room: RoomId, head: Seq): Promise<void> {
         this.gap(room, head);
-        return this.heal(room);
+        return this.fillGap(room);
     }
 
     /** The server was restored from a backup: forgets all messages except unsent ones. */
     reset(): void {
-        this.wanted.clear();
+        this.pendingWindows.clear();
         this.loading.clear();
         for (const room of this.state.timelines.keys()) this.apply(room, { type: "reset", isRestored: true });
     }
@@ -337,12 +337,12 @@ export class Timelines {
     }
 
     private async show(room: RoomId, where: Where, anew = false): Promise<void> {
-        const asked = this.history(room, where).then((page) => {
-            if (this.wanted.get(room) === asked) this.apply(room, { type: "window", page, anew });
+        const pending = this.history(room, where).then((page) => {
+            if (this.pendingWindows.get(room) === pending) this.apply(room, { type: "window", page, anew });
         });
-        this.wanted.set(room, asked);
-        await asked.finally(() => {
-            if (this.wanted.get(room) === asked) this.wanted.delete(room);
+        this.pendingWindows.set(room, pending);
+        await pending.finally(() => {
+            if (this.pendingWindows.get(room) === pending) this.pendingWindows.delete(room);
         });
     }
 
@@ -360,7 +360,7 @@ export class Timelines {
         const fields = { limit: PAGE, ...where };
         const connection = this.connection();
         if (connection?.isReady) {
-            return patiently(() => connection.request("history", { room, ...fields }), this.timers);
+            return withRetries(() => connection.request("history", { room, ...fields }), this.timers);
         }
         const query = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
         return this.api.call<History>("GET", `/v1/rooms/${room}/messages?${query.join("&")}`);
@@ -403,32 +403,32 @@ export class Timelines {
         this.state.timelines.set(room, this.preview(room, after));
         this.hooks.changed(room, action);
         // A room that is not on screen is brought up to date when it is opened.
-        if ((after.missing || after.stale) && this.isLive(room)) void this.heal(room);
+        if ((after.missing || after.stale) && this.isLive(room)) void this.fillGap(room);
     }
 
     /** Fills a gap from the room's log, a page at a time. */
-    private async heal(room: RoomId): Promise<void> {
+    private async fillGap(room: RoomId): Promise<void> {
         if (this.healing.has(room)) return;
         this.healing.add(room);
         try {
             const { missing, stale } = this.get(room);
-            if (stale || !missing || missing.to - missing.from >= HEAL_EVENTS_MAX) return await this.readAnew(room);
+            if (stale || !missing || missing.to - missing.from >= GAP_EVENTS_MAX) return await this.reload(room);
             while (this.get(room).missing) {
                 const after = this.get(room).applied;
                 const path = `/v1/rooms/${room}/events?after=${after}&limit=${LOG_PAGE}`;
                 const { items } = await this.api.call<Page<RoomEvent>>("GET", path);
                 for (const event of items) this.apply(room, { type: "event", event });
-                if (this.get(room).applied === after) return await this.readAnew(room);
+                if (this.get(room).applied === after) return await this.reload(room);
             }
         } catch {
-            await this.readAnew(room).catch((error) => this.failed(room, error));
+            await this.reload(room).catch((error) => this.failed(room, error));
         } finally {
             this.healing.delete(room);
         }
     }
 
     /** Replaces the shown messages with a fresh page. They stay on screen until it arrives. */
-    private async readAnew(room: RoomId): Promise<void> {
+    private async reload(room: RoomId): Promise<void> {
         const { messages, moreAfter } = this.get(room);
         const middle = messages[Math.floor(messages.length / 2)]?.seq;
         await this.show(room, moreAfter && middle ? { around: middle } : {}, true);

@@ -1,14 +1,14 @@
 import { expect, test, vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
 import type { RoomEvent } from "../src/types.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled, wholeList } from "./fakes.ts";
+import { FakeSocket, type Frame, HELLO, ManualTimers, settled, wholeList } from "./fakes.ts";
 import { Log } from "./log.ts";
 
 const USER = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
 
 /** A client, and a server of one room whose answers a test may replace. */
 function world(options: Partial<ClientOptions> = {}) {
-    const timers = new MovedTimers();
+    const timers = new ManualTimers();
     const log = new Log();
     const sockets: FakeSocket[] = [];
     const answers: Record<string, (frame: Frame) => unknown> = {

@@ -2,12 +2,12 @@ import { expect, test, vi } from "vitest";
 import { backoffMs } from "../src/backoff.ts";
 import { afterClose, Connection } from "../src/connection.ts";
 import { Refusal } from "../src/refusal.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled } from "./fakes.ts";
+import { FakeSocket, type Frame, HELLO, ManualTimers, settled } from "./fakes.ts";
 
 const identified = { session: "S", user: { id: "me" }, communities: [], rooms: [] };
 
 function world({ tokenLeftMs = 100_000 } = {}) {
-    const timers = new MovedTimers();
+    const timers = new ManualTimers();
     const sockets: FakeSocket[] = [];
     const on = {
         phase: vi.fn(),

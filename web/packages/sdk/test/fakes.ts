@@ -3,7 +3,7 @@
 import type { Socket } from "../src/connection-options.ts";
 import type { Timers } from "../src/timers.ts";
 
-export class MovedTimers implements Timers {
+export class ManualTimers implements Timers {
     now = 1_000_000;
     private readonly due = new Map<number, { run: () => void; at: number }>();
     private lastId = 0;

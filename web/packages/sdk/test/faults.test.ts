@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled } from "./fakes.ts";
+import { FakeSocket, type Frame, HELLO, ManualTimers, settled } from "./fakes.ts";
 
 const PERSON = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
 const SIGNED_IN = { user: PERSON, access_token: "T", refresh_token: "R", expires_in: 900 };
@@ -68,7 +68,7 @@ test("session renews when Web Locks are blocked", async () => {
 /** Tabs: clients that share one storage. The server leaves it to the test to answer `send`. */
 function tabs() {
     const storage = memoryStorage();
-    const timers = new MovedTimers();
+    const timers = new ManualTimers();
     const sent: Frame[] = [];
     const open = async (options: Partial<ClientOptions> = {}, { waitsForStorage = true } = {}) => {
         const sockets: FakeSocket[] = [];

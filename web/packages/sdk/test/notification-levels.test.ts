@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Client, type NotificationLevel, NotificationLevels } from "../src/index.ts";
-import { FakeSocket, HELLO, MovedTimers, settled } from "./fakes.ts";
+import { FakeSocket, HELLO, ManualTimers, settled } from "./fakes.ts";
 import { ME } from "./world.ts";
 
 /** A connected client whose requests about levels wait until the test answers them. */
@@ -10,7 +10,7 @@ async function connect() {
     const client = new Client({
         url: "http://node",
         cookies: false,
-        timers: new MovedTimers(),
+        timers: new ManualTimers(),
         // The directory is not part of these tests.
         restAfter: new Promise(() => {}),
         makeSocket: () => {

@@ -3,7 +3,7 @@
 import { vi } from "vitest";
 import { Client, type ClientOptions, memoryStorage } from "../src/index.ts";
 import type { ListedRoom, RoomEvent, Seq } from "../src/types.ts";
-import { FakeSocket, type Frame, HELLO, MovedTimers, settled, wholeList } from "./fakes.ts";
+import { FakeSocket, type Frame, HELLO, ManualTimers, settled, wholeList } from "./fakes.ts";
 import { Log } from "./log.ts";
 
 export const ME = { id: "me", name: "ada", display: "Ada", avatar: null, created_at: HELLO.time };
@@ -11,7 +11,7 @@ export const NOBODY = { users: [], roles: [], everyone: false };
 const NOT_FOUND = { error: { code: "not_found", message: "there is no such thing", retryable: false } };
 
 export class World {
-    readonly timers = new MovedTimers();
+    readonly timers = new ManualTimers();
     readonly storage = memoryStorage();
     readonly frames: Frame[] = [];
     /** The op of each frame, and the method and path of each REST call. */

@@ -19,7 +19,7 @@ export function Bots({ id, permissions: { may } }: SectionProps) {
     const { value, refusal, reload } = useLoaded(id, () => listBots(client.api, id));
     const [permissions, setPermissions] = useState<bigint | null>(null);
     const [made, showMade] = useState<Secrets | null>(null);
-    const [asked, ask] = useState<{ kind: "reset" | "delete"; bot: Bot } | null>(null);
+    const [confirming, setConfirming] = useState<{ kind: "reset" | "delete"; bot: Bot } | null>(null);
     const show = ({ user, access_token, secret }: MadeBot) => {
         showMade({
             title: user.display,
@@ -48,13 +48,13 @@ export function Bots({ id, permissions: { may } }: SectionProps) {
                         title={bot.user.display}
                         hint={bot.paused ? text("bots.paused") : bot.commands.map(({ name }) => `/${name}`).join(" ")}
                     >
-                        <Button kind="quiet" onClick={() => ask({ kind: "reset", bot })}>
+                        <Button kind="quiet" onClick={() => setConfirming({ kind: "reset", bot })}>
                             {text("bots.reset")}
                         </Button>
                         <Button
                             kind="quiet"
                             aria-label={text("webhooks.deleteOf", { name: bot.user.display })}
-                            onClick={() => ask({ kind: "delete", bot })}
+                            onClick={() => setConfirming({ kind: "delete", bot })}
                         >
                             {text("webhooks.delete")}
                         </Button>
@@ -89,28 +89,28 @@ export function Bots({ id, permissions: { may } }: SectionProps) {
                     )}
                 </Confirm>
             )}
-            {asked?.kind === "reset" && (
+            {confirming?.kind === "reset" && (
                 <Confirm
                     title={text("bots.reset")}
                     action={text("bots.reset")}
-                    run={() => resetBot(client.api, id, asked.bot.user.id).then(show)}
-                    onClose={() => ask(null)}
+                    run={() => resetBot(client.api, id, confirming.bot.user.id).then(show)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>{text("bots.resetAsk")}</p>
                 </Confirm>
             )}
-            {asked?.kind === "delete" && (
+            {confirming?.kind === "delete" && (
                 <Confirm
-                    title={text("webhooks.deleteOf", { name: asked.bot.user.display })}
+                    title={text("webhooks.deleteOf", { name: confirming.bot.user.display })}
                     action={text("webhooks.delete")}
                     isDanger
-                    run={() => deleteBot(client.api, id, asked.bot.user.id).then(reload)}
-                    onClose={() => ask(null)}
+                    run={() => deleteBot(client.api, id, confirming.bot.user.id).then(reload)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>{text("webhooks.deleteAsk")}</p>
                 </Confirm>
             )}
-            {made && permissions === null && !asked && <ShownOnce {...made} onClose={() => showMade(null)} />}
+            {made && permissions === null && !confirming && <ShownOnce {...made} onClose={() => showMade(null)} />}
         </>
     );
 }

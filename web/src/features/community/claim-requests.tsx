@@ -32,8 +32,8 @@ function Side({ title, user }: { title: string; user: User }) {
 
 /** Open requests for claims: all of them for the owner, their own for a member. */
 export function ClaimRequests({ id, isOwner, requests, onChange }: ClaimRequestsProps) {
-    const [asked, ask] = useState<ClaimRequest | null>(null);
-    if (!requests.value?.items.length && !asked) return null;
+    const [confirming, setConfirming] = useState<ClaimRequest | null>(null);
+    if (!requests.value?.items.length && !confirming) return null;
     const titleOf = ({ user, person }: ClaimRequest) =>
         text("claims.request", { user: `${user.display} (@${user.name})`, person: person.display });
     return (
@@ -46,7 +46,7 @@ export function ClaimRequests({ id, isOwner, requests, onChange }: ClaimRequests
                         title={titleOf(request)}
                         hint={request.note}
                     >
-                        {isOwner && <Button onClick={() => ask(request)}>{text("claims.accept")}</Button>}
+                        {isOwner && <Button onClick={() => setConfirming(request)}>{text("claims.accept")}</Button>}
                         <Button
                             kind="quiet"
                             onClick={() => attempt(deleteClaimRequest(client.api, id, request.id).then(onChange))}
@@ -56,17 +56,17 @@ export function ClaimRequests({ id, isOwner, requests, onChange }: ClaimRequests
                     </Row>
                 )}
             </PagedRows>
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={titleOf(asked)}
+                    title={titleOf(confirming)}
                     action={text("claims.accept")}
                     size="medium"
-                    run={() => assignClaim(client.api, id, asked.person.id, asked.user.id).then(onChange)}
-                    onClose={() => ask(null)}
+                    run={() => assignClaim(client.api, id, confirming.person.id, confirming.user.id).then(onChange)}
+                    onClose={() => setConfirming(null)}
                 >
                     <div className={css.sideBySide}>
-                        <Side title={text("claims.before")} user={asked.person} />
-                        <Side title={text("claims.now")} user={asked.user} />
+                        <Side title={text("claims.before")} user={confirming.person} />
+                        <Side title={text("claims.now")} user={confirming.user} />
                     </div>
                     <p>{text("claims.acceptAsk")}</p>
                 </Confirm>

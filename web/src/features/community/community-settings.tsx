@@ -94,7 +94,7 @@ const GROUPS = [
 ] as const;
 
 /** A community's settings, limited to the sections that the person has the permissions for. */
-export default function CommunitySettings({ id, section: asked }: { id: CommunityId; section: string }) {
+export default function CommunitySettings({ id, section: requested }: { id: CommunityId; section: string }) {
     const community = useCommunities().get(id);
     const { phase } = useConnection();
     const me = useMe()?.id;
@@ -107,10 +107,10 @@ export default function CommunitySettings({ id, section: asked }: { id: Communit
         offered: names.filter(
             (section) =>
                 SECTIONS[section].isFor(permissions, rooms) &&
-                (section !== "people" || hasImported || asked === section),
+                (section !== "people" || hasImported || requested === section),
         ),
     })).filter(({ offered }) => offered.length);
-    const name = groups.flatMap(({ offered }) => offered).find((section) => section === asked) ?? "overview";
+    const name = groups.flatMap(({ offered }) => offered).find((section) => section === requested) ?? "overview";
     const View = SECTIONS[name].view;
     return (
         <SidePage

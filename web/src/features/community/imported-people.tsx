@@ -29,7 +29,7 @@ import type { SectionProps } from "./section-props.ts";
 import type { Secrets } from "./shown-once.tsx";
 import { ShownOnce } from "./shown-once.tsx";
 
-type Asked = { kind: "ask" | "undo" | "remove"; person: ImportedPerson } | { kind: "links" | "mail" };
+type Confirmation = { kind: "ask" | "undo" | "remove"; person: ImportedPerson } | { kind: "links" | "mail" };
 
 /** A spreadsheet would run a field that begins like a formula. */
 const csvField = (value: string) => `"${value.replace(/^[=+\-@\t]/, "'$&").replaceAll('"', '""')}"`;
@@ -50,7 +50,7 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
     const [query, setQuery] = useState("");
     const people = usePaged(`${id} ${query}`, (cursor) => importedPeople(client.api, id, query, cursor));
     const requests = usePaged(id, (cursor) => claimRequests(client.api, id, cursor));
-    const [asked, ask] = useState<Asked | null>(null);
+    const [confirming, setConfirming] = useState<Confirmation | null>(null);
     const [link, showLink] = useState<Secrets | null>(null);
     const reload = () => Promise.all([people.reload(), requests.reload()]);
     const makeLink = async ({ user }: ImportedPerson) => {
@@ -60,7 +60,7 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
     };
     const actions = (person: ImportedPerson) => {
         const button = (kind: "ask" | "undo" | "remove", label: string) => (
-            <Button kind="quiet" onClick={() => ask({ kind, person })}>
+            <Button kind="quiet" onClick={() => setConfirming({ kind, person })}>
                 {label}
             </Button>
         );
@@ -73,7 +73,7 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
             </>
         );
     };
-    const close = () => ask(null);
+    const close = () => setConfirming(null);
     return (
         <>
             <ClaimRequests id={id} isOwner={isOwner} requests={requests} onChange={reload} />
@@ -85,8 +85,10 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
                     value={query}
                     onChange={(event) => setQuery(event.currentTarget.value)}
                 />
-                {isOwner && <Button onClick={() => ask({ kind: "links" })}>{text("claims.allLinks")}</Button>}
-                {isOwner && mail && <Button onClick={() => ask({ kind: "mail" })}>{text("mail.claimAll")}</Button>}
+                {isOwner && <Button onClick={() => setConfirming({ kind: "links" })}>{text("claims.allLinks")}</Button>}
+                {isOwner && mail && (
+                    <Button onClick={() => setConfirming({ kind: "mail" })}>{text("mail.claimAll")}</Button>
+                )}
             </div>
             <Panel>
                 <PagedRows list={people} none={text("claims.none")}>
@@ -113,7 +115,7 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
                 </PagedRows>
             </Panel>
             {link && <ShownOnce {...link} onClose={() => showLink(null)} />}
-            {asked?.kind === "links" && (
+            {confirming?.kind === "links" && (
                 <Confirm
                     title={text("claims.allLinks")}
                     action={text("claims.download")}
@@ -123,7 +125,7 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
                     <p>{text("claims.allLinksAsk")}</p>
                 </Confirm>
             )}
-            {asked?.kind === "mail" && (
+            {confirming?.kind === "mail" && (
                 <Confirm
                     title={text("mail.claimAll")}
                     action={text("mail.sendAll")}
@@ -139,34 +141,34 @@ export function ImportedPeople({ id, permissions: { isOwner } }: SectionProps) {
                     <p>{text("mail.claimAllAsk")}</p>
                 </Confirm>
             )}
-            {asked?.kind === "ask" && (
+            {confirming?.kind === "ask" && (
                 <ClaimDialog
                     community={id}
-                    user={asked.person.user.id}
+                    user={confirming.person.user.id}
                     onClose={() => {
                         close();
                         void reload();
                     }}
                 />
             )}
-            {asked?.kind === "undo" && (
+            {confirming?.kind === "undo" && (
                 <Confirm
                     title={text("claims.undo")}
                     action={text("claims.undo")}
                     isDanger
-                    run={() => undoClaim(client.api, id, asked.person.user.id).then(reload)}
+                    run={() => undoClaim(client.api, id, confirming.person.user.id).then(reload)}
                     onClose={close}
                 >
-                    <p>{text("claims.undoAsk", { name: `@${asked.person.claimed_by?.name}` })}</p>
+                    <p>{text("claims.undoAsk", { name: `@${confirming.person.claimed_by?.name}` })}</p>
                 </Confirm>
             )}
-            {asked?.kind === "remove" && (
+            {confirming?.kind === "remove" && (
                 <Confirm
-                    title={text("claims.removeOf", { name: asked.person.user.display })}
+                    title={text("claims.removeOf", { name: confirming.person.user.display })}
                     action={text("claims.remove")}
                     isDanger
                     run={(chosen) =>
-                        removePerson(client.api, id, asked.person.user.id, {
+                        removePerson(client.api, id, confirming.person.user.id, {
                             name: "identity" in chosen,
                             messages: "messages" in chosen,
                         }).then(reload)

@@ -20,7 +20,7 @@ import type { SectionProps } from "./section-props.ts";
 
 export function Invites({ id }: SectionProps) {
     const { value, refusal, reload, change } = useLoaded(id, () => listInvites(client.api, id));
-    const [asked, ask] = useState<Invite | null>(null);
+    const [confirming, setConfirming] = useState<Invite | null>(null);
     // Links are created in a dialog, so the list is reloaded when that closes.
     const isMaking = useValue(openedDialog) !== null;
     useEffect(() => {
@@ -38,21 +38,26 @@ export function Invites({ id }: SectionProps) {
                 }
             >
                 {invites?.map((invite) => (
-                    <InviteRow key={invite.code} community={id} invite={invite} onRevoke={() => ask(invite)} />
+                    <InviteRow
+                        key={invite.code}
+                        community={id}
+                        invite={invite}
+                        onRevoke={() => setConfirming(invite)}
+                    />
                 ))}
                 {invites?.length === 0 && <Row title="" hint={text("invites.none")} />}
                 {!invites && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
             </Panel>
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={text("invites.revokeOf", { code: asked.code })}
+                    title={text("invites.revokeOf", { code: confirming.code })}
                     action={text("invites.revoke")}
                     isDanger
                     run={async () => {
-                        await revokeInvite(client.api, id, asked.code);
-                        change((known) => known.filter(({ code }) => code !== asked.code));
+                        await revokeInvite(client.api, id, confirming.code);
+                        change((known) => known.filter(({ code }) => code !== confirming.code));
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>{text("invites.revokeAsk")}</p>
                 </Confirm>

@@ -57,8 +57,8 @@ export default function NewCategoryDialog({ community, onClose }: { community: C
     };
     const run = async (values: Values) => {
         made.category ??= await makeCategory(values);
-        const wanted = { name: values.room?.trim() ?? "", category: made.category };
-        const room = await createRoom(client.api, community, wanted).catch(refuseAt("room"));
+        const request = { name: values.room?.trim() ?? "", category: made.category };
+        const room = await createRoom(client.api, community, request).catch(refuseAt("room"));
         await client.directory.read(community);
         if (!location.pathname.startsWith(routes.communitySettings(community))) navigate(routes.room(room.id));
         if (!made.role) return;

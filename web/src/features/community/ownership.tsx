@@ -15,9 +15,9 @@ import type { SectionProps } from "./section-props.ts";
 export function Ownership({ id }: SectionProps) {
     const name = useCommunities().get(id)?.name ?? "";
     const [chosen, choose] = useState<readonly User[]>([]);
-    const [asked, ask] = useState<"hand-over" | "delete" | null>(null);
+    const [confirming, setConfirming] = useState<"hand-over" | "delete" | null>(null);
     const next = chosen[0];
-    const close = () => ask(null);
+    const close = () => setConfirming(null);
     return (
         <>
             <Panel title={text("ownership.handOver")} hint={text("ownership.handOverHint")}>
@@ -29,19 +29,19 @@ export function Ownership({ id }: SectionProps) {
                         onChange={choose}
                         max={1}
                     />
-                    <Button disabled={!next} onClick={() => ask("hand-over")}>
+                    <Button disabled={!next} onClick={() => setConfirming("hand-over")}>
                         {next ? text("ownership.handOverTo", { name: next.display }) : text("ownership.handOver")}
                     </Button>
                 </div>
             </Panel>
             <Panel isDanger>
                 <Row title={text("ownership.delete")} hint={text("ownership.deleteHint")}>
-                    <Button kind="danger" onClick={() => ask("delete")}>
+                    <Button kind="danger" onClick={() => setConfirming("delete")}>
                         {text("ownership.deleteAction")}
                     </Button>
                 </Row>
             </Panel>
-            {asked === "hand-over" && next && (
+            {confirming === "hand-over" && next && (
                 <Confirm
                     title={text("ownership.handOverTo", { name: next.display })}
                     action={text("ownership.handOver")}
@@ -58,7 +58,7 @@ export function Ownership({ id }: SectionProps) {
                     <p>{text("ownership.handOverAsk", { name: next.display, community: name })}</p>
                 </Confirm>
             )}
-            {asked === "delete" && (
+            {confirming === "delete" && (
                 <Confirm
                     title={text("ownership.delete")}
                     action={text("ownership.deleteAction")}

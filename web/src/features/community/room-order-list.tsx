@@ -21,7 +21,7 @@ export function RoomOrder({ community, rooms, onRename }: RoomOrderProps) {
     const { order, arrange, cancel } = useRoomOrder(community, rooms);
     const list = useRef<HTMLUListElement>(null);
     const help = useId();
-    const [told, tell] = useState("");
+    const [announcement, announce] = useState("");
     const focused = useRef<RoomId | null>(null);
 
     // Restores the focus, which a row loses when it moves in the DOM.
@@ -35,7 +35,7 @@ export function RoomOrder({ community, rooms, onRename }: RoomOrderProps) {
         const at = next.findIndex((room) => room.id === id);
         const category = next[at]?.category || text("community.noCategory");
         const room = rooms.find((one) => one.id === id)?.name ?? "";
-        tell(text("community.moved", { room, at: at + 1, all: next.length, category }));
+        announce(text("community.moved", { room, at: at + 1, all: next.length, category }));
     };
     const step = (id: RoomId, by: 1 | -1) => {
         const next = stepped(order, id, by);
@@ -104,7 +104,7 @@ export function RoomOrder({ community, rooms, onRename }: RoomOrderProps) {
                 {text("community.moveHelp")}
             </p>
             <p className="visually-hidden" role="status">
-                {told}
+                {announcement}
             </p>
         </>
     );

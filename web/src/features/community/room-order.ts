@@ -44,14 +44,14 @@ export function movedTo<T extends Placed>(order: readonly T[], id: RoomId, to: n
 }
 
 /** Assigns positions for the given order: only to `moved` if possible, otherwise to all rooms. */
-export function positioned<T extends Placed>(wanted: readonly T[], moved: RoomId): T[] {
-    const at = wanted.findIndex((room) => room.id === moved);
-    const before = wanted[at - 1]?.position ?? -1;
-    const after = wanted[at + 1]?.position ?? before + 2 * STEP;
+export function positioned<T extends Placed>(desired: readonly T[], moved: RoomId): T[] {
+    const at = desired.findIndex((room) => room.id === moved);
+    const before = desired[at - 1]?.position ?? -1;
+    const after = desired[at + 1]?.position ?? before + 2 * STEP;
     const between = Math.floor((before + after) / 2);
-    const one = wanted.map((room) => (room.id === moved ? { ...room, position: between } : room));
-    if (between > before && between < after && isSameOrder(arranged(one), wanted)) return one;
-    return wanted.map((room, index) => ({ ...room, position: index * STEP }));
+    const one = desired.map((room) => (room.id === moved ? { ...room, position: between } : room));
+    if (between > before && between < after && isSameOrder(arranged(one), desired)) return one;
+    return desired.map((room, index) => ({ ...room, position: index * STEP }));
 }
 
 export const isSameOrder = (one: readonly Placed[], other: readonly Placed[]): boolean =>

@@ -7,7 +7,7 @@ import { toast } from "@/ui/toasts.tsx";
 import { arranged, isSameOrder, type Placed, positioned } from "./room-order.ts";
 
 /** Debounces saving, since a move by keyboard takes many key presses. */
-const SAVED_AFTER_MS = 600;
+const SAVE_DELAY_MS = 600;
 
 const placed = (room: RoomEntry): Placed => ({
     id: room.id,
@@ -18,7 +18,7 @@ const placed = (room: RoomEntry): Placed => ({
 /** The order of a community's rooms, including unsaved local changes. */
 export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]) {
     const saved = arranged(rooms.map(placed));
-    const [wanted, setWanted] = useState<readonly Placed[] | null>(null);
+    const [pending, setPending] = useState<readonly Placed[] | null>(null);
     const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
 
     const save = async (order: readonly Placed[], moved: RoomId) => {
@@ -43,18 +43,18 @@ export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]
         }
         await client.directory.read(community);
         // Keep the local order if it has changed again meanwhile.
-        setWanted((now) => (now === order ? null : now));
+        setPending((now) => (now === order ? null : now));
     };
 
     return {
-        order: wanted ?? saved,
+        order: pending ?? saved,
         /** Shows a new order at once, and saves it after a pause. */
         arrange(order: readonly Placed[], moved: RoomId, isSaved = true): void {
-            setWanted(order);
+            setPending(order);
             clearTimeout(timer.current);
-            if (isSaved && isSameOrder(order, saved)) setWanted(null);
-            else if (isSaved) timer.current = setTimeout(() => void save(order, moved), SAVED_AFTER_MS);
+            if (isSaved && isSameOrder(order, saved)) setPending(null);
+            else if (isSaved) timer.current = setTimeout(() => void save(order, moved), SAVE_DELAY_MS);
         },
-        cancel: () => setWanted(null),
+        cancel: () => setPending(null),
     };
 }

@@ -17,8 +17,14 @@ const LISTS = { mentions: Mentions, threads: Threads, saved: Saved, scheduled: S
 const NAMES = ["unread", "mentions", "threads", "saved", "scheduled"] as const;
 
 /** The user's inbox, across all communities. */
-export function Inbox({ tab: asked, Messages }: { tab: string | undefined; Messages: ComponentType<MessagesProps> }) {
-    const tab = NAMES.find((name) => name === asked) ?? "unread";
+export function Inbox({
+    tab: requested,
+    Messages,
+}: {
+    tab: string | undefined;
+    Messages: ComponentType<MessagesProps>;
+}) {
+    const tab = NAMES.find((name) => name === requested) ?? "unread";
     const List = tab === "unread" ? null : LISTS[tab];
     usePageTitle(text("inbox.title"));
     return (

@@ -61,9 +61,9 @@ export class Stream {
     /** Adds the rooms that have turned unread, and removes those that were read elsewhere. */
     update(unread: readonly Unread[]): void {
         const { items, current, replying } = this.state.get();
-        const wanted = new Set(unread.map(({ room }) => room));
+        const unreadIds = new Set(unread.map(({ room }) => room));
         const known = new Set(items.map(({ room }) => room));
-        const stays = (item: Item) => wanted.has(item.room) || item === replying;
+        const stays = (item: Item) => unreadIds.has(item.room) || item === replying;
         const added = unread.filter(({ room }) => !known.has(room)).map((one) => ({ ...one, key: ++this.lastKey }));
         if (!added.length && items.every(stays)) return;
         const next = (current && items.slice(items.indexOf(current)).find(stays)) ?? added[0] ?? null;

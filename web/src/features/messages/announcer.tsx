@@ -5,7 +5,7 @@ import { text } from "@/lib/text/text.ts";
 import { wordsOf } from "@/parts/files/kind.ts";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
 
-const EVERY_MS = 2_000;
+const INTERVAL_MS = 2_000;
 /** Messages within this time are announced together. */
 const COLLECT_MS = 300;
 const READ_OUT_MAX = 2;
@@ -19,7 +19,7 @@ export function Announcer({ room }: { room: RoomId }) {
         let waiting: Created[] = [];
         let saidAt = 0;
         let timer: ReturnType<typeof setTimeout> | undefined;
-        const tell = () => {
+        const announce = () => {
             timer = undefined;
             saidAt = Date.now();
             say(
@@ -33,7 +33,7 @@ export function Announcer({ room }: { room: RoomId }) {
             if (push.ev !== "room" || push.type !== "message.created" || push.room !== room) return;
             if (push.data.imported || push.data.moved || push.by === client.state.me.get()?.id) return;
             waiting.push(push);
-            timer ??= setTimeout(tell, Math.max(COLLECT_MS, saidAt + EVERY_MS - Date.now()));
+            timer ??= setTimeout(announce, Math.max(COLLECT_MS, saidAt + INTERVAL_MS - Date.now()));
         });
         return () => {
             clearTimeout(timer);

@@ -22,21 +22,21 @@ export function DayPill({ room, entries, rows, scroller }: DayPillProps) {
         const element = scroller.current;
         if (!element) return;
         let frame = 0;
-        const look = () => {
+        const update = () => {
             frame = 0;
             const entry = entries[rows.inView[0] - 1];
             setTop(entry && isMessage(entry) && !hasSeparatorAtTop(element) ? entry : null);
         };
-        const lookSoon = () => {
-            frame ||= requestAnimationFrame(look);
+        const scheduleUpdate = () => {
+            frame ||= requestAnimationFrame(update);
         };
         // It also reports once at the start.
-        const observer = new ResizeObserver(lookSoon);
+        const observer = new ResizeObserver(scheduleUpdate);
         observer.observe(element);
-        element.addEventListener("scroll", lookSoon, { passive: true });
+        element.addEventListener("scroll", scheduleUpdate, { passive: true });
         return () => {
             observer.disconnect();
-            element.removeEventListener("scroll", lookSoon);
+            element.removeEventListener("scroll", scheduleUpdate);
             cancelAnimationFrame(frame);
         };
     }, [entries, rows, scroller]);

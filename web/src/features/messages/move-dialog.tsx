@@ -60,18 +60,18 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
     const [isWider, setWider] = useState(false);
     const details = useRoomDetails(room).value;
     const isForum = rooms.get(room)?.kind === "forum";
-    const wanted = withLater ? [...chosen, ...later] : chosen;
-    const post = wanted.length === 1 ? message.thread?.room : undefined;
+    const toMove = withLater ? [...chosen, ...later] : chosen;
+    const post = toMove.length === 1 ? message.thread?.room : undefined;
     const ownTags = useLoaded(post ?? "", async () => (post ? (await readRoom(client.api, post)).tags : [])).value;
     // The server keeps a post's tags where the forum offers them.
     const tags = chosenTags ?? ownTags?.filter((tag) => details?.tags?.includes(tag)) ?? [];
-    const count = wanted.length;
-    const replies = wanted.reduce((sum, { thread }) => sum + (thread?.replies ?? 0), 0);
+    const count = toMove.length;
+    const replies = toMove.reduce((sum, { thread }) => sum + (thread?.replies ?? 0), 0);
     useRefocus(source, message.seq);
 
     /** Returns the URL of the new place. */
     const move = async (to: string, title: string): Promise<string> => {
-        const request = { seqs: wanted.map(({ seq }) => seq), confirm: isWider };
+        const request = { seqs: toMove.map(({ seq }) => seq), confirm: isWider };
         if (to === NEW_THREAD) {
             const thread = await moveToNewThread(client.api, source, { ...request, to: room }, title);
             if (tags.length) await updateRoom(client.api, thread.room, { tags });
@@ -141,7 +141,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                     setWider(false);
                 }}
             >
-                <Excerpts messages={wanted} />
+                <Excerpts messages={toMove} />
                 <Select
                     label={text("move.room")}
                     value={room}
@@ -156,7 +156,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                         </option>
                     ))}
                 </Select>
-                <MoveTargets key={room} room={room} source={source} messages={wanted} error={form.errors.title}>
+                <MoveTargets key={room} room={room} source={source} messages={toMove} error={form.errors.title}>
                     {isForum && (
                         <TagChoices
                             label={text("forum.tags")}

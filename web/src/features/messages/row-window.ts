@@ -11,11 +11,11 @@ import { type Entry, indexOfSeq } from "./entries.ts";
 /** The estimated row height until some rows have been measured. */
 const ROW_PX = 48;
 /** The overscan. It is extended when half of it is left, and trimmed at three times this size. */
-const BEYOND_PX = 900;
+const OVERSCAN_PX = 900;
 /** Rows added per step while the viewport is still covered, to keep frames short. */
 const STEP = 8;
 /** The most consecutive range adjustments for one external change. */
-const LOOKS_MAX = 10;
+const ADJUSTMENTS_MAX = 10;
 /** Rows ignore the pointer for this long after a scroll event, so that they are not highlighted as they pass. */
 const SCROLL_ENDS_MS = 150;
 /** Space above a jump's target, to show that there are rows before it. */
@@ -68,7 +68,7 @@ export class RowWindow {
     /** The space above the next range, if known. */
     private nextBefore: number | null = null;
     private rowPx = ROW_PX;
-    private looks = 0;
+    private adjustments = 0;
     private scrollEnds: ReturnType<typeof setTimeout> | undefined;
     /** The scroll anchor: a visible row, its offset, and the scroll position at that time. */
     private anchor: { row: Element; top: number; scrollTop: number } | null = null;
@@ -108,8 +108,8 @@ export class RowWindow {
     /** Enables overscan once the first rows are painted. */
     seen(): void {
         this.isSeen = true;
-        this.looks = 0;
-        if (this.scroller && !this.isHidden) this.look();
+        this.adjustments = 0;
+        if (this.scroller && !this.isHidden) this.adjustRange();
     }
 
     /** The rows to draw. */
@@ -125,7 +125,7 @@ export class RowWindow {
             return [fillUp(entries, at, viewPx / 2), fillDown(entries, at, viewPx)];
         }
         // While following the end, rows that scroll out are removed in batches.
-        const most = 20 + (1.5 * (viewPx + BEYOND_PX)) / this.rowPx;
+        const most = 20 + (1.5 * (viewPx + OVERSCAN_PX)) / this.rowPx;
         if (isKnown && (!this.autoScroll.isStaying || to - from <= most)) return [from, to];
         return to < length ? [to, fillDown(entries, to, viewPx)] : [fillUp(entries, length, viewPx), length];
     }
@@ -135,7 +135,7 @@ export class RowWindow {
         const [from, to] = part;
         const isSame = entries === this.entries;
         const moved = from - this.part[0];
-        if (!isSame) this.looks = 0;
+        if (!isSame) this.adjustments = 0;
         this.entries = entries;
         this.part = part;
         this.ends = [placeOf(entries[from]), this.autoScroll.isStaying ? Infinity : placeOf(entries[to - 1])];
@@ -151,28 +151,28 @@ export class RowWindow {
         this.goal = null;
         if (goal) this.arrive(goal);
         else if (this.autoScroll.isStaying) this.autoScroll.stay();
-        else this.keepStill(isSame);
+        else this.restoreAnchor(isSame);
         this.note();
-        this.look();
+        this.adjustRange();
     }
 
     /** Scrolls to a row and anchors to it. */
     jump(index: number, align: Align): void {
         if (align !== "nearest") this.autoScroll.isFollowing.set(false);
         this.goal = { seq: placeOf(this.entries[index]), align };
-        this.looks = 0;
+        this.adjustments = 0;
         this.jumps++;
         this.redraw();
     }
 
     scrolled(): void {
         if (!this.scroller?.clientHeight) return;
-        this.looks = 0;
+        this.adjustments = 0;
         // A scroll that only corrects the position leaves the rows clickable.
         if (this.isBusy || this.anchor?.scrollTop !== this.scroller.scrollTop) this.suspendHover();
         this.autoScroll.scrolled();
         this.note();
-        this.look();
+        this.adjustRange();
     }
 
     /** Suspends hover effects during a scroll, except under a pressed button, whose click would be lost. */
@@ -206,14 +206,14 @@ export class RowWindow {
         if (!scroller) return;
         this.isHidden = scroller.clientHeight === 0;
         if (this.isHidden) return;
-        if (scroller.clientHeight !== viewPx) this.looks = 0;
+        if (scroller.clientHeight !== viewPx) this.adjustments = 0;
         if (this.goal) this.drawn(this.entries, this.part);
         else if (this.autoScroll.isStaying) this.autoScroll.stay();
         else if (isHidden && anchor) scroller.scrollTop = anchor.scrollTop + this.topOf(anchor.row) - anchor.top;
         // No anchoring at the very top, so that content added there is visible.
-        else if (scroller.scrollTop > 0) this.keepStill(true);
+        else if (scroller.scrollTop > 0) this.restoreAnchor(true);
         this.note();
-        this.look();
+        this.adjustRange();
     };
 
     // ── Geometry ─────────────────────────────────────────────────────────────────────────────────
@@ -263,13 +263,13 @@ export class RowWindow {
     }
 
     /** Restores the anchor's position on screen, by resizing the space above it where that is allowed. */
-    private keepStill(byRoom: boolean): void {
+    private restoreAnchor(bySpacer: boolean): void {
         const { scroller, anchor } = this;
         if (!scroller || !anchor?.row.isConnected) return;
         const by = this.topOf(anchor.row) - anchor.top;
         if (Math.abs(by) < 0.5) return;
         const before = this.before - by;
-        if (byRoom && this.part[0] && before > (this.part[0] * this.rowPx) / 2) this.makeRoom(before);
+        if (bySpacer && this.part[0] && before > (this.part[0] * this.rowPx) / 2) this.makeRoom(before);
         else scroller.scrollTop += by;
     }
 
@@ -288,7 +288,7 @@ export class RowWindow {
     }
 
     /** Extends the rendered range near the viewport, and trims it far from the viewport. */
-    private look(): void {
+    private adjustRange(): void {
         const { scroller, entries, part, rows } = this;
         const [first, last] = [rows[0], rows.at(-1)];
         if (!scroller?.clientHeight || !first || !last) return;
@@ -296,7 +296,7 @@ export class RowWindow {
         const [top, end] = [this.topOf(first), this.topOf(last) + last.getBoundingClientRect().height];
         const [above, below] = [scrollTop - top, end - scrollTop - clientHeight];
         const { isStaying } = this.autoScroll;
-        const beyond = this.isSeen && !(this.isBusy && isStaying) ? BEYOND_PX : 0;
+        const beyond = this.isSeen && !(this.isBusy && isStaying) ? OVERSCAN_PX : 0;
         const rowsOf = (px: number) => Math.ceil(px / this.rowPx);
         const start = top - this.before;
         if (rows.length > 9) this.rowPx = (end - top) / rows.length;
@@ -316,16 +316,16 @@ export class RowWindow {
         } else {
             const step = (px: number) => (px > beyond ? rowsOf(px) : Math.min(rowsOf(px), STEP));
             if (from > 0 && above <= beyond / 2) from = Math.max(0, from - step(beyond - above + 1));
-            else if (above > BEYOND_PX * 3 && !isStaying) {
-                from += this.rowAt(scrollTop - BEYOND_PX, rows);
+            else if (above > OVERSCAN_PX * 3 && !isStaying) {
+                from += this.rowAt(scrollTop - OVERSCAN_PX, rows);
                 this.nextBefore = this.topOf(rows[from - part[0]] as Element) - start;
             }
             if (to < entries.length && below <= beyond / 2)
                 to = Math.min(entries.length, to + step(beyond - below + 1));
-            else if (below > BEYOND_PX * 3 && !isStaying)
-                to = Math.min(to, part[0] + this.rowAt(scrollTop + clientHeight + BEYOND_PX, rows) + 1);
+            else if (below > OVERSCAN_PX * 3 && !isStaying)
+                to = Math.min(to, part[0] + this.rowAt(scrollTop + clientHeight + OVERSCAN_PX, rows) + 1);
         }
-        if ((from === part[0] && to === part[1]) || this.looks++ > LOOKS_MAX) return;
+        if ((from === part[0] && to === part[1]) || this.adjustments++ > ADJUSTMENTS_MAX) return;
         this.ends = [placeOf(entries[from]), placeOf(entries[to - 1])];
         this.redraw();
     }

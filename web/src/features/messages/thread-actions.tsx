@@ -43,8 +43,8 @@ export function ThreadActions({ thread, details, first, mayTag = false }: Thread
                 follow.change(() => ({ following: !isFollowing })),
             ),
         );
-    const update = (wanted: UpdateRoom) => () =>
-        attempt(updateRoom(client.api, thread, wanted).then((changed) => change(() => changed)));
+    const update = (request: UpdateRoom) => () =>
+        attempt(updateRoom(client.api, thread, request).then((changed) => change(() => changed)));
     const items = (): (MenuItem | null)[] => {
         const actions = room
             ? [

@@ -13,14 +13,14 @@ it("emits twenty times a second, ending with the last value", () => {
         () => 1,
         Date.now,
     );
-    let told = 0;
-    const end = throttled.subscribe(() => told++);
+    let notifications = 0;
+    const end = throttled.subscribe(() => notifications++);
     for (let change = 1; change <= 200; change++) {
         source.set(change);
         vi.advanceTimersByTime(10);
     }
-    expect(told).toBeGreaterThan(30);
-    expect(told).toBeLessThan(60);
+    expect(notifications).toBeGreaterThan(30);
+    expect(notifications).toBeLessThan(60);
     vi.advanceTimersByTime(100);
     expect(throttled.get()).toBe(200);
     expect(throttled.isBusy.get()).toBe(true);

@@ -7,12 +7,12 @@ import type { Readable } from "@hubbub/sdk";
 import { createStore } from "@/lib/store.ts";
 
 /** Throttling starts at roughly this many changes a second. */
-const BUSY = 15;
+const BUSY_THRESHOLD = 15;
 const HALF_LIFE_MS = 500;
-const EVERY_MS = 50;
+const INTERVAL_MS = 50;
 /** The pause after an update, as a multiple of its render time. */
-const REST = 3;
-const CALM_AFTER_MS = 500;
+const PAUSE_FACTOR = 3;
+const IDLE_AFTER_MS = 500;
 
 export class Throttled<T> implements Readable<T> {
     private shown: T;
@@ -58,11 +58,11 @@ export class Throttled<T> implements Readable<T> {
             changes = changes * 0.5 ** ((at - changedAt) / HALF_LIFE_MS) + this.between(next, before);
             before = next;
             changedAt = at;
-            const isBusy = changes >= BUSY;
+            const isBusy = changes >= BUSY_THRESHOLD;
             this.isBusy.set(isBusy);
             clearTimeout(calm);
-            if (isBusy) calm = setTimeout(() => this.isBusy.set(false), CALM_AFTER_MS);
-            const dueAt = isBusy ? shownAt + EVERY_MS + took * REST : at;
+            if (isBusy) calm = setTimeout(() => this.isBusy.set(false), IDLE_AFTER_MS);
+            const dueAt = isBusy ? shownAt + INTERVAL_MS + took * PAUSE_FACTOR : at;
             if (dueAt <= at || this.isUrgent(next, this.shown)) show();
             else timer ??= setTimeout(show, dueAt - at);
         });

@@ -4,7 +4,7 @@ import { client, useValue } from "@/lib/client.ts";
 import { type Entry, entriesOf } from "./entries.ts";
 import { Throttled } from "./throttled.ts";
 
-const AT_ONCE_MAX = 12;
+const BATCH_MAX = 12;
 
 /** The room's timeline, throttled. The user's own messages show at once. */
 export function useThrottledTimeline(room: RoomId): { line: Timeline; isBusy: boolean } {
@@ -14,7 +14,7 @@ export function useThrottledTimeline(room: RoomId): { line: Timeline; isBusy: bo
                 client.state.timelines.of(room),
                 (next, shown) => next.outgoing !== shown.outgoing,
                 // Loading a page does not count as heavy traffic.
-                (next, before) => Math.min(next.applied - before.applied, AT_ONCE_MAX),
+                (next, before) => Math.min(next.applied - before.applied, BATCH_MAX),
             ),
         [room],
     );

@@ -3,7 +3,7 @@ import { useEffect, useState, useSyncExternalStore } from "react";
 import { client } from "@/lib/client.ts";
 import { roomMarks } from "@/lib/room-marks.ts";
 
-const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
+const isPageActive = () => document.visibilityState === "visible" && document.hasFocus();
 
 function watchAttention(changed: () => void): () => void {
     const ends = new AbortController();
@@ -14,7 +14,7 @@ function watchAttention(changed: () => void): () => void {
 
 /** Marks the room as read while its end is visible and the window is active. */
 export function useMarkRead(room: RoomId, line: Timeline, isAtEnd: boolean): void {
-    const isReading = useSyncExternalStore(watchAttention, isLookedAt) && isAtEnd && line.loaded && !line.moreAfter;
+    const isReading = useSyncExternalStore(watchAttention, isPageActive) && isAtEnd && line.loaded && !line.moreAfter;
     useEffect(() => {
         if (isReading) client.read(room, line.applied);
     }, [room, isReading, line.applied]);
@@ -39,7 +39,7 @@ export function useLastRead(room: RoomId, line: Timeline): Seq | null {
         () => document.hidden && unreadAfter(room) !== null,
     );
     useEffect(() => {
-        if (isLookedAt() || !(line.applied || missed)) return;
+        if (isPageActive() || !(line.applied || missed)) return;
         setLastRead((before) => {
             const after = unreadAfter(room);
             return after !== null && (before === null || after > before) ? after : before;

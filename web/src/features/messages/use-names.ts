@@ -2,7 +2,7 @@ import type { UserId } from "@hubbub/sdk";
 import { useEffect, useSyncExternalStore } from "react";
 import { client, nameAt } from "@/lib/client.ts";
 
-const BETWEEN = "\u0000";
+const SEPARATOR = "\u0000";
 
 /** Display names of some people, as far as they are known. */
 export function useNames(ids: readonly UserId[]): readonly string[] {
@@ -18,7 +18,7 @@ export function useNames(ids: readonly UserId[]): readonly string[] {
                 for (const end of ends) end();
             };
         },
-        () => cells.map((cell) => nameAt(cell.get()) ?? "").join(BETWEEN),
+        () => cells.map((cell) => nameAt(cell.get()) ?? "").join(SEPARATOR),
     );
-    return names.split(BETWEEN).filter(Boolean);
+    return names.split(SEPARATOR).filter(Boolean);
 }

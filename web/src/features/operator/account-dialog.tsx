@@ -25,15 +25,15 @@ import css from "./operator.module.css";
 export type AccountAction = { what: "create" } | { what: "reset" | "disable" | "promote" | "demote"; account: Account };
 
 interface AccountDialogProps {
-    asked: AccountAction;
+    confirming: AccountAction;
     onChanged: (account: Account) => void;
     onClose: () => void;
 }
 
-export function AccountDialog({ asked, onChanged, onClose }: AccountDialogProps) {
+export function AccountDialog({ confirming, onChanged, onClose }: AccountDialogProps) {
     const [reset, setReset] = useState<PasswordReset | null>(null);
     if (reset) return <LinkToPass reset={reset} onClose={onClose} />;
-    if (asked.what === "create") {
+    if (confirming.what === "create") {
         return (
             <NewAccount
                 onMade={(made) => {
@@ -44,7 +44,7 @@ export function AccountDialog({ asked, onChanged, onClose }: AccountDialogProps)
             />
         );
     }
-    const { what, account } = asked;
+    const { what, account } = confirming;
     const name = account.display;
     if (what === "reset") {
         return <ResetForm account={account} onDone={setReset} onClose={onClose} />;

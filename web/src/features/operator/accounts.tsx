@@ -21,7 +21,7 @@ export function Accounts() {
     const query = useDeferredValue(typed.trim().toLowerCase());
     // The server finds accounts by their whole name, also those that are not in the list yet.
     const exact = useLoaded(query, async () => (query ? (await listAccounts(client.api, query)).items : []));
-    const [asked, ask] = useState<AccountAction | null>(null);
+    const [confirming, requestAction] = useState<AccountAction | null>(null);
 
     const isFound = ({ name, display, email }: Account) =>
         [name, display, email ?? ""].some((words) => words.toLowerCase().includes(query));
@@ -55,7 +55,7 @@ export function Accounts() {
                     autoComplete="off"
                     autoCapitalize="none"
                 />
-                <Button kind="primary" onClick={() => ask({ what: "create" })}>
+                <Button kind="primary" onClick={() => requestAction({ what: "create" })}>
                     <Plus size={16} />
                     {text("accounts.new")}
                 </Button>
@@ -65,7 +65,7 @@ export function Accounts() {
                     <AccountRow
                         key={account.id}
                         account={account}
-                        ask={(what) => ask({ what, account })}
+                        requestAction={(what) => requestAction({ what, account })}
                         onEnable={() => attempt(enableAccount(client.api, account.id).then(changed))}
                     />
                 ))}
@@ -77,18 +77,20 @@ export function Accounts() {
                     {text("forms.more")}
                 </Button>
             )}
-            {asked && <AccountDialog asked={asked} onChanged={changed} onClose={() => ask(null)} />}
+            {confirming && (
+                <AccountDialog confirming={confirming} onChanged={changed} onClose={() => requestAction(null)} />
+            )}
         </>
     );
 }
 
 interface AccountRowProps {
     account: Account;
-    ask: (what: "reset" | "disable" | "promote" | "demote") => void;
+    requestAction: (what: "reset" | "disable" | "promote" | "demote") => void;
     onEnable: () => void;
 }
 
-function AccountRow({ account, ask, onEnable }: AccountRowProps) {
+function AccountRow({ account, requestAction, onEnable }: AccountRowProps) {
     const { id, name, display, email, owner, disabled, imported, created_at } = account;
     const isMe = useMe()?.id === id;
     const actions = text("accounts.actions", { name: display });
@@ -109,14 +111,14 @@ function AccountRow({ account, ask, onEnable }: AccountRowProps) {
             <Menu
                 label={actions}
                 items={[
-                    { label: text("accounts.reset"), run: () => ask("reset") },
+                    { label: text("accounts.reset"), run: () => requestAction("reset") },
                     owner
-                        ? { label: text("accounts.demote"), run: () => ask("demote") }
-                        : { label: text("accounts.promote"), run: () => ask("promote") },
+                        ? { label: text("accounts.demote"), run: () => requestAction("demote") }
+                        : { label: text("accounts.promote"), run: () => requestAction("promote") },
                     null,
                     disabled
                         ? { label: text("accounts.enable"), run: onEnable }
-                        : { label: text("accounts.disable"), danger: true, run: () => ask("disable") },
+                        : { label: text("accounts.disable"), danger: true, run: () => requestAction("disable") },
                 ]}
                 trigger={(props) => <IconButton label={actions} icon={<Ellipsis size={18} />} {...props} />}
             />

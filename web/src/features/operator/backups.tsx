@@ -19,9 +19,9 @@ import css from "./backups.module.css";
 import { bytesOf } from "./metrics.ts";
 import pageCss from "./operator.module.css";
 
-const EVERY_MS = 10_000;
+const POLL_INTERVAL_MS = 10_000;
 /** The polling interval while a backup is running. */
-const OFTEN_MS = 1_000;
+const FAST_POLL_INTERVAL_MS = 1_000;
 const SCHEDULE = `[backup]
 folder = "/var/lib/hubbub/backups"
 every = "24h"
@@ -29,8 +29,8 @@ keep = 7`;
 
 export function Backups() {
     const [isRunning, setRunning] = useState(false);
-    const everyMs = isRunning ? OFTEN_MS : EVERY_MS;
-    const { value, refusal, reload, change } = useLoaded("backups", () => readBackups(client.api), everyMs);
+    const intervalMs = isRunning ? FAST_POLL_INTERVAL_MS : POLL_INTERVAL_MS;
+    const { value, refusal, reload, change } = useLoaded("backups", () => readBackups(client.api), intervalMs);
     const running = value?.running ?? null;
     useEffect(() => setRunning(running !== null), [running]);
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
@@ -47,7 +47,7 @@ export function Backups() {
                 <LastBackup standing={value} onStart={(now) => change(() => now)} />
                 {due && <Row icon={<Clock size={20} />} title={text("backups.due")} hint={momentOf(due)} />}
             </Panel>
-            <Files everyMs={everyMs} />
+            <Files intervalMs={intervalMs} />
             {!scheduled && (
                 <Panel title={text("backups.unscheduled")}>
                     <div className={pageCss.command}>
@@ -116,8 +116,8 @@ function LastBackup({ standing: { last, running }, onStart }: LastBackupProps) {
 }
 
 /** The files that this node can reach. Other nodes of a cluster may have different ones. */
-function Files({ everyMs }: { everyMs: number }) {
-    const { value, refusal, reload } = useLoaded("files", () => listBackups(client.api), everyMs);
+function Files({ intervalMs }: { intervalMs: number }) {
+    const { value, refusal, reload } = useLoaded("files", () => listBackups(client.api), intervalMs);
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const [newest] = value.items;
     return (

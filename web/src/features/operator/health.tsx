@@ -10,16 +10,16 @@ import { Badge, Panel } from "@/ui/panel.tsx";
 import { Failed, Loading } from "@/ui/states.tsx";
 import css from "./health.module.css";
 
-const EVERY_MS = 30_000;
+const POLL_INTERVAL_MS = 30_000;
 const ICONS: Record<State, typeof CircleCheck> = { ok: CircleCheck, warning: TriangleAlert, fault: CircleX };
 const KINDS = { ok: "ok", warning: "warn", fault: "danger" } as const;
 const ORDER: readonly State[] = ["fault", "warning", "ok"];
 
 /** The findings of `hubbub doctor`, worst first, each with its remedy. */
 export function Health() {
-    const { value, refusal, reload } = useLoaded("doctor", () => readDoctor(client.api), EVERY_MS);
+    const { value, refusal, reload } = useLoaded("doctor", () => readDoctor(client.api), POLL_INTERVAL_MS);
     const [isLooking, setLooking] = useState(false);
-    const look = async () => {
+    const recheck = async () => {
         setLooking(true);
         await reload();
         setLooking(false);
@@ -33,7 +33,7 @@ export function Health() {
             action={
                 <div className={css.action}>
                     {value && <Badge kind={KINDS[worst]}>{text(`health.${worst}`, { count: of(worst).length })}</Badge>}
-                    <Button kind="quiet" onClick={() => void look()} busy={isLooking}>
+                    <Button kind="quiet" onClick={() => void recheck()} busy={isLooking}>
                         <RefreshCw size={16} />
                         {text("health.again")}
                     </Button>

@@ -13,7 +13,7 @@ import css from "./import.module.css";
 
 interface PreviewFormProps {
     preview: ImportPreview;
-    onImport: (wanted: ReadImport) => Promise<unknown>;
+    onImport: (request: ReadImport) => Promise<unknown>;
     onDiscard: () => void;
 }
 

@@ -13,7 +13,7 @@ import { Failed, Loading } from "@/ui/states.tsx";
 import { spanOf } from "./metrics.ts";
 import css from "./operator.module.css";
 
-const EVERY_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 const BADGES = {
     scheduled: "plain",
     waiting: "plain",
@@ -28,7 +28,7 @@ const reasonOf = (error: string) => asSentence(error.replaceAll("`", ""));
 
 /** The kinds of background work, and the stored jobs of those that need attention. */
 export function Jobs() {
-    const { value, refusal, reload } = useLoaded("job kinds", () => readJobKinds(client.api), EVERY_MS);
+    const { value, refusal, reload } = useLoaded("job kinds", () => readJobKinds(client.api), POLL_INTERVAL_MS);
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const troubled = value.filter(needsAttention);
     const busiestFirst = [...value].sort((one, other) => other.waiting - one.waiting);
@@ -76,7 +76,7 @@ export function Jobs() {
 
 /** A kind that is failing or has given up, with its oldest stored jobs. */
 function Trouble({ kind: { kind, error }, onChange }: { kind: JobKind; onChange: () => Promise<void> }) {
-    const { value, reload } = useLoaded(kind, () => listJobs(client.api, kind), EVERY_MS);
+    const { value, reload } = useLoaded(kind, () => listJobs(client.api, kind), POLL_INTERVAL_MS);
     const [toCancel, setToCancel] = useState<Job | null>(null);
     const change = async (request: Promise<Job>) => {
         await request;

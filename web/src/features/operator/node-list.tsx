@@ -12,7 +12,7 @@ import { NodeTable } from "./node-table.tsx";
 import css from "./operator.module.css";
 import type { NodesNow } from "./use-nodes.ts";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** The cluster, or `null` for a standalone node, which is not polled again. */
 export function useCluster(): Loaded<ClusterView | null> {
@@ -23,7 +23,7 @@ export function useCluster(): Loaded<ClusterView | null> {
             setAlone(true);
             return null;
         });
-    return useLoaded("cluster", isAlone ? async () => null : read, isAlone ? 0 : EVERY_MS);
+    return useLoaded("cluster", isAlone ? async () => null : read, isAlone ? 0 : POLL_INTERVAL_MS);
 }
 
 export function NodeList({ now }: { now: NodesNow }) {

@@ -20,13 +20,13 @@ interface NodeTableProps {
     onChange: () => void;
 }
 
-interface Asked {
+interface NodeAction {
     what: "drain" | "undrain" | "remove";
     member: MemberView;
 }
 
 export function NodeTable({ cluster, now, onChange }: NodeTableProps) {
-    const [asked, ask] = useState<Asked | null>(null);
+    const [confirming, requestAction] = useState<NodeAction | null>(null);
     return (
         <>
             {cluster.waits_for && (
@@ -61,14 +61,21 @@ export function NodeTable({ cluster, now, onChange }: NodeTableProps) {
                                     member={member}
                                     cluster={cluster}
                                     now={now}
-                                    ask={(what) => ask({ what, member })}
+                                    requestAction={(what) => requestAction({ what, member })}
                                 />
                             ))}
                         </tbody>
                     </table>
                 </section>
             </Panel>
-            {asked && <AskNode {...asked} cluster={cluster} onChange={onChange} onClose={() => ask(null)} />}
+            {confirming && (
+                <ConfirmNodeAction
+                    {...confirming}
+                    cluster={cluster}
+                    onChange={onChange}
+                    onClose={() => requestAction(null)}
+                />
+            )}
         </>
     );
 }
@@ -77,10 +84,10 @@ interface NodeRowProps {
     member: MemberView;
     cluster: ClusterView;
     now: NodesNow;
-    ask: (what: Asked["what"]) => void;
+    requestAction: (what: NodeAction["what"]) => void;
 }
 
-function NodeRow({ member, cluster, now, ask }: NodeRowProps) {
+function NodeRow({ member, cluster, now, requestAction }: NodeRowProps) {
     const standing = now.nodes?.items.find(({ node }) => node === member.node);
     const cores = now.cores(member.node);
     const isDraining = member.state === "draining";
@@ -104,10 +111,10 @@ function NodeRow({ member, cluster, now, ask }: NodeRowProps) {
                     label={text("nodes.actions", { node: member.name })}
                     items={[
                         isDraining
-                            ? { label: text("nodes.undrain"), run: () => ask("undrain") }
-                            : { label: text("nodes.drain"), run: () => ask("drain") },
+                            ? { label: text("nodes.undrain"), run: () => requestAction("undrain") }
+                            : { label: text("nodes.drain"), run: () => requestAction("drain") },
                         null,
-                        { label: text("nodes.remove"), danger: true, run: () => ask("remove") },
+                        { label: text("nodes.remove"), danger: true, run: () => requestAction("remove") },
                     ]}
                     trigger={(props) => (
                         <IconButton
@@ -146,14 +153,14 @@ function StateBadge({ member: { state, shards, silence_ms, fault } }: { member: 
     );
 }
 
-interface AskNodeProps extends Asked {
+interface AskNodeProps extends NodeAction {
     cluster: ClusterView;
     onChange: () => void;
     onClose: () => void;
 }
 
 /** Each operation continues in the background; the table shows its progress. */
-function AskNode({ what, member, cluster, onChange, onClose }: AskNodeProps) {
+function ConfirmNodeAction({ what, member, cluster, onChange, onClose }: AskNodeProps) {
     const { name: node, shards, votes } = member;
     const wish = { drain: drainNode, undrain: undrainNode, remove: removeNode }[what];
     const run = async () => {

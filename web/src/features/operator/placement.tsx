@@ -9,12 +9,12 @@ import { Badge, Panel, Row } from "@/ui/panel.tsx";
 import { Loading } from "@/ui/states.tsx";
 import css from "./rooms.module.css";
 
-const EVERY_MS = 4_000;
+const POLL_INTERVAL_MS = 4_000;
 const [COLOURS, PATTERNS] = [3, 5];
 
 /** Shard placement: one cell per shard, in its owner's colour and pattern. */
 export function Placement({ cluster }: { cluster: ClusterView }) {
-    const { value: shards } = useLoaded("shards", () => listShards(client.api), EVERY_MS);
+    const { value: shards } = useLoaded("shards", () => listShards(client.api), POLL_INTERVAL_MS);
     const { members, moving } = cluster;
     const nameOf = (node: number) => members.find((member) => member.node === node)?.name ?? String(node);
     const markOf = (node: number) => {

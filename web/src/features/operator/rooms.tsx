@@ -11,13 +11,13 @@ import { useCluster } from "./node-list.tsx";
 import { Placement } from "./placement.tsx";
 import css from "./rooms.module.css";
 
-const EVERY_MS = 4_000;
+const POLL_INTERVAL_MS = 4_000;
 const MEASURES: readonly HotBy[] = ["cpu", "deliveries", "bytes"];
 
 export function Rooms() {
     const cluster = useCluster().value;
     const [by, choose] = useState<HotBy>("cpu");
-    const { value, refusal, reload } = useLoaded(by, () => readHotRooms(client.api, by), EVERY_MS);
+    const { value, refusal, reload } = useLoaded(by, () => readHotRooms(client.api, by), POLL_INTERVAL_MS);
     const communities = useCommunities();
     const nameOf = (node: number) => cluster?.members.find((member) => member.node === node)?.name ?? String(node);
     const dearest = value?.rooms[0] ? costOf(value.rooms[0], by) : 0;
@@ -46,7 +46,7 @@ export function Rooms() {
                                         .filter(Boolean)
                                         .join(" · ")}
                                 </span>
-                                <data value={costOf(room, by)}>{told(room, by)}</data>
+                                <data value={costOf(room, by)}>{formatLoad(room, by)}</data>
                             </li>
                         ))}
                     </ol>
@@ -65,7 +65,7 @@ const share = (part: number) => (element: HTMLElement | null) => {
 const costOf = (room: HotRoom, by: HotBy): number =>
     ({ cpu: room.cpu_ms_per_s, deliveries: room.deliveries_per_s, bytes: room.bytes_per_s })[by];
 
-function told(room: HotRoom, by: HotBy): string {
+function formatLoad(room: HotRoom, by: HotBy): string {
     if (by === "cpu") return text("rates.cpu", { percent: percentOf(room.cpu_ms_per_s / 1_000) });
     const value = by === "bytes" ? bytesOf(room.bytes_per_s) : rateOf(room.deliveries_per_s);
     return text("hot.perSecond", { value });

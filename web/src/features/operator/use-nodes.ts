@@ -7,7 +7,7 @@ import { createStore } from "@/lib/store.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
 import { coresBetween, rateBetween, type Sample } from "./metrics.ts";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 /** The time span of the charts. */
 export const SPAN_MS = 300_000;
 
@@ -22,19 +22,22 @@ export interface NodesNow {
 }
 
 export function useNodes() {
-    const { value, refusal, reload } = useLoaded("nodes", () => readNodes(client.api), EVERY_MS);
-    const looks = useRef<{ before: Nodes | undefined; now: Nodes | undefined }>({ before: undefined, now: undefined });
-    if (value && value !== looks.current.now) looks.current = { before: looks.current.now, now: value };
+    const { value, refusal, reload } = useLoaded("nodes", () => readNodes(client.api), POLL_INTERVAL_MS);
+    const readings = useRef<{ before: Nodes | undefined; now: Nodes | undefined }>({
+        before: undefined,
+        now: undefined,
+    });
+    if (value && value !== readings.current.now) readings.current = { before: readings.current.now, now: value };
     useEffect(() => {
-        const { before } = looks.current;
+        const { before } = readings.current;
         const sample = value && before && rateBetween(before, value);
         if (!sample) return;
-        samples.set([...samples.get().filter(({ at }) => at > sample.at - SPAN_MS - EVERY_MS), sample]);
+        samples.set([...samples.get().filter(({ at }) => at > sample.at - SPAN_MS - POLL_INTERVAL_MS), sample]);
     }, [value]);
     const now: NodesNow = {
         nodes: value,
         samples: useValue(samples),
-        cores: (node) => (value ? coresBetween(looks.current.before, value, node) : null),
+        cores: (node) => (value ? coresBetween(readings.current.before, value, node) : null),
     };
     return { now, refusal, reload };
 }

@@ -10,7 +10,7 @@ import { Button } from "@/ui/button.tsx";
 import { Dialog } from "@/ui/dialog.tsx";
 import css from "./dialog-actions.module.css";
 
-const AT_ONCE_MAX = 50;
+const BATCH_MAX = 50;
 
 /** For rooms with members of their own: private ones and groups. */
 export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; onClose: () => void }) {
@@ -50,7 +50,7 @@ export default function AddPeopleDialog({ room: id, onClose }: { room: RoomId; o
                 chosen={chosen}
                 onChange={choose}
                 onPending={setPending}
-                max={AT_ONCE_MAX}
+                max={BATCH_MAX}
                 without={members}
             />
             <div role="alert">{refusal && <p className={css.errorText}>{errorMessage(refusal)}</p>}</div>

@@ -15,14 +15,14 @@ export function MentionsBelow() {
     // Mentions change with the rooms.
     useEffect(() => {
         const hidden = new Set<Element>();
-        const look = (entries: IntersectionObserverEntry[]) => {
+        const onIntersect = (entries: IntersectionObserverEntry[]) => {
             for (const { target, isIntersecting, boundingClientRect, rootBounds } of entries) {
                 if (!isIntersecting && boundingClientRect.top > (rootBounds?.top ?? 0)) hidden.add(target);
                 else hidden.delete(target);
             }
             setBelow(new Set(hidden));
         };
-        const observer = new IntersectionObserver(look, { root: place.current?.previousElementSibling ?? null });
+        const observer = new IntersectionObserver(onIntersect, { root: place.current?.previousElementSibling ?? null });
         for (const tile of tiles()) observer.observe(tile);
         if (!tiles().length) setBelow(hidden);
         return () => observer.disconnect();

@@ -24,12 +24,12 @@ export function OtherSections(list: ListContext) {
     const isShown = (room: RoomEntry, at: number) => at < DIRECT_SHOWN || room.id === open || isUnread(room);
     const conversations = useDirect().filter((room) => room.id === open || isListed(room));
     const direct = conversations.filter((room) => !room.request);
-    const asking = conversations.filter((room) => room.request);
-    const requests = asking.length > 0 && (
+    const messageRequests = conversations.filter((room) => room.request);
+    const requests = messageRequests.length > 0 && (
         <RoomSection
             {...list}
             name={text("requests.title")}
-            rooms={community === DIRECT ? asking : asking.filter(isShown)}
+            rooms={community === DIRECT ? messageRequests : messageRequests.filter(isShown)}
         />
     );
     if (community === DIRECT) {

@@ -2,7 +2,7 @@ import { asRefusal, listOpenCommunities, type OpenCommunity, type Refusal } from
 import { useEffect, useState } from "react";
 import { client } from "@/lib/client.ts";
 
-const ASK_AFTER_MS = 150;
+const DEBOUNCE_MS = 150;
 
 interface Found {
     /** The query of these results; `null` before the first response. */
@@ -15,8 +15,8 @@ interface Found {
 /** The open communities that match `query`. `more` loads the next page, or repeats a request that failed. */
 export function useOpenCommunities(query: string): Found & { isLoading: boolean; more: () => void } {
     const [found, setFound] = useState<Found>({ query: null, items: [], next: null, refusal: null });
-    const [wanted, want] = useState<Found | null>(null);
-    const before = wanted === found && found.query === query ? found : null;
+    const [requested, setRequested] = useState<Found | null>(null);
+    const before = requested === found && found.query === query ? found : null;
     const isLoading = found.query !== query || before !== null;
     useEffect(() => {
         if (!isLoading) return;
@@ -30,13 +30,13 @@ export function useOpenCommunities(query: string): Found & { isLoading: boolean;
             if (gone.signal.aborted) return;
             setFound(loaded);
             // The server scans a limited number of communities per request, so an empty page may not be the last.
-            if (!loaded.items.length && loaded.next && !loaded.refusal) want(loaded);
+            if (!loaded.items.length && loaded.next && !loaded.refusal) setRequested(loaded);
         };
-        const timer = setTimeout(load, query && !before ? ASK_AFTER_MS : 0);
+        const timer = setTimeout(load, query && !before ? DEBOUNCE_MS : 0);
         return () => {
             clearTimeout(timer);
             gone.abort();
         };
     }, [query, before, isLoading]);
-    return { ...found, isLoading, more: () => want(found) };
+    return { ...found, isLoading, more: () => setRequested(found) };
 }

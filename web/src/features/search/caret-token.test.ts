@@ -10,7 +10,7 @@ test("caret token ends at unquoted spaces", () => {
 });
 
 test("filter is recognised with or without a value", () => {
-    expect(filterIn("from:")).toEqual({ operator: "from", asked: "", isExcluded: false });
-    expect(filterIn('-in:"#Bóat sh')).toEqual({ operator: "in", asked: "boat sh", isExcluded: true });
+    expect(filterIn("from:")).toEqual({ operator: "from", prefix: "", isExcluded: false });
+    expect(filterIn('-in:"#Bóat sh')).toEqual({ operator: "in", prefix: "boat sh", isExcluded: true });
     expect(["tide", "https://a", "form:ana"].map(filterIn)).toEqual([null, null, null]);
 });

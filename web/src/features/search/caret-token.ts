@@ -24,12 +24,12 @@ export function tokenAt(words: string, caret: number): CaretToken {
 interface Begun {
     readonly operator: Operator;
     /** The value typed so far, normalised for comparison. */
-    readonly asked: string;
+    readonly prefix: string;
     readonly isExcluded: boolean;
 }
 
 export function filterIn(typed: string): Begun | null {
     const [, minus, name = "", value = ""] = typed.match(/^(-?)(\w+):["“”„‟]?[@#]?([^"“”„‟]*)/) ?? [];
     const operator = OPERATORS.find((one) => one === name.toLowerCase());
-    return operator ? { operator, asked: plain(value), isExcluded: minus === "-" } : null;
+    return operator ? { operator, prefix: plain(value), isExcluded: minus === "-" } : null;
 }

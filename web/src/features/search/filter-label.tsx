@@ -43,17 +43,17 @@ const ICONS = {
 };
 type Attribute = keyof typeof ICONS;
 /** The icons of filters without a value. */
-const BESIDE: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };
+const OPERATOR_ICONS: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };
 
 const isAttribute = (value: string): value is Attribute => Object.hasOwn(ICONS, value);
 
 /** Finds a user by username. */
 export function userCalled(name: string): User | undefined {
-    const asked = name.toLowerCase();
-    if (asked === "me") return client.state.me.get() ?? undefined;
+    const username = name.toLowerCase();
+    if (username === "me") return client.state.me.get() ?? undefined;
     for (const id of client.state.users.keys()) {
         const user = client.state.users.get(id);
-        if (user?.name === asked) return user;
+        if (user?.name === username) return user;
     }
     return undefined;
 }
@@ -96,7 +96,7 @@ export function iconOf(operator: Operator, value: string, size: 16 | 18 = 16): R
             <RoomIcon room={room} size={size} />
         );
     }
-    const Icon = isAttribute(known) ? ICONS[known] : (BESIDE[operator] ?? CalendarDays);
+    const Icon = isAttribute(known) ? ICONS[known] : (OPERATOR_ICONS[operator] ?? CalendarDays);
     return <Icon size={size} />;
 }
 

@@ -4,7 +4,7 @@ import type { RoomId, SearchedThread, SearchHit } from "@hubbub/sdk";
 import { useId, useMemo, useRef } from "react";
 import { useLocation, useSearch } from "wouter";
 import { text } from "@/lib/text/text.ts";
-import { fieldAsked } from "@/parts/search/open-search.ts";
+import { focusRequests } from "@/parts/search/open-search.ts";
 import { isAsked, placeIn, type Query, readQuery, withFilters, writeQuery } from "@/parts/search/search-text.ts";
 import { readSearch, type Sort, searchPath, shownIn, withoutSearch } from "@/parts/search/search-url.ts";
 import { Pane } from "@/ui/pane.tsx";
@@ -21,9 +21,9 @@ import { isOffline, useSearchFor } from "./use-search.ts";
 
 export default function SearchPane({ room }: { room: RoomId }) {
     const [path, navigate] = useLocation();
-    const asked = readSearch(useSearch());
-    const { sort } = asked;
-    const query = useMemo(() => readQuery(asked.text), [asked.text]);
+    const params = readSearch(useSearch());
+    const { sort } = params;
+    const query = useMemo(() => readQuery(params.text), [params.text]);
     const written = writeQuery(query);
     const isSearch = isAsked(query);
     const { search, state } = useSearchFor(isSearch ? written : "", sort);
@@ -91,7 +91,7 @@ export default function SearchPane({ room }: { room: RoomId }) {
                 pathOf={pathOf}
                 shown={shown ? keyOf({ room: shown.thread ?? room, seq: shown.seq }) : null}
                 isOld={found.search !== search || state.asking === "first"}
-                onLeave={() => fieldAsked.set(fieldAsked.get() + 1)}
+                onLeave={() => focusRequests.set(focusRequests.get() + 1)}
             >
                 {summary}
             </ResultList>

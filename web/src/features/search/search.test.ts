@@ -26,27 +26,27 @@ const answer = (items: SearchHit[], next: string | null = null): SearchAnswer =>
 });
 
 /** A server that answers with these pages, by cursor. */
-function serverOf(pages: Record<string, SearchAnswer | Refusal>): Ask & { asked: (string | null)[] } {
-    const asked: (string | null)[] = [];
-    const ask = async (cursor: string | null) => {
-        asked.push(cursor);
+function serverOf(pages: Record<string, SearchAnswer | Refusal>): Ask & { cursors: (string | null)[] } {
+    const cursors: (string | null)[] = [];
+    const fetchPage = async (cursor: string | null) => {
+        cursors.push(cursor);
         const page = pages[cursor ?? "first"];
         if (!page || page instanceof Refusal) throw page ?? new Error("no such page");
         return page;
     };
-    return Object.assign(ask, { asked });
+    return Object.assign(fetchPage, { cursors });
 }
 
 const seqs = (search: Search) => search.state.get().results?.hits.map(({ seq }) => seq);
 
 test("next page appends without duplicates", async () => {
-    const ask = serverOf({ first: answer([hit(3), hit(2)], "older"), older: answer([hit(2), hit(1)]) });
-    const search = new Search(ask);
+    const fetchPage = serverOf({ first: answer([hit(3), hit(2)], "older"), older: answer([hit(2), hit(1)]) });
+    const search = new Search(fetchPage);
     await search.again();
     await Promise.all([search.more(), search.more()]);
     await search.more();
     expect(seqs(search)).toEqual([3, 2, 1]);
-    expect(ask.asked).toEqual([null, "older"]);
+    expect(fetchPage.cursors).toEqual([null, "older"]);
 });
 
 test("failed page keeps the results and can be retried", async () => {

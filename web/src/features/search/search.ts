@@ -35,9 +35,9 @@ export class Search {
     readonly id = ++searches;
     readonly state = createStore<SearchState>({ results: null, refusal: null, asking: null });
     readonly place: Place = { top: 0, heights: null, opened: "", isOpening: false, unfolded: new Set() };
-    private asked = new AbortController();
+    private controller = new AbortController();
 
-    constructor(private readonly ask: Ask) {}
+    constructor(private readonly fetchPage: Ask) {}
 
     /** Starts the search, unless it has results or is running. */
     begin(): void {
@@ -67,11 +67,11 @@ export class Search {
 
     /** Fetches a page. Returns nothing if the request failed or was superseded. */
     private async answer(cursor: string | null): Promise<SearchAnswer | null> {
-        this.asked.abort();
-        this.asked = new AbortController();
-        const { signal } = this.asked;
+        this.controller.abort();
+        this.controller = new AbortController();
+        const { signal } = this.controller;
         try {
-            const answer = await this.ask(cursor, signal);
+            const answer = await this.fetchPage(cursor, signal);
             return signal.aborted ? null : answer;
         } catch (error) {
             if (!signal.aborted) this.change({ refusal: asRefusal(error), asking: null });

@@ -27,11 +27,11 @@ const SHOWN_MAX = 8;
 const SEARCHED_MAX = 4;
 
 /** Whether a word of `name` starts with the typed text. */
-const isCalled = (name: string, asked: string) =>
-    plain(name).startsWith(asked) ||
+const isCalled = (name: string, prefix: string) =>
+    plain(name).startsWith(prefix) ||
     plain(name)
         .split(/[^\p{L}\p{N}]+/u)
-        .some((word) => word.startsWith(asked));
+        .some((word) => word.startsWith(prefix));
 
 export interface Suggested {
     readonly now: Suggestion[];
@@ -42,39 +42,39 @@ export interface Suggested {
 export function suggest(typed: CaretToken, whole: string): Suggested {
     const filter = filterIn(typed.text);
     if (!filter) return suggestForWord(typed.text, whole);
-    const { operator, asked, isExcluded } = filter;
+    const { operator, prefix, isExcluded } = filter;
     const offer = (value: string, note?: string) => suggestFilter({ operator, value, isExcluded }, note);
     switch (operator) {
         case "from":
         case "mentions": {
             const words = operator === "from" ? ["me"] : ["me", "everyone"];
             const own = words.filter(
-                (word) => isCalled(word, asked) || isCalled(text(`search.${word as "me"}`), asked),
+                (word) => isCalled(word, prefix) || isCalled(text(`search.${word as "me"}`), prefix),
             );
             const first = own.map((word) => offer(word, word === "me" ? nameOfMe() : undefined));
             const draw = (people: readonly User[]) =>
                 [...first, ...people.map(({ name }) => offer(name, `@${name}`))].slice(0, SHOWN_MAX);
             return {
-                now: draw(knownPeople(asked)),
-                later: async (signal) => draw(await findPeople(asked, signal)),
+                now: draw(knownPeople(prefix)),
+                later: async (signal) => draw(await findPeople(prefix, signal)),
             };
         }
         case "in":
             return {
-                now: findRooms(asked)
+                now: findRooms(prefix)
                     .map((room) => suggestRoom(room, isExcluded))
                     .slice(0, SHOWN_MAX),
             };
         case "has":
         case "is": {
             const values = ATTRIBUTES[operator].filter(
-                (value) => value.startsWith(asked) || isCalled(text(`search.value.${value}`), asked),
+                (value) => value.startsWith(prefix) || isCalled(text(`search.value.${value}`), prefix),
             );
             return { now: values.map((value) => offer(value, text(`search.about.${value}`))) };
         }
         default: {
             const times = TIMES.filter(
-                (time) => time.startsWith(asked) || isCalled(text(`search.time.${time}`), asked),
+                (time) => time.startsWith(prefix) || isCalled(text(`search.time.${time}`), prefix),
             );
             const day: Suggestion = {
                 key: "day",
@@ -104,64 +104,65 @@ function suggestRoom(room: RoomEntry, isExcluded = false): Suggestion {
     return { ...suggestFilter({ ...inRoom(room), isExcluded }, community), label: nameOfRoom(room) };
 }
 
-function findRooms(asked: string): RoomEntry[] {
-    const found = searchedRooms().filter((room) => isCalled(room.name, asked) || plain(room.name).includes(asked));
+function findRooms(prefix: string): RoomEntry[] {
+    const found = searchedRooms().filter((room) => isCalled(room.name, prefix) || plain(room.name).includes(prefix));
     const open = location.pathname.split("/")[2];
     const weigh = (room: RoomEntry) =>
-        Number(plain(room.name) === asked) * 16 +
+        Number(plain(room.name) === prefix) * 16 +
         Number(room.id === open) * 8 +
-        Number(plain(room.name).startsWith(asked)) * 4 +
+        Number(plain(room.name).startsWith(prefix)) * 4 +
         Number(!room.archived) * 2 +
         Number(!isConversation(room));
     return found.sort((one, other) => weigh(other) - weigh(one));
 }
 
-function knownPeople(asked: string): User[] {
+function knownPeople(prefix: string): User[] {
     const me = client.state.me.get()?.id;
     const people = [...client.state.users.keys()].flatMap((id) => client.state.users.get(id) ?? []);
     return people
         .filter(
             (user) =>
                 user.id !== me &&
-                (user.name.startsWith(asked) || [user.display, nameAt(user)].some((name) => isCalled(name, asked))),
+                (user.name.startsWith(prefix) || [user.display, nameAt(user)].some((name) => isCalled(name, prefix))),
         )
-        .sort((one, other) => Number(other.name === asked) - Number(one.name === asked));
+        .sort((one, other) => Number(other.name === prefix) - Number(one.name === prefix));
 }
 
 /** Known people first, then matching members of the user's communities. */
-async function findPeople(asked: string, signal: AbortSignal): Promise<User[]> {
+async function findPeople(prefix: string, signal: AbortSignal): Promise<User[]> {
     const { rooms, communities } = client.state;
     const open = rooms.get().get(location.pathname.split("/")[2] ?? "")?.community;
     const places = [...new Set([open, ...communities.get().keys()])].filter((id) => id != null).slice(0, SEARCHED_MAX);
-    const q = asked ? { q: asked } : {};
+    const q = prefix ? { q: prefix } : {};
     const pages = await Promise.allSettled(places.map((id) => listMembers(client.api, id, q, { signal })));
     const found = pages.flatMap((page) => (page.status === "fulfilled" ? page.value.items : []));
     client.people.learn(found.map(({ user }) => user));
-    return knownPeople(asked);
+    return knownPeople(prefix);
 }
 
 /** Completes a word as message text, a person, a room or a filter. */
 function suggestForWord(word: string, whole: string): Suggested {
-    const asked = plain(word);
-    if (!asked) return { now: [] };
+    const prefix = plain(word);
+    if (!prefix) return { now: [] };
     const begun = plain(whole.trim());
     const recent = recentSearches().filter((search) => plain(search).startsWith(begun) && plain(search) !== begun);
     const filters = [...ATTRIBUTES.has, ...ATTRIBUTES.is]
         .filter(
-            (value) => asked.length > 2 && (value.startsWith(asked) || isCalled(text(`search.value.${value}`), asked)),
+            (value) =>
+                prefix.length > 2 && (value.startsWith(prefix) || isCalled(text(`search.value.${value}`), prefix)),
         )
         .map((value): Filter => {
             const operator = ATTRIBUTES.has.some((one) => one === value) ? "has" : "is";
             return { operator, value, isExcluded: false };
         });
-    const people = asked.length > 1 ? knownPeople(asked).slice(0, 2) : [];
+    const people = prefix.length > 1 ? knownPeople(prefix).slice(0, 2) : [];
     const rooms =
-        asked.length > 1
-            ? findRooms(asked)
-                  .filter((room) => isCalled(room.name, asked))
+        prefix.length > 1
+            ? findRooms(prefix)
+                  .filter((room) => isCalled(room.name, prefix))
                   .slice(0, 2)
             : [];
-    const operators = OPERATORS.filter((operator) => operator.startsWith(asked));
+    const operators = OPERATORS.filter((operator) => operator.startsWith(prefix));
     const others: Suggestion[] = [
         ...people.map(({ name }) => {
             const filter: Filter = { operator: "from", value: name, isExcluded: false };
@@ -190,7 +191,7 @@ function suggestForWord(word: string, whole: string): Suggested {
     );
     const draw = (words: readonly string[]) => {
         const completed = words
-            .filter((one) => plain(one) !== asked)
+            .filter((one) => plain(one) !== prefix)
             .map((one): Suggestion => {
                 return { key: `word ${one}`, icon: <Search size={18} />, label: one, gives: { words: `${one} ` } };
             });

@@ -18,7 +18,7 @@ export const countOf = ({ total }: Results): string =>
         : text("search.results", { count: total });
 
 /** With this few results, facets are not worth showing. */
-const FEW = 5;
+const FACETS_THRESHOLD = 5;
 
 interface SummaryProps {
     results: Results;
@@ -51,7 +51,7 @@ export function Summary({ results, query, sort, onSort, onNarrow, onAgain }: Sum
                     )}
                 </div>
             )}
-            {counts && total > FEW && <Facets counts={counts} query={query} onNarrow={onNarrow} />}
+            {counts && total > FACETS_THRESHOLD && <Facets counts={counts} query={query} onNarrow={onNarrow} />}
             {corrections.map(({ word, instead }) => (
                 <p key={word} className={css.note}>
                     <Info size={16} aria-hidden="true" />

@@ -20,14 +20,14 @@ const kept = new Map<string, Search>();
 function searchOf(text: string, sort: Sort): Search {
     const me = client.state.me.get()?.id ?? "";
     const key = [me, sort, text].join("\n");
-    const known = kept.get(key) ?? new Search((cursor, signal) => ask(text, sort, cursor, signal));
+    const known = kept.get(key) ?? new Search((cursor, signal) => fetchPage(text, sort, cursor, signal));
     kept.delete(key);
     kept.set(key, known);
     if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value ?? "");
     return known;
 }
 
-async function ask(q: string, sort: Sort, cursor: string | null, signal: AbortSignal) {
+async function fetchPage(q: string, sort: Sort, cursor: string | null, signal: AbortSignal) {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const answer = await askServer(client.api, { q, sort, cursor, zone, limit: PAGE, counts: !cursor }, { signal });
     client.people.learn(answer.users);

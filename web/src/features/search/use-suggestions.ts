@@ -3,7 +3,7 @@ import { takeTyped, typeAhead } from "@/lib/typed-ahead.ts";
 import { type CaretToken, filterIn, tokenAt } from "./caret-token.ts";
 import { type Suggested, type Suggestion, suggest } from "./suggest.tsx";
 
-const ASK_AFTER_MS = 120;
+const DEBOUNCE_MS = 120;
 /** How long Enter waits for the server. Less than the time for which keys typed after it are held back. */
 const WAIT_MS_MAX = 3_500;
 
@@ -57,7 +57,7 @@ export function useSuggestions(
             // Effects are cleaned up after the next paint, so an answer for earlier letters can still get here.
             setShown((now) => (now === shown ? { typed, items } : now));
         };
-        const timer = setTimeout(add, ASK_AFTER_MS);
+        const timer = setTimeout(add, DEBOUNCE_MS);
         return () => {
             clearTimeout(timer);
             gone.abort();
@@ -90,7 +90,7 @@ export function useSuggestions(
         const gives = items[first]?.gives;
         const value = gives && "filter" in gives ? gives.filter.value : undefined;
         const filter = typed && filterIn(typed.text);
-        return filter && pointedAt < 0 && value !== filter.asked;
+        return filter && pointedAt < 0 && value !== filter.prefix;
     };
     return {
         items,

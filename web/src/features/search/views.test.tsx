@@ -3,7 +3,7 @@ import { act, fireEvent, screen, waitFor } from "@testing-library/preact";
 import type { ComponentProps } from "react";
 import { describe, expect, test, vi } from "vitest";
 import { typeAhead } from "@/lib/typed-ahead.ts";
-import { fieldAsked } from "@/parts/search/open-search.ts";
+import { focusRequests } from "@/parts/search/open-search.ts";
 import { type Query, readQuery, writeQuery } from "@/parts/search/search-text.ts";
 import { click, node, press, refusal, show, textsOf, type, user } from "@/testing/views.ts";
 import { SearchField } from "./search-field.tsx";
@@ -105,7 +105,7 @@ describe("SearchField", () => {
         const { field, searches } = await showField();
         typeAhead();
         press(..."ebb", "Enter");
-        await act(() => fieldAsked.set(fieldAsked.get() + 1));
+        await act(() => focusRequests.set(focusRequests.get() + 1));
         await waitFor(() => expect(searches).toEqual(["ebb"]));
         expect(document.activeElement).toBe(field);
     });

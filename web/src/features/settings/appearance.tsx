@@ -83,7 +83,7 @@ export function Appearance() {
                         onChange={(event) => {
                             const chosen = event.currentTarget.value;
                             setPreferences({ language: chosen });
-                            void chooseLanguage(chosen).then(tellMailLanguage);
+                            void chooseLanguage(chosen).then(syncMailLanguage);
                         }}
                     >
                         <option value="">
@@ -132,7 +132,7 @@ function ThemePicture({ theme }: { theme: (typeof THEMES)[number] }) {
 }
 
 /** Mails follow the page's language. Without a confirmed address there is nothing to change. */
-async function tellMailLanguage(): Promise<void> {
+async function syncMailLanguage(): Promise<void> {
     const settings = await mailSettings(client.api).catch(() => null);
     if (settings?.confirmed) attempt(changeMailSettings(client.api, { language: language() }));
 }

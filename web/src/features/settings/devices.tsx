@@ -18,7 +18,7 @@ const ICONS = { computer: <Monitor size={20} />, phone: <Smartphone size={20} />
 
 export function Devices() {
     const { value, refusal, reload, change } = useLoaded("devices", () => listDevices(client.api), 30_000);
-    const [asked, ask] = useState<Device | "others" | null>(null);
+    const [confirming, setConfirming] = useState<Device | "others" | null>(null);
     if (!value) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
 
     // Tokens for programs have a page of their own.
@@ -29,14 +29,16 @@ export function Devices() {
         <>
             <Panel
                 action={
-                    others.length > 1 && <Button onClick={() => ask("others")}>{text("devices.signOutOthers")}</Button>
+                    others.length > 1 && (
+                        <Button onClick={() => setConfirming("others")}>{text("devices.signOutOthers")}</Button>
+                    )
                 }
             >
                 {sorted.map((device) => (
-                    <DeviceRow key={device.id} device={device} onSignOut={() => ask(device)} />
+                    <DeviceRow key={device.id} device={device} onSignOut={() => setConfirming(device)} />
                 ))}
             </Panel>
-            {asked === "others" && (
+            {confirming === "others" && (
                 <Confirm
                     title={text("devices.signOutOthers")}
                     action={text("devices.signOut")}
@@ -46,25 +48,25 @@ export function Devices() {
                         change((known) => known.filter((device) => device.current));
                         toast(text("devices.doneOthers"));
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>{text("devices.signOutOthersAsk", { count: others.length })}</p>
                 </Confirm>
             )}
-            {asked && asked !== "others" && (
+            {confirming && confirming !== "others" && (
                 <Confirm
-                    title={text("devices.signOutOf", { device: labelOf(asked).name })}
+                    title={text("devices.signOutOf", { device: labelOf(confirming).name })}
                     action={text("devices.signOut")}
                     isDanger
                     run={async () => {
-                        await signOutDevice(client.api, asked.id);
-                        change((known) => known.filter((device) => device.id !== asked.id));
-                        toast(text("devices.done", { device: labelOf(asked).name }));
+                        await signOutDevice(client.api, confirming.id);
+                        change((known) => known.filter((device) => device.id !== confirming.id));
+                        toast(text("devices.done", { device: labelOf(confirming).name }));
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>
-                        <LiveText words={() => whereOf(asked)} />
+                        <LiveText words={() => whereOf(confirming)} />
                     </p>
                 </Confirm>
             )}

@@ -50,9 +50,9 @@ const SECTIONS = {
 type SectionName = keyof typeof SECTIONS;
 
 /** Personal settings, for the account and for this browser. */
-export default function Settings({ section: asked }: { section: string }) {
+export default function Settings({ section: requested }: { section: string }) {
     const me = useMe();
-    const section = Object.hasOwn(SECTIONS, asked) ? (asked as SectionName) : "profile";
+    const section = Object.hasOwn(SECTIONS, requested) ? (requested as SectionName) : "profile";
     const Section = SECTIONS[section];
     const item = (name: SectionName, icon: SideItem["icon"]): SideItem => ({
         section: name,

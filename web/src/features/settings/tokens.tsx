@@ -23,7 +23,7 @@ const DAY_MS = 86_400_000;
 export function Tokens() {
     const { value, refusal, reload, change } = useLoaded("tokens", () => listTokens(client.api));
     const [made, setMade] = useState<MadeToken | null>(null);
-    const [asked, ask] = useState<Token | null>(null);
+    const [confirming, setConfirming] = useState<Token | null>(null);
     return (
         <>
             {made ? (
@@ -47,7 +47,7 @@ export function Tokens() {
                     <Row key={token.id} title={token.name} hint={<LiveText words={() => factsOf(token)} />}>
                         <Button
                             kind="quiet"
-                            onClick={() => ask(token)}
+                            onClick={() => setConfirming(token)}
                             aria-label={text("tokens.revokeOf", { name: token.name })}
                         >
                             {text("tokens.revoke")}
@@ -57,16 +57,16 @@ export function Tokens() {
                 {value?.length === 0 && <Row title="" hint={text("tokens.none")} />}
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
             </Panel>
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={text("tokens.revokeOf", { name: asked.name })}
+                    title={text("tokens.revokeOf", { name: confirming.name })}
                     action={text("tokens.revoke")}
                     isDanger
                     run={async () => {
-                        await revokeToken(client.api, asked.id);
-                        change((known) => known.filter((token) => token.id !== asked.id));
+                        await revokeToken(client.api, confirming.id);
+                        change((known) => known.filter((token) => token.id !== confirming.id));
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p>{text("tokens.revokeAsk")}</p>
                 </Confirm>

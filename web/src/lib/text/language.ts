@@ -30,9 +30,9 @@ export const language = (): string => chosen;
 export const locale = (): string => navigator.languages.find((tag) => tag.split("-")[0] === chosen) ?? chosen;
 
 /** Switches to the preferred language, or to the first supported one of the browser's. Falls back to English. */
-export async function chooseLanguage(wanted = load("preferences", { language: "" }).language): Promise<void> {
-    const asked = (wanted ? [wanted] : navigator.languages).map((tag) => tag.split("-")[0] ?? "");
-    const known = asked.find((tag) => tag === "en" || Object.hasOwn(TRANSLATIONS, tag)) ?? "en";
+export async function chooseLanguage(preferred = load("preferences", { language: "" }).language): Promise<void> {
+    const candidates = (preferred ? [preferred] : navigator.languages).map((tag) => tag.split("-")[0] ?? "");
+    const known = candidates.find((tag) => tag === "en" || Object.hasOwn(TRANSLATIONS, tag)) ?? "en";
     const loaded = await TRANSLATIONS[known]?.().catch(() => undefined);
     chosen = loaded ? known : "en";
     catalogue = loaded?.default;

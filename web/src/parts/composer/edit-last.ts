@@ -6,7 +6,7 @@ import { openTempField, takeTempField, tempField } from "@/lib/temp-field.ts";
 import { text } from "@/lib/text/text.ts";
 import { isWaitingToSend } from "./send.ts";
 
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** After this time the message is taken to be stuck, and the room's field gets the caret back. */
 const ARRIVAL_MS_MAX = 10_000;
 
@@ -25,8 +25,8 @@ export async function editLast(room: RoomId): Promise<void> {
         return last && startEditing(room, last.seq);
     }
     const held = openTempField(`${room} last`, text("messages.edit"));
-    for (let waited = 0; waited < ARRIVAL_MS_MAX && isSending(room); waited += LOOK_EVERY_MS) {
-        await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+    for (let waited = 0; waited < ARRIVAL_MS_MAX && isSending(room); waited += POLL_INTERVAL_MS) {
+        await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
     if (tempField.get() !== held) return;
     const last = lastOwn(room);

@@ -8,7 +8,7 @@ import { toSource, unknownNames } from "./names.ts";
 /** Names looked up for one message; further ones stay plain text. */
 const NAMES_MAX = 50;
 /** After this time a message goes out with the names that are known. */
-const LOOK_UP_MS_MAX = 8_000;
+const LOOKUP_TIMEOUT_MS = 8_000;
 
 /** The text with the names of known people and rooms turned into mentions. */
 export const withMentions = (text: string, room: RoomId): string => toSource(text, knownNames(room));
@@ -28,7 +28,7 @@ export async function findMembers(room: RoomId, query: string, signal: AbortSign
 export function lookUpNames(text: string, room: RoomId): Promise<unknown> | null {
     const names = unknownNames(text, knownNames(room)).slice(0, NAMES_MAX);
     if (!names.length) return null;
-    const signal = AbortSignal.timeout(LOOK_UP_MS_MAX);
+    const signal = AbortSignal.timeout(LOOKUP_TIMEOUT_MS);
     // A request may still be waiting for a token, which the signal does not abort.
     const timeout = new Promise((resolve) => signal.addEventListener("abort", resolve));
     return Promise.race([Promise.allSettled(names.map((name) => findMembers(room, name, signal))), timeout]);

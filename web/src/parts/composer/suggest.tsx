@@ -96,12 +96,12 @@ function peopleHere(room: RoomId): User[] {
 const plain = (name: string): string => name.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
 
 function isCalled(user: User, query: string, room: RoomId): boolean {
-    const asked = plain(query);
+    const prefix = plain(query);
     return (
-        user.name.startsWith(asked) ||
+        user.name.startsWith(prefix) ||
         plain(`${nameAt(user, room)} ${user.display}`)
             .split(/\s+/)
-            .some((part) => part.startsWith(asked))
+            .some((part) => part.startsWith(prefix))
     );
 }
 
@@ -145,9 +145,11 @@ function peopleAndAll(people: readonly User[], query: string, room: RoomId): Sug
 }
 
 function suggestRooms(query: string, room: RoomId): Suggestion[] {
-    const asked = plain(query);
-    const rooms = roomsBeside(room).filter(({ name }) => plain(name).includes(asked));
-    rooms.sort((one, other) => Number(plain(other.name).startsWith(asked)) - Number(plain(one.name).startsWith(asked)));
+    const prefix = plain(query);
+    const rooms = roomsBeside(room).filter(({ name }) => plain(name).includes(prefix));
+    rooms.sort(
+        (one, other) => Number(plain(other.name).startsWith(prefix)) - Number(plain(one.name).startsWith(prefix)),
+    );
     const items = rooms.map((entry) => ({
         key: entry.id,
         words: `#${entry.name} `,
@@ -176,8 +178,8 @@ async function loadEmoji(query: string): Promise<Suggestion[]> {
         import("@/parts/emoji/search.ts"),
         import("@/parts/emoji/tones.ts"),
     ]);
-    emojiFor = (asked) =>
-        findEmoji(asked, SHOWN_MAX).map((emoji) => {
+    emojiFor = (prefix) =>
+        findEmoji(prefix, SHOWN_MAX).map((emoji) => {
             const shown = withTone(emoji, chosenTone.get());
             return { key: emoji.emoji, words: `${shown} `, icon: shown, label: `:${emoji.names[0]}:` };
         });

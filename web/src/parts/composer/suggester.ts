@@ -14,7 +14,7 @@ import { type Trigger, triggerAt } from "./trigger.ts";
 import type { Field } from "./use-writing.ts";
 
 /** Debounces requests to the server. */
-const ASK_AFTER_MS = 120;
+const DEBOUNCE_MS = 120;
 /** After this time, a waiting key uses the local suggestions. */
 const WAIT_MS_MAX = 5_000;
 const MODIFIERS = ["Shift", "Control", "Alt", "AltGraph", "Meta", "CapsLock"];
@@ -46,7 +46,7 @@ export class Suggester {
     /** Where the list was closed: the same word does not open it again. */
     private closedAt: number | null = null;
     /** The pending request for the current word. */
-    private pending: { ask(): void; cancel(): void } | null = null;
+    private pending: { request(): void; cancel(): void } | null = null;
     /** A key that waits for the answer, and those pressed since. */
     private held: { keys: Key[]; ends: AbortController } | null = null;
 
@@ -67,7 +67,7 @@ export class Suggester {
         this.cancel();
         const { now = [], later } = trigger ? this.suggest(trigger) : {};
         this.offer.set(trigger && { trigger, items: now });
-        if (later) this.askSoon(later, trigger?.kind === "@" ? ASK_AFTER_MS : 0);
+        if (later) this.askSoon(later, trigger?.kind === "@" ? DEBOUNCE_MS : 0);
     };
 
     close = (): void => {
@@ -137,10 +137,10 @@ export class Suggester {
 
     private askSoon(later: NonNullable<Suggested["later"]>, ms: number): void {
         const abort = new AbortController();
-        let isAsked = false;
-        const ask = async () => {
-            if (isAsked || abort.signal.aborted) return;
-            isAsked = true;
+        let isRequested = false;
+        const request = async () => {
+            if (isRequested || abort.signal.aborted) return;
+            isRequested = true;
             const items = await later(abort.signal).catch(() => null);
             const offer = this.offer.get();
             if (abort.signal.aborted || !offer) return;
@@ -148,8 +148,8 @@ export class Suggester {
             if (items) this.offer.set({ ...offer, items });
             this.release();
         };
-        setTimeout(ask, ms);
-        this.pending = { ask, cancel: () => abort.abort() };
+        setTimeout(request, ms);
+        this.pending = { request, cancel: () => abort.abort() };
     }
 
     private cancel(): void {
@@ -166,7 +166,7 @@ export class Suggester {
         for (const name of ["pointerdown", "compositionstart"]) {
             addEventListener(name, this.settle, { capture: true, signal: ends.signal });
         }
-        this.pending?.ask();
+        this.pending?.request();
     }
 
     /** Replays the held keys. One of them may start another wait, which then holds the rest. */

@@ -7,18 +7,18 @@ import { createStore } from "@/lib/store.ts";
 
 const NONE: readonly CustomEmoji[] = [];
 const known = createStore<Readonly<Record<CommunityId, readonly CustomEmoji[]>>>({});
-const asked = new Set<CommunityId>();
+const requested = new Set<CommunityId>();
 
 function read(community: CommunityId): void {
-    asked.add(community);
+    requested.add(community);
     listEmoji(client.api, community).then(
         (all) => known.set({ ...known.get(), [community]: all }),
-        () => asked.delete(community),
+        () => requested.delete(community),
     );
 }
 
 client.on("push", (push) => {
-    if (push.ev === "community" && push.emoji_changed && asked.has(push.community)) read(push.community);
+    if (push.ev === "community" && push.emoji_changed && requested.has(push.community)) read(push.community);
 });
 
 /**
@@ -29,7 +29,7 @@ export function customEmojiIn(room?: RoomId | null): readonly CustomEmoji[] {
     const rooms = client.state.rooms.get();
     const community = (rooms.get(room ?? "") ?? rooms.get(location.pathname.split("/")[2] ?? ""))?.community;
     if (!community) return NONE;
-    if (!asked.has(community)) read(community);
+    if (!requested.has(community)) read(community);
     return known.get()[community] ?? NONE;
 }
 

@@ -3,7 +3,7 @@
 import { type Emoji, emojiList } from "./list.ts";
 
 /** The Emoji version that all devices are assumed to support. */
-const SURE = 13;
+const BASELINE_VERSION = 13;
 const SIZE = 16;
 
 let newest: number | undefined;
@@ -11,7 +11,7 @@ let newest: number | undefined;
 /** The emoji that can be shown here. */
 export function drawableEmoji(): readonly Emoji[] {
     newest ??= newestDrawn();
-    return emojiList.filter(({ since }) => since <= (newest ?? SURE));
+    return emojiList.filter(({ since }) => since <= (newest ?? BASELINE_VERSION));
 }
 
 /** A supported emoji has its own colours, whereas a missing glyph is drawn in the text colour. */
@@ -20,7 +20,7 @@ function newestDrawn(): number {
     canvas.width = SIZE;
     canvas.height = SIZE;
     const context = canvas.getContext("2d", { willReadFrequently: true });
-    if (!context) return SURE;
+    if (!context) return BASELINE_VERSION;
     context.textBaseline = "top";
     context.font = `${SIZE - 4}px sans-serif`;
     const drawn = (emoji: string, colour: string) => {
@@ -29,9 +29,9 @@ function newestDrawn(): number {
         context.fillText(emoji, 0, 0);
         return context.getImageData(0, 0, SIZE, SIZE).data.join();
     };
-    let sure = SURE;
+    let sure = BASELINE_VERSION;
     for (const release of new Set(emojiList.map(({ since }) => since).sort((one, other) => one - other))) {
-        if (release <= SURE) continue;
+        if (release <= BASELINE_VERSION) continue;
         const one = emojiList.find(({ since, emoji }) => since === release && [...emoji].length === 1);
         if (one && drawn(one.emoji, "#f00") !== drawn(one.emoji, "#00f")) return sure;
         sure = release;

@@ -186,9 +186,9 @@ function Drawn({ emoji }: { emoji: string }) {
 }
 
 function sectionsOf(query: string, recent: number, custom: readonly OwnEmoji[]) {
-    const wanted = query.trim().toLowerCase().replaceAll(":", "");
+    const normalised = query.trim().toLowerCase().replaceAll(":", "");
     const own = custom
-        .filter(({ name, image }) => image && name.toLowerCase().includes(wanted))
+        .filter(({ name, image }) => image && name.toLowerCase().includes(normalised))
         .map(
             ({ name }): Emoji => ({
                 emoji: `:${name}:`,

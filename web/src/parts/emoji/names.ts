@@ -4,11 +4,11 @@ import { createStore } from "@/lib/store.ts";
 
 export const emojiNames = createStore<ReadonlyMap<string, string> | null>(null);
 
-let isAsked = false;
+let isRequested = false;
 
 export function loadEmojiNames(): void {
-    if (isAsked) return;
-    isAsked = true;
+    if (isRequested) return;
+    isRequested = true;
     import("./list.ts").then(
         ({ emojiList }) =>
             emojiNames.set(
@@ -16,7 +16,7 @@ export function loadEmojiNames(): void {
             ),
         () => {
             // Retry when the next name is rendered.
-            isAsked = false;
+            isRequested = false;
         },
     );
 }

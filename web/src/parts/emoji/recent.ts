@@ -5,7 +5,7 @@ import { load, save } from "@/lib/storage.ts";
 const FIRST = ["👍", "❤️", "😂", "🎉", "👀", "🙏", "😮", "😢", "🔥", "✅", "👋", "🚀"];
 const KEPT_MAX = 36;
 /** The decay of earlier uses with each new one. */
-const FADE = 0.96;
+const DECAY = 0.96;
 
 type Uses = [emoji: string, worth: number][];
 
@@ -21,7 +21,7 @@ export function recentEmoji(count: number): string[] {
 }
 
 export function rememberEmoji(emoji: string): void {
-    const faded: Uses = uses().map(([known, worth]) => [known, worth * FADE]);
+    const faded: Uses = uses().map(([known, worth]) => [known, worth * DECAY]);
     const use = faded.find(([known]) => known === emoji);
     if (use) use[1] += 1;
     else faded.push([emoji, 1]);

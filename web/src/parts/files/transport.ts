@@ -6,19 +6,19 @@ import { errorMessage } from "@/lib/error-message.ts";
 import { text } from "@/lib/text/text.ts";
 
 /** A request that makes no progress for this long has lost its connection. */
-const SILENT_MS_MAX = 60_000;
+const STALL_TIMEOUT_MS = 60_000;
 
 /** `fetch` does not report the progress of a request's body. */
 const put: Put = ({ url, method, headers }, body, { signal, onProgress }) =>
     new Promise((resolve, reject) => {
         const request = new XMLHttpRequest();
         const abort = () => request.abort();
-        let silence = setTimeout(abort, SILENT_MS_MAX);
+        let silence = setTimeout(abort, STALL_TIMEOUT_MS);
         request.open(method, url);
         for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
         request.upload.onprogress = ({ loaded }) => {
             clearTimeout(silence);
-            silence = setTimeout(abort, SILENT_MS_MAX);
+            silence = setTimeout(abort, STALL_TIMEOUT_MS);
             onProgress(loaded);
         };
         request.onloadend = () => {

@@ -22,7 +22,7 @@ import { toast } from "@/ui/toasts.tsx";
 import { uploadErrorMessage, uploadFile } from "./transport.ts";
 
 const FILES_MAX = 10;
-const AT_ONCE = 3;
+const CONCURRENCY = 3;
 
 export interface Upload {
     readonly key: number;
@@ -152,7 +152,7 @@ const beingSent = new Set<WaitingMessage>();
 
 /** Starts uploads while slots are free, and sends the messages whose uploads have finished. */
 function advance(): void {
-    const free = AT_ONCE - uploads.get().filter(isRunning).length;
+    const free = CONCURRENCY - uploads.get().filter(isRunning).length;
     for (const upload of uploads
         .get()
         .filter(({ state }) => state === "queued")

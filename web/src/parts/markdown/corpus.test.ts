@@ -77,8 +77,8 @@ test("random markup parses without error", () => {
     }
 });
 
-/** One text that is eight times as long takes as long as eight texts, whatever they hold, and however busy the machine is. */
-test("pathological input parses in bounded time", () => {
+/** Compares the CPU time of one long text with that of eight short ones, so other load on the machine has no effect. */
+test("pathological input parses in linear time", () => {
     const parts = [
         "`",
         "**a ",

@@ -90,8 +90,8 @@ const KINDS: Record<string, Kind> = {
 
 /** The code in coloured pieces, or null for a language that is not known. */
 export async function highlight(code: string, language: string): Promise<readonly Token[] | null> {
-    const asked = language.toLowerCase();
-    const name = Object.hasOwn(OTHER_NAMES, asked) ? (OTHER_NAMES[asked] ?? asked) : asked;
+    const normalised = language.toLowerCase();
+    const name = Object.hasOwn(OTHER_NAMES, normalised) ? (OTHER_NAMES[normalised] ?? normalised) : normalised;
     const load = Object.hasOwn(LANGUAGES, name) ? LANGUAGES[name] : undefined;
     if (!load) return null;
     if (!engine.getLanguage(name)) engine.registerLanguage(name, (await load()).default);

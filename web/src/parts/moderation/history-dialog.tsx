@@ -46,7 +46,7 @@ export default function HistoryDialog({ community, user, onClose }: HistoryProps
     const { value, refusal, reload, more } = usePaged(user, (cursor) =>
         listMemberHistory(client.api, community, user, cursor),
     );
-    const [asked, ask] = useState<MemberRecord | null>(null);
+    const [confirming, setConfirming] = useState<MemberRecord | null>(null);
     const form = useForm({
         run: async (values) => {
             await addMemberNote(client.api, community, user, values.text?.trim() ?? "");
@@ -54,7 +54,7 @@ export default function HistoryDialog({ community, user, onClose }: HistoryProps
             await reload();
         },
     });
-    const deletion = text(asked?.kind === "warning" ? "records.warningDelete" : "records.noteDelete");
+    const deletion = text(confirming?.kind === "warning" ? "records.warningDelete" : "records.noteDelete");
     return (
         <>
             <Dialog title={text("records.of", { name })} onClose={onClose}>
@@ -74,20 +74,20 @@ export default function HistoryDialog({ community, user, onClose }: HistoryProps
                         {text("records.add")}
                     </Button>
                 </form>
-                {value && <RecordList records={value.items} onDelete={ask} />}
+                {value && <RecordList records={value.items} onDelete={setConfirming} />}
                 {!value && (refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />)}
                 {value?.next && <Button onClick={() => attempt(more())}>{text("forms.more")}</Button>}
             </Dialog>
-            {asked && (
+            {confirming && (
                 <Confirm
                     title={deletion}
                     action={deletion}
                     isDanger
-                    run={() => deleteMemberNote(client.api, community, user, asked.id).then(reload)}
-                    onClose={() => ask(null)}
+                    run={() => deleteMemberNote(client.api, community, user, confirming.id).then(reload)}
+                    onClose={() => setConfirming(null)}
                 >
                     <p dir="auto" className={css.words}>
-                        {asked.text}
+                        {confirming.text}
                     </p>
                 </Confirm>
             )}

@@ -6,7 +6,7 @@ import { usePermissions } from "@/lib/permissions.ts";
 import { type Paged, usePaged } from "@/lib/use-paged.ts";
 
 /** A flood of reports causes one read in this time. */
-const GATHER_MS = 500;
+const BATCH_DELAY_MS = 500;
 
 /**
  * The open reports of a community, read again when one arrives. Empty for people who may not see them.
@@ -28,7 +28,7 @@ export function useReports(id: CommunityId, { isDeferred = false } = {}): Paged<
                 timer = undefined;
                 void hurry();
                 void reload();
-            }, GATHER_MS);
+            }, BATCH_DELAY_MS);
         });
         return () => {
             stop();

@@ -24,12 +24,12 @@ export const isFoundBy = (word: string, { name, display, nicknames = {} }: User)
 
 /** People who can answer come before imported authors, and an exact name before a longer one. */
 export function byMatch(word: string): (one: Person, other: Person) => number {
-    const wanted = word.toLowerCase();
+    const normalised = word.toLowerCase();
     const rank = ({ name, display, nicknames = {}, isImported }: Person) =>
         (isImported ? 3 : 0) +
-        (name === wanted
+        (name === normalised
             ? 0
-            : [display, ...Object.values(nicknames)].some((one) => one.toLowerCase() === wanted)
+            : [display, ...Object.values(nicknames)].some((one) => one.toLowerCase() === normalised)
               ? 1
               : 2);
     return (one, other) => rank(one) - rank(other) || one.display.localeCompare(other.display);

@@ -139,11 +139,11 @@ function useFound(communities: readonly CommunityId[], word: string): readonly P
     const [found, setFound] = useState<{ word: string; people: readonly Person[] } | null>(null);
     useEffect(() => {
         const gone = new AbortController();
-        const look = async () => {
+        const lookUp = async () => {
             const { people } = await findPeople(communities, word, gone.signal);
             if (!gone.signal.aborted) setFound({ word, people });
         };
-        const timer = setTimeout(look, word ? AFTER_MS : 0);
+        const timer = setTimeout(lookUp, word ? AFTER_MS : 0);
         return () => {
             clearTimeout(timer);
             gone.abort();

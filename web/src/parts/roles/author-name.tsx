@@ -4,12 +4,12 @@ import { type CommunityId, readMembers, type UserId } from "@hubbub/sdk";
 import { useContext, useEffect } from "react";
 import { client, communityAt, SourceRoom } from "@/lib/client.ts";
 import { PersonName } from "@/parts/person/person-name.tsx";
-import { KEPT_MAX, LOOKED_UP_MAX, learnMembers } from "./held-roles.ts";
+import { KEPT_MAX, LOOKUP_BATCH_MAX, learnMembers } from "./held-roles.ts";
 import { useNameColour } from "./name-colours.ts";
 import { useRoles } from "./use-roles.ts";
 
 /** Names that are drawn within this time share a request. */
-const TOGETHER_MS = 100;
+const BATCH_DELAY_MS = 100;
 /** Roles are not pushed, so they are read again when a name is drawn after this time. */
 const FRESH_MS = 5 * 60_000;
 
@@ -21,14 +21,14 @@ function need(community: CommunityId, user: UserId): void {
     if (now - (askedAt.get(key) ?? -FRESH_MS) < FRESH_MS) return;
     if (askedAt.size >= KEPT_MAX) askedAt.clear();
     askedAt.set(key, now);
-    if (!waiting.size) setTimeout(lookUp, TOGETHER_MS);
+    if (!waiting.size) setTimeout(lookUp, BATCH_DELAY_MS);
     waiting.set(community, [...(waiting.get(community) ?? []), user]);
 }
 
 function lookUp(): void {
     for (const [community, users] of waiting) {
         while (users.length) {
-            readMembers(client.api, community, users.splice(0, LOOKED_UP_MAX)).then(
+            readMembers(client.api, community, users.splice(0, LOOKUP_BATCH_MAX)).then(
                 (members) => learnMembers(community, members),
                 () => {
                     // The names stay plain.

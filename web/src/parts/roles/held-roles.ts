@@ -8,7 +8,7 @@ import { createStore } from "@/lib/store.ts";
 /** More than the authors of all loaded messages. Beyond it, those who were read longest ago are forgotten. */
 export const KEPT_MAX = 2_000;
 /** The server's limit for one look-up. */
-export const LOOKED_UP_MAX = 100;
+export const LOOKUP_BATCH_MAX = 100;
 /** The pause between two look-ups, however many people start to write. */
 const PAUSE_MS = 10_000;
 
@@ -34,12 +34,12 @@ export function learnMembers(community: CommunityId, members: readonly Member[])
 export function followAuthors(community: CommunityId, room: RoomId, thread: RoomId | null): () => void {
     const timelines = (thread ? [room, thread] : [room]).map((id) => client.state.timelines.of(id));
     let top: ReadonlySet<UserId> | undefined;
-    let asked = new Set<UserId>();
+    let requested = new Set<UserId>();
     let isWaiting = false;
     let isStopped = false;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const authors = () => [...new Set(timelines.flatMap((timeline) => timeline.get().messages.map(({ by }) => by)))];
-    const unknown = () => authors().filter((user) => !top?.has(user) && !asked.has(user));
+    const unknown = () => authors().filter((user) => !top?.has(user) && !requested.has(user));
 
     async function read(): Promise<void> {
         if (!top) {
@@ -47,10 +47,10 @@ export function followAuthors(community: CommunityId, room: RoomId, thread: Room
             top = new Set(members.map(({ user }) => user.id));
             learnMembers(community, members);
         }
-        const users = unknown().slice(-LOOKED_UP_MAX);
+        const users = unknown().slice(-LOOKUP_BATCH_MAX);
         if (!users.length) return;
         // Former members are missing from the answer, and must not be asked for again.
-        asked = new Set([...asked, ...users].slice(-KEPT_MAX));
+        requested = new Set([...requested, ...users].slice(-KEPT_MAX));
         learnMembers(community, await readMembers(client.api, community, users));
     }
     function readLater(): void {
@@ -67,7 +67,7 @@ export function followAuthors(community: CommunityId, room: RoomId, thread: Room
                     isWaiting = false;
                     readLater();
                 },
-                asked.size ? PAUSE_MS : 0,
+                requested.size ? PAUSE_MS : 0,
             );
         });
     }

@@ -12,13 +12,13 @@ import { useMember } from "./use-member.ts";
 export function OwnRoles({ community, roles }: { community: CommunityId; roles: readonly Role[] }) {
     const { value: member, refusal, reload } = useMember(community, useMe()?.id);
     /** Shown in place of the member's roles while changes are being saved. */
-    const [wanted, setWanted] = useState<readonly string[] | null>(null);
+    const [pending, setPending] = useState<readonly string[] | null>(null);
     const [error, setError] = useState("");
     const lastSave = useRef<Promise<unknown>>(Promise.resolve());
     if (!member) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
 
     const choose = async (chosen: string[], { id }: Role) => {
-        setWanted(chosen);
+        setPending(chosen);
         setError("");
         // One after another, so that two quick taps on a role arrive in order.
         const save = lastSave.current
@@ -28,7 +28,7 @@ export function OwnRoles({ community, roles }: { community: CommunityId; roles: 
         await save;
         if (lastSave.current !== save) return;
         await reload();
-        setWanted((newest) => (newest === chosen ? null : newest));
+        setPending((newest) => (newest === chosen ? null : newest));
     };
     return (
         <>
@@ -36,7 +36,7 @@ export function OwnRoles({ community, roles }: { community: CommunityId; roles: 
                 label={text("roles.choose")}
                 hint={text("roles.chooseLater")}
                 roles={roles}
-                chosen={wanted ?? member.roles}
+                chosen={pending ?? member.roles}
                 onChange={choose}
             />
             <FormNote form={{ errors: { form: error }, state: "idle" }} />

@@ -52,20 +52,20 @@ export async function offerCategoryPermissions(
     moved: readonly RoomId[],
 ): Promise<void> {
     if (!category) return;
-    const wanted = overwritesOf(community, category);
+    const expected = overwritesOf(community, category);
     const rooms: RoomId[] = [];
     for (const room of moved) {
         // Overwrites that cannot be read count as none, so a move into a restricted category always warns.
         const own = mayChangeOverwrites(room) ? await listOverwrites(client.api, room).catch(() => []) : [];
-        if (!isSynced(own, wanted)) rooms.push(room);
+        if (!isSynced(own, expected)) rooms.push(room);
     }
     if (!rooms.length) return;
-    const ask = () => {
+    const prompt = () => {
         // Waits for an open dialog, which may be the question about another move.
         if (openedDialog.get()) return;
         stop();
         openDialog({ kind: "category-permissions", community, category, rooms });
     };
-    const stop = openedDialog.subscribe(ask);
-    ask();
+    const stop = openedDialog.subscribe(prompt);
+    prompt();
 }

@@ -9,7 +9,7 @@ import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 /** Refusals after which another upload would fail too. */
-const FINAL = ["bad_request", "forbidden", "not_found", "not_member"];
+const PERMANENT_CODES = ["bad_request", "forbidden", "not_found", "not_member"];
 
 const levels = new NotificationLevels(client);
 const { notificationLevels, rooms } = client.state;
@@ -46,7 +46,7 @@ function uploadLocal(): void {
         const uploaded = notificationLevels.get()[room] ? Promise.resolve() : levels.set(room, level);
         uploaded.then(
             () => dropLocal(room),
-            (error) => FINAL.includes(asRefusal(error).code) && dropLocal(room),
+            (error) => PERMANENT_CODES.includes(asRefusal(error).code) && dropLocal(room),
         );
     }
 }

@@ -27,12 +27,12 @@ function show(marks: RoomMarks): void {
 }
 
 async function read(): Promise<void> {
-    const asked = ++version;
+    const requestVersion = ++version;
     await sending;
-    if (asked !== version) return;
+    if (requestVersion !== version) return;
     const all =
         client.state.preferences.get()?.room_preferences ?? (await listRoomPreferences(client.api).catch(() => null));
-    if (all && asked === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
+    if (all && requestVersion === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
 }
 
 /** Shows a change at once, and returns to the server's state if it is refused. */

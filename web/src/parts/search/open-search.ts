@@ -10,7 +10,7 @@ import { writeFilter } from "./search-text.ts";
 import { searchPath, shownIn } from "./search-url.ts";
 
 /** Incremented to request the focus for the search field. */
-export const fieldAsked = createStore(0);
+export const focusRequests = createStore(0);
 
 const openRoom = () => location.pathname.match(/^\/rooms\/([^/]+)/)?.[1];
 
@@ -21,7 +21,7 @@ export function openSearch(text = ""): void {
     if (!room) return;
     typeAhead();
     navigate(searchPath(room, text, "relevance", shownIn(location.pathname)));
-    fieldAsked.set(fieldAsked.get() + 1);
+    focusRequests.set(focusRequests.get() + 1);
 }
 
 /**
@@ -32,7 +32,7 @@ export function takeFind(): boolean {
     const id = openRoom();
     if (!id || document.activeElement?.closest("search")) return false;
     const room = client.state.rooms.get().get(id);
-    if (document.querySelector("search")) fieldAsked.set(fieldAsked.get() + 1);
+    if (document.querySelector("search")) focusRequests.set(focusRequests.get() + 1);
     else openSearch(room && writeFilter(inRoom(room)));
     return true;
 }

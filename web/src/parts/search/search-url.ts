@@ -15,13 +15,13 @@ export function searchPath(room: RoomId, text: string, sort: Sort = "relevance",
     const place = ["search", shown?.thread, shown?.seq].filter(Boolean).join("/");
     // Keep the URL readable by encoding as little as possible.
     const words = encodeURIComponent(text).replaceAll("%20", "+").replaceAll("%3A", ":");
-    const asked = [text && `q=${words}`, sort === "newest" && "sort=newest"].filter(Boolean).join("&");
-    return routes.pane(room, place) + (asked && `?${asked}`);
+    const params = [text && `q=${words}`, sort === "newest" && "sort=newest"].filter(Boolean).join("&");
+    return routes.pane(room, place) + (params && `?${params}`);
 }
 
 export function readSearch(search: string): { text: string; sort: Sort } {
-    const asked = new URLSearchParams(search);
-    return { text: asked.get("q") ?? "", sort: asked.get("sort") === "newest" ? "newest" : "relevance" };
+    const params = new URLSearchParams(search);
+    return { text: params.get("q") ?? "", sort: params.get("sort") === "newest" ? "newest" : "relevance" };
 }
 
 /** The message that a URL names, which stays while something else is searched for. */

@@ -8,7 +8,7 @@ import { waveformOf } from "./waveform.ts";
 export const DURATION_MS_MAX = 20 * 60_000;
 const BITS_PER_SECOND = 32_000;
 /** 4,096 samples at 48 kHz cover the time between two levels. */
-const LEVEL_EVERY_MS = 80;
+const LEVEL_INTERVAL_MS = 80;
 const LEVEL_SAMPLES = 4_096;
 /** The first that the browser can record is used. Older Safari has only MP4. */
 const FORMATS = [
@@ -51,10 +51,10 @@ export async function record({ name, stop, onProgress }: RecordOptions): Promise
         timer = setInterval(() => {
             // A hidden page's timers are late, and the bars must stay in step with the sound.
             const now = level();
-            while (levels.length < elapsed() / LEVEL_EVERY_MS) levels.push(now);
+            while (levels.length < elapsed() / LEVEL_INTERVAL_MS) levels.push(now);
             onProgress(elapsed(), levels);
             if (elapsed() >= DURATION_MS_MAX) end();
-        }, LEVEL_EVERY_MS);
+        }, LEVEL_INTERVAL_MS);
         await new Promise((resolve) => {
             recorder.ondataavailable = ({ data }) => chunks.push(data);
             recorder.onstop = resolve;

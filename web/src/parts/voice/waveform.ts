@@ -3,7 +3,7 @@
 /** The server's limit. */
 const BARS = 64;
 /** A recording that stays below this level is silence, and is not scaled up to full bars. */
-const QUIET = 0.05;
+const SILENCE_LEVEL = 0.05;
 
 /** `count` values, each the mean of its stretch of `values`; a short list is stretched. */
 export function resample(values: readonly number[], count: number): number[] {
@@ -17,7 +17,7 @@ export function resample(values: readonly number[], count: number): number[] {
 /** Bars from 0 to 255 for levels from 0 to 1, scaled to the loudest. */
 export function waveformOf(levels: readonly number[]): number[] {
     const bars = resample(levels, BARS);
-    const loudest = Math.max(QUIET, ...bars);
+    const loudest = Math.max(SILENCE_LEVEL, ...bars);
     return bars.map((bar) => Math.round((255 * bar) / loudest));
 }
 

@@ -16,8 +16,8 @@ export const importUpload = (api: Api): Promise<ImportUpload | null> =>
         throw error;
     });
 
-export const readImport = (api: Api, wanted: ReadImport): Promise<ImportUpload> =>
-    api.call("POST", `${PATH}/read`, wanted);
+export const readImport = (api: Api, request: ReadImport): Promise<ImportUpload> =>
+    api.call("POST", `${PATH}/read`, request);
 
 export const discardImport = (api: Api): Promise<null> => api.call("DELETE", PATH);
 

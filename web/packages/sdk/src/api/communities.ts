@@ -46,9 +46,9 @@ export const handOverCommunity = (api: Api, id: CommunityId, user: UserId): Prom
 /** A page of public communities. `q` searches names and descriptions. */
 export const listOpenCommunities = (
     api: Api,
-    asked: { q?: string; limit?: number; cursor?: string | null } = {},
+    request: { q?: string; limit?: number; cursor?: string | null } = {},
     options?: CallOptions,
-): Promise<Page<OpenCommunity>> => api.call("GET", `/v1/directory${query(asked)}`, undefined, options);
+): Promise<Page<OpenCommunity>> => api.call("GET", `/v1/directory${query(request)}`, undefined, options);
 
 /** Looks up a public community by its id, or by that of one of its rooms or threads. */
 export const previewCommunity = (api: Api, id: CommunityId | RoomId): Promise<Community> =>

@@ -19,8 +19,8 @@ const of = (id: CommunityId) => `/v1/communities/${id}`;
 
 export const listWebhooks = (api: Api, id: CommunityId): Promise<Webhook[]> => api.list(`${of(id)}/webhooks`);
 
-export const createWebhook = (api: Api, id: CommunityId, wanted: CreateWebhook): Promise<MadeWebhook> =>
-    api.call("POST", `${of(id)}/webhooks`, wanted);
+export const createWebhook = (api: Api, id: CommunityId, request: CreateWebhook): Promise<MadeWebhook> =>
+    api.call("POST", `${of(id)}/webhooks`, request);
 
 export const pauseWebhook = (
     api: Api,

@@ -18,15 +18,15 @@ export interface Search {
 }
 
 /** A page of messages that match. */
-export const search = (api: Api, asked: Search, options?: CallOptions): Promise<SearchAnswer> =>
-    api.call("GET", `/v1/search${query({ ...asked })}`, undefined, options);
+export const search = (api: Api, request: Search, options?: CallOptions): Promise<SearchAnswer> =>
+    api.call("GET", `/v1/search${query({ ...request })}`, undefined, options);
 
 /** Suggests words, filters, filter values, people and rooms at the caret. */
 export const suggest = (
     api: Api,
-    asked: { q: string; at?: number; limit?: number },
+    request: { q: string; at?: number; limit?: number },
     options?: CallOptions,
-): Promise<Suggestions> => api.call("GET", `/v1/search/suggest${query(asked)}`, undefined, options);
+): Promise<Suggestions> => api.call("GET", `/v1/search/suggest${query(request)}`, undefined, options);
 
 /** Completes a prefix with words from messages. */
 export const suggestWords = async (

@@ -85,9 +85,9 @@ class Job {
         this.stored = size - parts.reduce((sum, part) => sum + part.size, 0);
         for (const part of parts) await this.send(part);
         this.options.onProgress?.(size, false);
-        for (let asked = 1; ; asked++) {
+        for (let request = 1; ; request++) {
             const file = await this.call<StoredFile>("POST", `/v1/files/${this.id}/complete`);
-            if (file.state !== "checking" || file.reason || asked >= COMPLETES_MAX) return file;
+            if (file.state !== "checking" || file.reason || request >= COMPLETES_MAX) return file;
         }
     }
 

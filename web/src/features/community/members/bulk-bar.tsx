@@ -21,7 +21,7 @@ interface BulkBarProps {
 /** The actions for the selected members. It precedes the table for the keyboard, and floats below it on screen. */
 export function BulkBar({ community, selection, onSelectAll, onChanged }: BulkBarProps) {
     const may = usePermissions({ community });
-    const [asked, ask] = useState<{ action: BulkAction; members: readonly Member[] } | null>(null);
+    const [confirming, setConfirming] = useState<{ action: BulkAction; members: readonly Member[] } | null>(null);
     const [isBusy, setBusy] = useState(false);
     const { members } = selection;
     const selectAll = () => {
@@ -42,7 +42,7 @@ export function BulkBar({ community, selection, onSelectAll, onChanged }: BulkBa
                     )}
                     <div>
                         {may("manageRoles") && (
-                            <Button onClick={() => ask({ action: "roles", members })}>
+                            <Button onClick={() => setConfirming({ action: "roles", members })}>
                                 <Shield size={16} />
                                 {text("roles.assign")}
                             </Button>
@@ -51,7 +51,7 @@ export function BulkBar({ community, selection, onSelectAll, onChanged }: BulkBa
                             <Button
                                 key={action}
                                 kind={action === "ban" ? "danger" : "plain"}
-                                onClick={() => ask({ action, members })}
+                                onClick={() => setConfirming({ action, members })}
                             >
                                 {SANCTION_ICONS[action]}
                                 {text(`moderation.${action}`)}…
@@ -60,15 +60,15 @@ export function BulkBar({ community, selection, onSelectAll, onChanged }: BulkBa
                     </div>
                 </fieldset>
             )}
-            {asked && (
+            {confirming && (
                 <BulkDialog
                     community={community}
-                    {...asked}
+                    {...confirming}
                     onDone={(users) => {
                         selection.remove(users);
                         onChanged();
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 />
             )}
         </>

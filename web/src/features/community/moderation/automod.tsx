@@ -25,7 +25,7 @@ import { PRESETS } from "./automod-presets.ts";
 export function Automod({ id }: SectionProps) {
     const { value: rules, refusal, reload } = useLoaded(id, () => listAutomodRules(client.api, id));
     const [edited, edit] = useState<EditedRule | null>(null);
-    const [asked, ask] = useState<AutomodRule | null>(null);
+    const [confirming, setConfirming] = useState<AutomodRule | null>(null);
     if (!rules) return refusal ? <Failed refusal={refusal} onRetry={reload} /> : <Loading />;
     const presets = PRESETS.map((preset) => ({ ...preset, name: text(`automodPreset.${preset.id}`) })).filter(
         ({ name }) => !rules.some(({ settings }) => settings.name === name),
@@ -51,7 +51,7 @@ export function Automod({ id }: SectionProps) {
                 <IconButton
                     label={text("automod.deleteOf", { name })}
                     icon={<Trash2 size={16} />}
-                    onClick={() => ask(rule)}
+                    onClick={() => setConfirming(rule)}
                 />
             </div>
         );
@@ -84,13 +84,13 @@ export function Automod({ id }: SectionProps) {
                 </Panel>
             )}
             {edited && <AutomodDialog community={id} rule={edited} onSaved={reload} onClose={() => edit(null)} />}
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={text("automod.deleteOf", { name: asked.settings.name ?? "" })}
+                    title={text("automod.deleteOf", { name: confirming.settings.name ?? "" })}
                     action={text("forms.delete")}
                     isDanger
-                    run={({ reason }) => deleteAutomodRule(client.api, id, asked.id, reason).then(reload)}
-                    onClose={() => ask(null)}
+                    run={({ reason }) => deleteAutomodRule(client.api, id, confirming.id, reason).then(reload)}
+                    onClose={() => setConfirming(null)}
                 >
                     {(errors) => <ReasonField errors={errors} />}
                 </Confirm>

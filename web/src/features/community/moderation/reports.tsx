@@ -20,7 +20,7 @@ import { byPerson, messagesOf } from "./report-groups.ts";
 /** The queue of open reports. */
 export function Reports({ id, permissions: { may } }: SectionProps) {
     const { value, refusal, reload, more } = useReports(id);
-    const [asked, ask] = useState<Verdict | null>(null);
+    const [confirming, setConfirming] = useState<Verdict | null>(null);
     // One page of bans. A person beyond it is offered "Ban" again, which is harmless.
     const bans = useLoaded(id, async () => (may("ban") ? (await listSanctions(client.api, id, "bans")).items : []));
     useAfterDialog(() => Promise.all([reload(), bans.reload()]));
@@ -33,7 +33,7 @@ export function Reports({ id, permissions: { may } }: SectionProps) {
                     community={id}
                     reports={reports}
                     isBanned={!!bans.value?.some(({ user }) => user.id === reports[0].user)}
-                    onVerdict={ask}
+                    onVerdict={setConfirming}
                 />
             ))}
             {!value.items.length && (
@@ -42,7 +42,9 @@ export function Reports({ id, permissions: { may } }: SectionProps) {
                 </Panel>
             )}
             {value.next && <Button onClick={() => attempt(more())}>{text("forms.more")}</Button>}
-            {asked && <VerdictDialog community={id} {...asked} onDone={reload} onClose={() => ask(null)} />}
+            {confirming && (
+                <VerdictDialog community={id} {...confirming} onDone={reload} onClose={() => setConfirming(null)} />
+            )}
         </>
     );
 }

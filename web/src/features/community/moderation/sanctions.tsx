@@ -29,7 +29,7 @@ export function Sanctions({ id, permissions }: SectionProps) {
 function SanctionList({ community, kind }: { community: CommunityId; kind: SanctionKind }) {
     const list = usePaged(kind, (cursor) => listSanctions(client.api, community, kind, cursor));
     useAfterDialog(list.reload);
-    const [asked, ask] = useState<Sanction | null>(null);
+    const [confirming, setConfirming] = useState<Sanction | null>(null);
     const liftLabel = ({ user }: Sanction) => text(`sanctions.${kind}Lift`, { name: nameAt(user, community) });
     const row = (sanction: Sanction) => {
         const { user, by, reason, until } = sanction;
@@ -54,7 +54,7 @@ function SanctionList({ community, kind }: { community: CommunityId; kind: Sanct
                     icon={<NotebookPen size={16} />}
                     onClick={() => openDialog({ kind: "member-history", community, user: user.id })}
                 />
-                <Button kind="quiet" aria-label={liftLabel(sanction)} onClick={() => ask(sanction)}>
+                <Button kind="quiet" aria-label={liftLabel(sanction)} onClick={() => setConfirming(sanction)}>
                     {text("sanctions.lift")}
                 </Button>
             </Row>
@@ -67,15 +67,15 @@ function SanctionList({ community, kind }: { community: CommunityId; kind: Sanct
                     {row}
                 </PagedRows>
             </Panel>
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={liftLabel(asked)}
+                    title={liftLabel(confirming)}
                     action={text("sanctions.lift")}
                     run={async ({ reason = "" }) => {
-                        await liftSanction(client.api, community, kind, asked.user.id, reason.trim());
-                        list.change((known) => ({ ...known, items: known.items.filter((one) => one !== asked) }));
+                        await liftSanction(client.api, community, kind, confirming.user.id, reason.trim());
+                        list.change((known) => ({ ...known, items: known.items.filter((one) => one !== confirming) }));
                     }}
-                    onClose={() => ask(null)}
+                    onClose={() => setConfirming(null)}
                 >
                     {(errors) => <ReasonField errors={errors} />}
                 </Confirm>

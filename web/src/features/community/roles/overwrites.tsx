@@ -36,7 +36,7 @@ interface OverwritesProps {
 export function Overwrites({ community, place, hint, overwrites, onChanged }: OverwritesProps) {
     const { lowerRoles } = useRank(community);
     const [edited, setEdited] = useState<Overwrite | null>(null);
-    const [asked, ask] = useState<Overwrite | null>(null);
+    const [confirming, setConfirming] = useState<Overwrite | null>(null);
     const [isPicking, setPicking] = useState(false);
     const edit = (id: string, kind: Overwrite["kind"]) =>
         setEdited(overwrites.find((one) => one.id === id) ?? { id, kind, allow: "0", deny: "0" });
@@ -71,7 +71,7 @@ export function Overwrites({ community, place, hint, overwrites, onChanged }: Ov
                         overwrite={overwrite}
                         isEditable={overwrite.kind === "member" || roles.some(({ id }) => id === overwrite.id)}
                         onEdit={() => setEdited(overwrite)}
-                        onDelete={() => ask(overwrite)}
+                        onDelete={() => setConfirming(overwrite)}
                     />
                 ))}
                 {!overwrites.length && <Row title="" hint={text("permissions.none")} />}
@@ -93,13 +93,13 @@ export function Overwrites({ community, place, hint, overwrites, onChanged }: Ov
                 </Dialog>
             )}
             {edited && <OverwriteDialog {...shared} overwrite={edited} onClose={() => setEdited(null)} />}
-            {asked && (
+            {confirming && (
                 <Confirm
                     title={text("permissions.delete")}
                     action={text("forms.delete")}
                     isDanger
-                    run={({ reason }) => deleteOverwrite(client.api, place, asked.id, reason).then(onChanged)}
-                    onClose={() => ask(null)}
+                    run={({ reason }) => deleteOverwrite(client.api, place, confirming.id, reason).then(onChanged)}
+                    onClose={() => setConfirming(null)}
                 >
                     {(errors) => (
                         <>

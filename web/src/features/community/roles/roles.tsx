@@ -24,7 +24,7 @@ export function Roles({ id }: SectionProps) {
     const roles = useRoles(id);
     const { lowerRoles } = useRank(id);
     const [edited, edit] = useState<Role | "new" | null>(null);
-    const [asked, ask] = useState<Role | null>(null);
+    const [confirming, setConfirming] = useState<Role | null>(null);
     const [listed, list] = useState<Role | null>(null);
     const counts = useLoaded(id, () => listRoleCounts(client.api, id));
     const isMoving = useRef(false);
@@ -87,7 +87,7 @@ export function Roles({ id }: SectionProps) {
                         <IconButton
                             label={text("forms.deleteOf", { name })}
                             icon={<Trash2 size={16} />}
-                            onClick={() => ask(role)}
+                            onClick={() => setConfirming(role)}
                         />
                     </>
                 )}
@@ -125,13 +125,13 @@ export function Roles({ id }: SectionProps) {
                     }}
                 />
             )}
-            {asked && (
+            {confirming && (
                 <Confirm
-                    title={text("forms.deleteOf", { name: asked.name })}
+                    title={text("forms.deleteOf", { name: confirming.name })}
                     action={text("forms.delete")}
                     isDanger
-                    run={({ reason }) => deleteRole(client.api, id, asked.id, reason)}
-                    onClose={() => ask(null)}
+                    run={({ reason }) => deleteRole(client.api, id, confirming.id, reason)}
+                    onClose={() => setConfirming(null)}
                 >
                     {(errors) => (
                         <>

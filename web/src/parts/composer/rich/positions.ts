@@ -5,24 +5,24 @@ import { EditorState, Selection } from "prosemirror-state";
 import { read } from "./read.ts";
 
 /** The sentinel, from Unicode's private use area. */
-const LETTER = "\ue000";
+const SENTINEL = "\ue000";
 
 export function positionInDocument(doc: Node, text: string, at: number, toSource: (text: string) => string): number {
     const end = Selection.atEnd(doc).head;
     if (at >= text.length) return end;
-    const marked = read(toSource(text.slice(0, at) + LETTER + text.slice(at)));
+    const marked = read(toSource(text.slice(0, at) + SENTINEL + text.slice(at)));
     let found = end;
     // Next to some delimiters, the sentinel changes how the text parses.
     if (marked.content.size !== doc.content.size + 1) return end;
     marked.descendants((node, place) => {
-        const offset = node.text?.indexOf(LETTER) ?? -1;
+        const offset = node.text?.indexOf(SENTINEL) ?? -1;
         if (offset >= 0) found = place + offset;
     });
     return found;
 }
 
 export function positionInText(doc: Node, text: string, at: number, write: (doc: Node) => string): number {
-    const marked = write(EditorState.create({ doc }).tr.insertText(LETTER, at).doc);
-    const place = marked.indexOf(LETTER);
-    return marked.replace(LETTER, "") === text ? place : text.length;
+    const marked = write(EditorState.create({ doc }).tr.insertText(SENTINEL, at).doc);
+    const place = marked.indexOf(SENTINEL);
+    return marked.replace(SENTINEL, "") === text ? place : text.length;
 }
