@@ -1,11 +1,11 @@
 /** The user actions of a `Client`. `client.ts` creates and wires the components behind them. */
 
 import type { Api } from "./api.ts";
+import type { Changes } from "./changes.ts";
 import type { ClientEvents } from "./client-options.ts";
 import type { Connection } from "./connection.ts";
 import type { Directory } from "./directory.ts";
 import { Emitter } from "./emitter.ts";
-import type { LazyChanges } from "./lazy-changes.ts";
 import type { Outbox } from "./outbox.ts";
 import type { ReadMarkers } from "./read-markers.ts";
 import { Refusal } from "./refusal.ts";
@@ -18,7 +18,7 @@ export abstract class ClientActions extends Emitter<ClientEvents> {
     abstract readonly state: State;
     abstract readonly directory: Directory;
     abstract readonly outbox: Outbox;
-    protected abstract readonly changes: LazyChanges;
+    protected abstract readonly changes: Changes;
     protected abstract readonly markers: ReadMarkers;
     protected abstract connection: Connection | null;
 

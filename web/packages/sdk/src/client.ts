@@ -3,14 +3,13 @@
 import { Api } from "./api.ts";
 import { withRetries } from "./backoff.ts";
 import { until } from "./cell.ts";
+import { Changes } from "./changes.ts";
 import { ClientActions } from "./client-actions.ts";
 import type { ClientOptions, Drafts } from "./client-options.ts";
 import { Clock } from "./clock.ts";
 import { Connection } from "./connection.ts";
 import type { Phase } from "./connection-options.ts";
 import { Directory } from "./directory.ts";
-import { LazyChanges } from "./lazy-changes.ts";
-import { LazyThreads } from "./lazy-threads.ts";
 import type { OfflineCache } from "./offline-cache.ts";
 import { Outbox } from "./outbox.ts";
 import { People } from "./people.ts";
@@ -18,6 +17,7 @@ import { Pushes } from "./pushes.ts";
 import { ReadMarkers } from "./read-markers.ts";
 import { socketUrl } from "./socket-url.ts";
 import { State } from "./state.ts";
+import { Threads } from "./threads.ts";
 import type { TimelineAction } from "./timeline.ts";
 import { Timelines } from "./timelines.ts";
 import { plainTimers, type Timer, type Timers } from "./timers.ts";
@@ -40,14 +40,14 @@ export class Client extends ClientActions {
     private readonly clock: Clock;
     /** Loaded on demand, so that it does not delay the first paint. */
     private readonly cache: Promise<OfflineCache | null>;
-    protected readonly changes: LazyChanges;
+    protected readonly changes: Changes;
     protected readonly markers: ReadMarkers;
     /** From the last `hello`. */
     private restoredAt = "";
     private readonly now: () => number;
     readonly outbox: Outbox;
     private readonly pushes: Pushes;
-    private readonly threads: LazyThreads;
+    private readonly threads: Threads;
     private readonly timers: Timers;
     /** The latest preferences from the server. */
     private preferences: Preferences | undefined;
@@ -74,11 +74,7 @@ export class Client extends ClientActions {
             moved: () => this.threads.follow(),
         });
         this.timelines.countsLater = !!options.defer;
-        this.threads = new LazyThreads(
-            this.timelines,
-            (Threads) => new Threads(this.api, timers, this.timelines),
-            options.defer?.() ?? restAfter,
-        );
+        this.threads = new Threads(this.api, timers, this.timelines, options.defer?.() ?? restAfter);
         this.outbox = new Outbox({
             state: this.state,
             clock: this.clock,
@@ -102,8 +98,8 @@ export class Client extends ClientActions {
                 .then(({ OfflineCache }) => new OfflineCache({ ...parts, storage }));
         // The client works without it, but keeps nothing across restarts.
         this.cache = cache ? cache.catch(() => null) : Promise.resolve(null);
-        this.changes = new LazyChanges({ ...parts, cache: this.cache }, restAfter);
-        if (storage) this.changes.resume();
+        this.changes = new Changes({ ...parts, cache: this.cache });
+        if (storage) this.resumeChanges();
         this.drafts = {
             of: (room) => this.state.drafts.of(room),
             set: (room, text) => {
@@ -326,7 +322,13 @@ export class Client extends ClientActions {
         this.markers.flush();
         this.people.watchSoon();
         this.withCache((cache) => cache.sweepSoon(this.options.defer));
-        this.changes.resume();
+        this.resumeChanges();
+    }
+
+    private resumeChanges(): void {
+        Promise.resolve(this.options.restAfter)
+            .then(() => this.changes.resume())
+            .catch(() => {});
     }
 
     private changed(room: RoomId, action: TimelineAction): void {

@@ -84,10 +84,13 @@ export class DirectoryReader {
             ({ id, parent, permissions }) =>
                 renewed.includes(parent?.room ?? "") && (permissions || this.state.access.get(id)),
         );
-        await Promise.all([this.name(), forEachConcurrently(threads, CONCURRENCY, ({ id }) => this.readRights(id))]);
+        await Promise.all([
+            this.name(),
+            forEachConcurrently(threads, CONCURRENCY, ({ id }) => this.readPermissions(id)),
+        ]);
     }
 
-    private async readRights(id: RoomId): Promise<void> {
+    private async readPermissions(id: RoomId): Promise<void> {
         const { permissions } = await this.api.call<Room>("GET", `/v1/rooms/${id}`);
         if (permissions === undefined) return;
         const access = this.state.access.get(id);

@@ -2,16 +2,16 @@
 
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
-import type { DirectoryReader } from "./directory-reader.ts";
+import { DirectoryReader } from "./directory-reader.ts";
 import type { People } from "./people.ts";
 import { isUnread, type RoomEntry } from "./rooms.ts";
 import type { State } from "./state.ts";
 import { applySync, type ListCursors } from "./sync.ts";
 import type { Timelines } from "./timelines.ts";
-import type { CommunityId, Identified, Resumed, RoomId, Synced } from "./types.ts";
+import type { CommunityId, Identified, Resumed, RoomId, Synced, ThreadState } from "./types.ts";
 
 export class Directory {
-    private readonly reader: () => Promise<DirectoryReader>;
+    private readonly reader: DirectoryReader;
     /** The cursors of the last `sync` request. */
     private sentCursors: ListCursors = {};
 
@@ -22,15 +22,9 @@ export class Directory {
         private readonly timelines: Timelines,
         people: People,
     ) {
-        let reader: DirectoryReader | undefined;
-        this.reader = async () => {
-            if (reader) return reader;
-            const { DirectoryReader } = await import("./directory-reader.ts");
-            reader ??= new DirectoryReader(state, api, connection, people, (told, isAnswer) =>
-                this.apply(told, isAnswer),
-            );
-            return reader;
-        };
+        this.reader = new DirectoryReader(state, api, connection, people, (synced, isAnswer) =>
+            this.apply(synced, isAnswer),
+        );
     }
 
     /** The cursors for a `sync` request that is about to be sent. */
@@ -62,13 +56,11 @@ export class Directory {
                 ? room
                 : { ...room, read: room.parent && !followed?.includes(room.id) ? room.read : room.head, mentions: 0 };
         this.state.setRooms([...this.state.rooms.get().values()].map(cleared));
-        const listed = [...threads, ...(synced.threads ?? [])];
-        if (listed.length) void this.use((reader) => reader.learn(listed));
-        this.apply({ ...synced, badges }, true);
+        this.apply({ ...synced, badges }, true, [...threads, ...(synced.threads ?? [])]);
     }
 
-    /** Applies an answer to `sync`, or a push. */
-    apply(synced: Synced, isAnswer = false): void {
+    /** Applies an answer to `sync`, or a push. `threads` are added once their rooms are listed. */
+    apply(synced: Synced, isAnswer = false, threads: readonly ThreadState[] = []): void {
         const known = this.state.rooms.get();
         const { renewed, isBehind } = applySync(this.state, synced, isAnswer ? this.sentCursors : undefined);
         const rooms = this.state.rooms.get();
@@ -76,10 +68,11 @@ export class Directory {
         // An open thread may be missing from `rooms`, in which case its parent is unknown.
         const isRenewed = (id: RoomId) => !rooms.has(id) || renewed.includes(rooms.get(id)?.parent?.room ?? id);
         if (renewed.length) this.timelines.renew(isRenewed);
+        if (threads.length) this.reader.learn(threads);
         for (const [id, badge] of Object.entries(synced.badges ?? {})) if (!rooms.has(id)) void this.find(id, badge);
         const lacks = ({ name, parent }: RoomEntry) =>
             parent ? known.has(parent.room) && renewed.includes(parent.room) : !name;
-        if (synced.lists && [...rooms.values()].some(lacks)) void this.use((reader) => reader.complete(renewed));
+        if (synced.lists && [...rooms.values()].some(lacks)) void this.reader.complete(renewed);
     }
 
     forget(id: CommunityId): void {
@@ -91,7 +84,7 @@ export class Directory {
      * which is `[head, read, mentions?]`, or else as read.
      */
     async find(id: RoomId, badge?: readonly number[]): Promise<RoomEntry | undefined> {
-        await this.use((reader) => reader.find(id, badge));
+        await this.reader.find(id, badge);
         return this.state.rooms.get().get(id);
     }
 
@@ -102,21 +95,16 @@ export class Directory {
 
     /** Resolves once all lists are current. Changes are pushed, so this is only for callers that must wait for one. */
     readAll(): Promise<void> {
-        return this.use((reader) => reader.read());
+        return this.reader.read();
     }
 
     /** Like `readAll`. Without a connection it reads only this community, or the conversations. */
     read(id: CommunityId | null): Promise<void> {
-        return this.use((reader) => reader.read(id));
+        return this.reader.read(id);
     }
 
     /** Reloads the names of a conversation's members, and renames it after them. */
     readPeople(room: RoomId): Promise<void> {
-        return this.use((reader) => reader.name(room));
-    }
-
-    private use(use: (reader: DirectoryReader) => Promise<void> | void): Promise<void> {
-        // Without the reader there is no line either; the next connection brings it all.
-        return this.reader().then(use, () => {});
+        return this.reader.name(room);
     }
 }

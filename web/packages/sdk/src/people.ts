@@ -1,10 +1,11 @@
 /** Other people: their names, looked up on demand, their presence, and who is typing. */
 
+import { readUsers } from "./api/accounts.ts";
 import type { Api } from "./api.ts";
 import type { Connection } from "./connection.ts";
 import type { State } from "./state.ts";
 import type { Timer, Timers } from "./timers.ts";
-import type { Page, Presence, RoomId, User, UserId } from "./types.ts";
+import type { Presence, RoomId, User, UserId } from "./types.ts";
 
 /** People looked up by one request. */
 const LOOKUP_BATCH_MAX = 100;
@@ -80,10 +81,8 @@ export class People {
     private lookUp(): void {
         while (this.waiting.length) {
             const users = this.waiting.splice(0, LOOKUP_BATCH_MAX);
-            // Not by `readUsers`, which would bring its whole module into a page's first script.
-            this.api
-                .call<Page<User>>("GET", `/v1/users?ids=${users}`)
-                .then(({ items }) => this.learn(items))
+            readUsers(this.api, users)
+                .then((found) => this.learn(found))
                 .catch(() => {
                     // They are requested again when next shown.
                 })

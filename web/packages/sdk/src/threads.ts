@@ -21,18 +21,31 @@ export class Threads {
     /** Messages whose reply counts need reloading, by room. */
     private readonly due = new Map<RoomId, Set<Seq>>();
     private timer: Timer | null = null;
+    private isUpdateQueued = false;
 
     constructor(
         private readonly api: Api,
         private readonly timers: Timers,
         private readonly timelines: Timelines,
+        /** No thread is followed until this resolves. */
+        private readonly after?: Promise<unknown>,
     ) {}
 
     /** Follows the threads of the rooms that are followed live, and no others. */
     follow(): void {
+        if (this.isUpdateQueued) return;
+        this.isUpdateQueued = true;
+        Promise.resolve(this.after)
+            .then(() => this.isUpdateQueued && this.update())
+            .catch(() => {});
+    }
+
+    private update(): void {
+        this.isUpdateQueued = false;
         const roots = this.timelines
             .live()
             .flatMap((room) => this.timelines.get(room).messages.filter(({ thread }) => thread));
+        if (!roots.length && !this.followed.size) return;
         const before = new Set(this.followed.keys());
         this.followed.clear();
         for (const { room, seq, thread } of roots.slice(-FOLLOWED_MAX)) {
@@ -90,6 +103,7 @@ export class Threads {
     }
 
     close(): void {
+        this.isUpdateQueued = false;
         this.timers.clear(this.timer);
         this.timer = null;
         this.followed.clear();

@@ -12,6 +12,7 @@
 import type { Api } from "./api.ts";
 import { withRetries } from "./backoff.ts";
 import type { Connection } from "./connection.ts";
+import { seqOfDate } from "./date-search.ts";
 import { asRefusal } from "./refusal.ts";
 import { can } from "./rights.ts";
 import { withHead } from "./rooms.ts";
@@ -290,7 +291,6 @@ export class Timelines {
 
     /** Shows the messages from a given day on. Returns the first of them, or null if there are none. */
     async loadDate(room: RoomId, date: Date): Promise<Seq | null> {
-        const { seqOfDate } = await import("./date-search.ts");
         const seq = await seqOfDate(date.getTime(), (where) => this.history(room, where));
         if (seq !== null) await this.loadAround(room, seq);
         return seq;
