@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 
 /** In kB, gzipped. */
-const LIMITS = { "first script": 60, "first load": 110, "lazy script": 75 };
+const LIMITS = { "first script": 80, "first load": 110, "lazy script": 75 };
 
 const folder = process.argv[2] ?? "dist";
 const manifest = JSON.parse(readFileSync(join(folder, ".vite/manifest.json"), "utf8"));

@@ -7,12 +7,12 @@ import { useSession } from "@/lib/session.ts";
 import { soon } from "@/lib/soon.ts";
 import { useLanguage } from "@/lib/text/language.ts";
 import { Boundary } from "@/ui/boundary.tsx";
+import { Toasts } from "@/ui/toasts.tsx";
 import { Shell } from "./shell.tsx";
 
 const SignIn = lazy(() => import("@/features/sign-in/sign-in.tsx").then(({ SignIn }) => ({ default: SignIn })));
 const Register = lazy(() => import("@/features/sign-in/register.tsx"));
 const Links = lazy(() => import("@/features/sign-in/links.tsx"));
-const ToastList = soon(() => import("@/ui/toast-list.tsx"));
 const Tooltips = soon(() => import("@/ui/tooltips.tsx"));
 
 export function App() {
@@ -38,8 +38,8 @@ export function App() {
                     <Route component={Shell} />
                 </Switch>
             </Boundary>
+            <Toasts />
             <Boundary instead={null}>
-                <ToastList />
                 <Tooltips />
             </Boundary>
         </>

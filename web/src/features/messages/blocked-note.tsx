@@ -1,4 +1,4 @@
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./message-row.module.css";
 
 /** Stands in for the message of a blocked person. */

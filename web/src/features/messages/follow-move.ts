@@ -2,7 +2,7 @@ import { asRefusal, locateMessage, type Message } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 const UNREADABLE = ["not_found", "not_member", "forbidden"];

@@ -5,7 +5,7 @@ import { useUser } from "@/lib/client.ts";
 import { shortDateOf } from "@/lib/format.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import css from "./origin.module.css";
 
 /** Where a copied message came from, with a link if the reader has that room. */

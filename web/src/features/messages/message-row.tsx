@@ -15,20 +15,20 @@ import { useNameColour } from "@/parts/roles/name-colours.ts";
 import { Avatar } from "@/ui/avatar.tsx";
 import { Boundary } from "@/ui/boundary.tsx";
 import { openedTool } from "./actions.ts";
+import { BlockedNote } from "./blocked-note.tsx";
 import { type Entry, isMessage, isQuiet, keyOf, timeOfEntry } from "./entries.ts";
+import { ForwardedFrom } from "./forwarded-from.tsx";
+import { LinkPreviews } from "./link-previews.tsx";
 import css from "./message-row.module.css";
+import { OutgoingNote } from "./outgoing-note.tsx";
 import { Quote } from "./quote.tsx";
 import { Reactions } from "./reactions.tsx";
 import { Separator } from "./separator.tsx";
 import { ThreadSummary } from "./thread-summary.tsx";
 
-const OutgoingNote = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.OutgoingNote })));
-const BlockedNote = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.BlockedNote })));
-const LinkPreviews = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.LinkPreviews })));
 const Poll = lazy(() => import("./poll.tsx"));
-const ForwardedFrom = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.ForwardedFrom })));
-const MovedFrom = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.MovedFrom })));
-const SelectBox = lazy(() => import("./deferred-views.ts").then((later) => ({ default: later.SelectBox })));
+const MovedFrom = lazy(() => import("./moved-from.tsx"));
+const SelectBox = lazy(() => import("./select-box.tsx"));
 const MessageEditor = lazy(() => import("@/parts/composer/message-editor.tsx"));
 
 export type RowFooter = ComponentType<{ message: TimelineMessage }> | undefined;
@@ -152,11 +152,7 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
     const isBlocked = useValue(blockedPeople).includes(message.by);
     const [isShown, setShown] = useState(false);
     if (isBlocked && !isShown && !deleted) {
-        return (
-            <Boundary instead={null}>
-                <BlockedNote onShow={() => setShown(true)} />
-            </Boundary>
-        );
+        return <BlockedNote onShow={() => setShown(true)} />;
     }
     const close = (end?: "delete" | "saved") => {
         stopEditing(room, seq);
@@ -181,17 +177,9 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                     />
                 </Boundary>
             )}
-            {!deleted && message.forwarded && (
-                <Boundary instead={<p>&nbsp;</p>}>
-                    <ForwardedFrom room={room} from={message.forwarded} />
-                </Boundary>
-            )}
+            {!deleted && message.forwarded && <ForwardedFrom room={room} from={message.forwarded} />}
             {!message.poll && words}
-            {message.text.includes("://") && (
-                <Boundary instead={null}>
-                    <LinkPreviews message={message} />
-                </Boundary>
-            )}
+            {message.text.includes("://") && <LinkPreviews message={message} />}
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
             {!deleted && !!message.files_removed && <p className={css.deleted}>{text("messages.fileRemoved")}</p>}
             {!deleted && message.poll && (
@@ -247,9 +235,7 @@ function Draft({ room, outgoing }: { room: RoomId; outgoing: Outgoing }) {
         <>
             <Words text={outgoing.text} />
             {outgoing.files && <Attachments room={room} files={outgoing.files} />}
-            <Boundary instead={null}>
-                <OutgoingNote room={room} outgoing={outgoing} />
-            </Boundary>
+            <OutgoingNote room={room} outgoing={outgoing} />
         </>
     );
 }

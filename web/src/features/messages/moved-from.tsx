@@ -6,7 +6,7 @@ import css from "./origin.module.css";
 import { usePlaceName } from "./use-place-name.ts";
 
 /** Shows a moved message's original room beside its time. */
-export function MovedFrom({ moved }: { moved: Moved }) {
+export default function MovedFrom({ moved }: { moved: Moved }) {
     const place = usePlaceName(moved.room);
     const name = useUser(moved.by)?.display ?? text("common.someone");
     return (

@@ -7,7 +7,7 @@ import { editorOf } from "@/lib/editing.ts";
 import { errorMessage } from "@/lib/error-message.ts";
 import { focusComposer } from "@/lib/focus-composer.ts";
 import { dropTempField, openTempField } from "@/lib/temp-field.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { Boundary } from "@/ui/boundary.tsx";
 import css from "./message-row.module.css";
 

@@ -6,6 +6,7 @@ import { text } from "@/lib/text/core.ts";
 import { EmojiName } from "@/parts/markdown/emoji-name.tsx";
 import { allowedOn, openedTool, react } from "./actions.ts";
 import css from "./reactions.module.css";
+import { whoReacted } from "./who-reacted.ts";
 
 export function Reactions({ message }: { message: Message }) {
     const { room, seq, reactions } = message;
@@ -49,7 +50,6 @@ function Chip({ room, seq, reaction, isAllowed }: ChipProps) {
     const chip = useRef<HTMLButtonElement>(null);
     /** Loads who reacted on hover, in time for the tooltip. */
     const learn = async () => {
-        const { whoReacted } = await import("./deferred-views.ts");
         const who = await whoReacted(room, seq, reaction);
         if (chip.current && who) chip.current.dataset.tip = who;
     };

@@ -7,7 +7,7 @@ import css from "./selection.module.css";
 import { selection, selectRangeTo, toggleSelected } from "./selection.ts";
 
 /** A checkbox that covers its whole row. The row keeps the focus, so that the list's keys go on working. */
-export function SelectBox({ message }: { message: Message }) {
+export default function SelectBox({ message }: { message: Message }) {
     const box = useRef<HTMLButtonElement>(null);
     const name = useUser(message.by)?.display ?? text("common.someone");
     const isSelected = useSyncExternalStore(selection.subscribe, () =>

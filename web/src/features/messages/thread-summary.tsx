@@ -9,7 +9,7 @@ import { text } from "@/lib/text/core.ts";
 import { Boundary } from "@/ui/boundary.tsx";
 import css from "./thread-summary.module.css";
 
-const LastReply = soon(() => import("./deferred-views.ts").then((later) => ({ default: later.LastReply })));
+const LastReply = soon(() => import("./last-reply.tsx"));
 
 /** A thread's number of replies and the time of the last one. */
 export function ThreadSummary({ room, thread }: { room: RoomId; thread: Summary }) {

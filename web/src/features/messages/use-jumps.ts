@@ -8,6 +8,7 @@ import { type Jump, jumpers } from "@/lib/jump.ts";
 import { attempt } from "@/ui/attempt.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { covers, type Entry, indexOfSeq } from "./entries.ts";
+import { followMove } from "./follow-move.ts";
 import type { RowWindow } from "./row-window.ts";
 
 const FLASH_MS = 2_400;
@@ -77,8 +78,7 @@ export function useJumps({ room, target, line, entries, scroller, rows }: JumpsP
         if (jump.align === "center") {
             if (!gone) setFlashed(found);
             // `useMovedTarget` follows the message that the URL names.
-            else if (!gone.moved_to || gone.seq !== target)
-                attempt(import("./deferred-views.ts").then((later) => later.followMove(gone)));
+            else if (!gone.moved_to || gone.seq !== target) attempt(followMove(gone));
         }
         setJump(null);
         setFirst(false);

@@ -1,4 +1,4 @@
-import type { Message, Push, RoomId, Seq } from "@hubbub/sdk";
+import { type Message, type Push, type RoomId, readMessage, type Seq } from "@hubbub/sdk";
 import { useEffect, useState, useSyncExternalStore } from "react";
 import { client } from "@/lib/client.ts";
 import { indexOfSeq } from "./entries.ts";
@@ -6,9 +6,6 @@ import { indexOfSeq } from "./entries.ts";
 const KEPT_MAX = 200;
 /** Messages outside the windows in memory, read for a quoted line or the start of a thread. */
 const read = new Map<string, Promise<Message | null>>();
-
-/** Not the SDK's, which would bring its whole module into the first script. */
-const readMessage = (room: RoomId, seq: Seq) => client.api.call<Message>("GET", `/v1/rooms/${room}/messages/${seq}`);
 
 /** The key of the message that a push changes. */
 const changedBy = (push: Push): string =>
@@ -35,7 +32,7 @@ export function useMessage(room: RoomId, seq: Seq = 0): Message | null | undefin
         const key = `${room} ${seq}`;
         let latest: Promise<Message | null> | null = null;
         const show = async () => {
-            const reading = read.get(key) ?? readMessage(room, seq).catch(() => null);
+            const reading = read.get(key) ?? readMessage(client.api, room, seq).catch(() => null);
             if (read.size >= KEPT_MAX) read.clear();
             read.set(key, reading);
             latest = reading;

@@ -1,8 +1,8 @@
 import { listReacted, type Reaction, type RoomId, type Seq } from "@hubbub/sdk";
 import { bidiIsolate } from "@/lib/bidi-isolate.ts";
 import { client, nameAt } from "@/lib/client.ts";
+import { text } from "@/lib/text/core.ts";
 import { language } from "@/lib/text/language.ts";
-import { text } from "@/lib/text/text.ts";
 import { parentOf } from "./actions.ts";
 
 /** Names in the tooltip; the others are counted. */

@@ -2,7 +2,7 @@ import type { Account, BackupFile, BackupStanding, ClusterView, MemberView } fro
 import { fireEvent, render, screen, waitFor } from "@testing-library/preact";
 import { describe, expect, test, vi } from "vitest";
 import { click, node, page, refusal, show, type, user } from "@/testing/views.ts";
-import ToastList from "@/ui/toast-list.tsx";
+import { Toasts } from "@/ui/toasts.tsx";
 import { Accounts } from "./accounts.tsx";
 import { Backups } from "./backups.tsx";
 import { Jobs } from "./jobs.tsx";
@@ -67,7 +67,7 @@ describe("Accounts", () => {
 
     test("refusal to list more accounts is shown", async () => {
         await showAccounts();
-        render(<ToastList />);
+        render(<Toasts />);
         node.on(`GET ${USERS}`, () => refusal(403, "forbidden", "only owners may list accounts"));
         await click("button", "Show more");
         await screen.findByText("Only owners may list accounts.");
@@ -77,7 +77,7 @@ describe("Accounts", () => {
         node.on(`GET ${USERS}`, () => page([{ ...account("Yuki"), disabled: true }]));
         node.on(`POST ${USERS}/yuki/enable`, () => refusal(403, "forbidden", "only owners may enable accounts"));
         await show(<Accounts />);
-        render(<ToastList />);
+        render(<Toasts />);
         await click("button", "Actions for Yuki");
         await click("menuitem", "Enable");
         await screen.findByText("Only owners may enable accounts.");

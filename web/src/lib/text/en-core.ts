@@ -38,6 +38,22 @@ export const coreEnglish = {
     "messages.react": "Add a reaction",
     "messages.threadTitle": "Thread",
     "messages.edit": "Edit",
+    "messages.discard": "Discard",
+    "messages.notSent": "Not sent.",
+    "messages.others": "{count|one:# more|other:# more}",
+    "messages.sending": "Sending…",
+    "messages.typing": "{who} {count|one:is|other:are} typing",
+    "messages.typingMany": "Several people are typing",
+    "messages.waiting": "Will be sent when you reconnect",
+    "messages.waitingBusy": "The server is busy. Retrying {when}",
+    "messages.waitingSlow": "Slow mode is on. Sending {when}",
+
+    "blocks.message": "Message from a blocked person.",
+    "blocks.show": "Show",
+    "files.sendWithout": "Send without files",
+    "forward.from": "Forwarded from {name}, {date}",
+    "forward.fromThread": "Replied in a thread",
+    "move.unreadable": "This message was moved to a place that you cannot read.",
 
     "people.imported": "imported",
 

@@ -1,6 +1,6 @@
 /** Renders a message's Markdown, from its syntax tree straight to elements and never through HTML. */
 
-import { createElement, lazy, type ReactNode, Suspense, useMemo } from "react";
+import { createElement, type ReactNode, useMemo } from "react";
 import { CodeBlock } from "./code-block.tsx";
 import { EmojiName } from "./emoji-name.tsx";
 import css from "./markdown.module.css";
@@ -9,10 +9,9 @@ import { MessageLink } from "./message-link.tsx";
 import { parse } from "./parse.ts";
 import { isOnlyEmoji, wordsOf } from "./plain-text.ts";
 import { Spoiler } from "./spoiler.tsx";
+import { TableBlock } from "./table-block.tsx";
 import { TaskMark } from "./task-mark.tsx";
 import type { Block, Inline } from "./tree.ts";
-
-const TableBlock = lazy(() => import("./table-block.tsx").then(({ TableBlock }) => ({ default: TableBlock })));
 
 interface MarkdownProps {
     text: string;
@@ -57,11 +56,7 @@ function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode
         case "rule":
             return <hr />;
         case "table":
-            return (
-                <Suspense fallback={null}>
-                    <TableBlock align={block.align} rows={block.rows} draw={words} />
-                </Suspense>
-            );
+            return <TableBlock align={block.align} rows={block.rows} draw={words} />;
         case "list": {
             const items = block.items.map(({ checked, blocks }) =>
                 createElement(

@@ -49,6 +49,22 @@ export const core: Record<keyof typeof coreEnglish, string> = {
     "messages.react": "Reagieren",
     "messages.threadTitle": "Thread",
     "messages.edit": "Bearbeiten",
+    "messages.discard": "Verwerfen",
+    "messages.notSent": "Nicht gesendet.",
+    "messages.others": "{count|one:# weitere|other:# weitere}",
+    "messages.sending": "Wird gesendet …",
+    "messages.typing": "{who} {count|one:schreibt|other:schreiben}",
+    "messages.typingMany": "Mehrere schreiben",
+    "messages.waiting": "Wird gesendet, sobald du wieder verbunden bist",
+    "messages.waitingBusy": "Der Server ist beschäftigt: wird {when} noch einmal gesendet",
+    "messages.waitingSlow": "Langsamer Modus: wird {when} gesendet",
+
+    "blocks.message": "Nachricht einer blockierten Person.",
+    "blocks.show": "Anzeigen",
+    "files.sendWithout": "Ohne Dateien senden",
+    "forward.from": "Weitergeleitet von {name}, {date}",
+    "forward.fromThread": "Antwort in einem Thread",
+    "move.unreadable": "Diese Nachricht wurde an einen Ort verschoben, den du nicht lesen kannst.",
 
     "people.imported": "importiert",
 

@@ -42,8 +42,6 @@ export const messages: Record<keyof typeof english, string> = {
     "forward.hint": "Dort können alle die Kopie lesen, auch wenn das Original geändert oder gelöscht wird.",
     "forward.comment": "Kommentar (optional)",
     "forward.done": "Weitergeleitet",
-    "forward.from": "Weitergeleitet von {name}, {date}",
-    "forward.fromThread": "Antwort in einem Thread",
 
     "lists.more": "Mehr anzeigen",
 
@@ -52,20 +50,11 @@ export const messages: Record<keyof typeof english, string> = {
     "markdown.noCopy":
         "Dein Browser blockiert den Zugriff auf die Zwischenablage. Markiere den Code und kopiere ihn selbst.",
 
-    "messages.typing": "{who} {count|one:schreibt|other:schreiben}",
-    "messages.typingMany": "Mehrere schreiben",
-    "messages.others": "{count|one:# weitere|other:# weitere}",
     "messages.reactWith": "Mit {emoji} reagieren",
     "messages.actions": "Aktionen für die Nachricht",
     "messages.reply": "Antworten",
     "messages.noReplies": "Noch keine Antworten",
     "messages.lastReply": "Letzte Antwort {ago}",
-    "messages.sending": "Wird gesendet …",
-    "messages.waiting": "Wird gesendet, sobald du wieder verbunden bist",
-    "messages.waitingSlow": "Langsamer Modus: wird {when} gesendet",
-    "messages.waitingBusy": "Der Server ist beschäftigt: wird {when} noch einmal gesendet",
-    "messages.notSent": "Nicht gesendet.",
-    "messages.discard": "Verwerfen",
     "messages.monthBefore": "Voriger Monat",
     "messages.monthAfter": "Nächster Monat",
     "messages.toBeginning": "Zur ersten Nachricht",
@@ -127,7 +116,6 @@ export const messages: Record<keyof typeof english, string> = {
     "move.from": "verschoben aus {place}",
     "move.fromHidden": "hierher verschoben",
     "move.by": "Verschoben von {name}",
-    "move.unreadable": "Diese Nachricht wurde an einen Ort verschoben, den du nicht lesen kannst.",
 
     "notSent.reaction": "Deine Reaktion wurde nicht gesendet.",
     "notSent.pin": "Deine Änderung der angehefteten Nachrichten wurde nicht gesendet.",

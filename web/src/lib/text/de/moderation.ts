@@ -130,8 +130,6 @@ export const moderation: Record<keyof typeof english, string> = {
     "blocks.none": "Du hast niemanden blockiert. Klicke dazu auf einen Namen.",
     "blocks.block": "Blockieren",
     "blocks.unblock": "Freigeben",
-    "blocks.message": "Nachricht einer blockierten Person.",
-    "blocks.show": "Anzeigen",
     "blocks.youBlocked": "Du hast {name} blockiert.",
     "blocks.closed": "Du kannst dieser Person keine Nachrichten senden.",
 

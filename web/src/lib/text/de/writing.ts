@@ -104,7 +104,6 @@ export const writing: Record<keyof typeof english, string> = {
     "files.describe": "{name} beschreiben",
     "files.description": "Beschreibung",
     "files.descriptionHint": "Für alle, die es nicht sehen können, und für die Suche.",
-    "files.sendWithout": "Ohne Dateien senden",
     "files.download": "{name} herunterladen",
     "files.failed": "{name} konnte nicht geladen werden.",
     "files.unplayable": "Dieser Browser kann das nicht abspielen. Lade es stattdessen herunter.",

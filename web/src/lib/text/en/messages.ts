@@ -39,8 +39,6 @@ export const messages = {
     "forward.hint": "Everyone there can read the copy, even if the original is changed or deleted.",
     "forward.comment": "Comment (optional)",
     "forward.done": "Forwarded",
-    "forward.from": "Forwarded from {name}, {date}",
-    "forward.fromThread": "Replied in a thread",
 
     "lists.more": "Show more",
 
@@ -48,20 +46,11 @@ export const messages = {
     "markdown.copyCode": "Copy code",
     "markdown.noCopy": "Your browser blocked clipboard access. Select the code and copy it manually.",
 
-    "messages.typing": "{who} {count|one:is|other:are} typing",
-    "messages.typingMany": "Several people are typing",
-    "messages.others": "{count|one:# more|other:# more}",
     "messages.reactWith": "React with {emoji}",
     "messages.actions": "Message actions",
     "messages.reply": "Reply",
     "messages.noReplies": "No replies yet",
     "messages.lastReply": "Last reply {ago}",
-    "messages.sending": "Sending…",
-    "messages.waiting": "Will be sent when you reconnect",
-    "messages.waitingSlow": "Slow mode is on. Sending {when}",
-    "messages.waitingBusy": "The server is busy. Retrying {when}",
-    "messages.notSent": "Not sent.",
-    "messages.discard": "Discard",
     "messages.monthBefore": "Previous month",
     "messages.monthAfter": "Next month",
     "messages.toBeginning": "Jump to first message",
@@ -122,7 +111,6 @@ export const messages = {
     "move.from": "moved from {place}",
     "move.fromHidden": "moved here",
     "move.by": "Moved by {name}",
-    "move.unreadable": "This message was moved to a place that you cannot read.",
 
     "notSent.reaction": "Your reaction was not sent.",
     "notSent.pin": "Your change to the pins was not sent.",

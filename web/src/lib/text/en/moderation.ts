@@ -128,8 +128,6 @@ export const moderation = {
     "blocks.none": "You have not blocked anyone. To block someone, click their name.",
     "blocks.block": "Block",
     "blocks.unblock": "Unblock",
-    "blocks.message": "Message from a blocked person.",
-    "blocks.show": "Show",
     "blocks.youBlocked": "You have blocked {name}.",
     "blocks.closed": "You cannot send messages to this person.",
 

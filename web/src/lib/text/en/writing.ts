@@ -102,7 +102,6 @@ export const writing = {
     "files.describe": "Describe {name}",
     "files.description": "Description",
     "files.descriptionHint": "For people who cannot see it, and for search.",
-    "files.sendWithout": "Send without files",
     "files.download": "Download {name}",
     "files.failed": "{name} could not be loaded.",
     "files.unplayable": "This browser cannot play it. Download it instead.",
