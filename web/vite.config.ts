@@ -1,11 +1,9 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { minify } from "terser";
-import { defineConfig, type Plugin } from "vite";
+import { defineConfig, minify, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
 import { coreTextsOnly } from "./tools/core-texts.ts";
 import { countLines } from "./tools/count-lines.ts";
-import { privateNames } from "./tools/private-names.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 /** The node that `npm run dev` proxies API requests to. */
@@ -37,34 +35,12 @@ const preload: Plugin = {
     },
 };
 
-/** Strips an icon down to its paths, which are all that src/ui/icon.ts needs. */
-const bareIcons: Plugin = {
-    name: "bare-icons",
-    transform: {
-        filter: { id: /\/lucide-react\/dist\/esm\/icons\// },
-        handler: (code) => ({
-            code: code.replace(/ (name|size|key): ("[^"]*"|\d+),?|,?\s*aliases: \[[^\]]*\]|^__iconData\.node;/gm, ""),
-            map: null,
-        }),
-    },
-};
-
-/** Minifies the first script a second time. Terser is too slow for all files, but its output is smaller. */
-const shrinkFirst: Plugin = {
-    name: "shrink-first",
-    generateBundle: {
-        order: "post",
-        async handler(_, bundle) {
-            for (const part of Object.values(bundle)) {
-                if (part.type !== "chunk" || !part.isEntry) continue;
-                part.code =
-                    (await minify(part.code, { module: true, ecma: 2020, compress: { passes: 3 } })).code ?? part.code;
-            }
-        },
-    },
+/** Vite copies `public/` unchanged, but this script blocks rendering. */
+const minifyAppearance: Plugin = {
+    name: "minify-appearance",
     async writeBundle({ dir }) {
         const source = await readFile(path("./public/appearance.js"), "utf8");
-        await writeFile(`${dir}/appearance.js`, (await minify(source, { toplevel: true })).code ?? source);
+        await writeFile(`${dir}/appearance.js`, (await minify("appearance.js", source)).code);
     },
 };
 
@@ -98,19 +74,10 @@ const listParts: Plugin = {
     },
 };
 
-/** The shortest possible class names: hashes do not compress and would make up most of their size. */
-const classNames = new Map<string, string>();
-function shortClassName(name: string, file: string): string {
-    const key = `${file} ${name}`;
-    const known = classNames.get(key) ?? `c${classNames.size.toString(36)}`;
-    classNames.set(key, known);
-    return known;
-}
-
-export default defineConfig(({ command, mode }) => ({
+export default defineConfig(({ mode }) => ({
     plugins: process.env.HUBBUB_WEB_COVERAGE
-        ? [countLines, bareIcons, preload, listParts]
-        : [coreTextsOnly, privateNames, bareIcons, preload, shrinkFirst, compileAhead, listParts],
+        ? [countLines, preload, listParts]
+        : [coreTextsOnly, preload, minifyAppearance, compileAhead, listParts],
     resolve: {
         alias: [
             // Preact is a fifth of React's size. Without these lines, and with react installed, the client runs on React.
@@ -127,12 +94,7 @@ export default defineConfig(({ command, mode }) => ({
             { find: /^@hubbub\/sdk$/, replacement: path("./packages/sdk/src/index.ts") },
         ],
     },
-    css: {
-        modules: {
-            localsConvention: "camelCaseOnly",
-            ...(command === "build" ? { generateScopedName: shortClassName } : {}),
-        },
-    },
+    css: { modules: { localsConvention: "camelCaseOnly" } },
     build: {
         target: ["chrome120", "firefox128", "safari17"],
         assetsInlineLimit: 0,
@@ -143,8 +105,6 @@ export default defineConfig(({ command, mode }) => ({
             resolveDependencies: (_, files) => files.filter((file) => file.endsWith(".css")),
         },
         rolldownOptions: {
-            // Terser is known to take most of the time.
-            checks: { bundlerTimings: false },
             output: {
                 codeSplitting: {
                     groups: [

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 const web = fileURLToPath(new URL("..", import.meta.url));
 const read = (folder) => JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
 /** Build tools, which are not bundled. */
-const BUILDERS = ["terser", "vite"];
+const BUILDERS = ["vite"];
 /** Packages whose data is copied into our sources, with its licence. */
 const COPIED = { emojilib: "src/parts/emoji" };
 
