@@ -1,4 +1,5 @@
 import { readFile, writeFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig, minify, type Plugin } from "vite";
 import { chunkOf } from "./tools/chunks.ts";
@@ -124,6 +125,14 @@ export default defineConfig(({ mode }) => ({
     },
     test: {
         environment: "happy-dom",
+        // Each file gets fresh globals and modules in a VM context, but workers start and load happy-dom only once.
+        pool: mode === "node" ? "forks" : "vmForks",
+        // Never one: with a single worker, Vitest would run all files in the same context.
+        maxWorkers: Math.max(2, availableParallelism() - 1),
+        // Waits end as soon as their condition holds. These limits only catch hangs, so they allow for a busy machine.
+        testTimeout: 60_000,
+        hookTimeout: 60_000,
+        expect: { poll: { timeout: 20_000 } },
         // Node.js 20 needs this flag for WebSocket.
         execArgv: ["--experimental-websocket"],
         // Tests that start a node have their own command: `npm run test:node`.

@@ -1,10 +1,11 @@
 /**
  * Support for tests that draw a view: the page's real client, signed in to a fresh fake node in each test.
  *
- * Each feature tests its views in one `views.test.tsx`, because every test file takes a second to start.
+ * Each feature tests its views in one `views.test.tsx`, because every test file imports its modules anew.
  * Import this module before the view, so that the view gets the doubles of `libraries.tsx`.
  */
 
+import { MessageChannel } from "node:worker_threads";
 import { cleanup, configure, fireEvent, render, screen } from "@testing-library/preact";
 import type { ReactElement } from "react";
 import { afterEach, beforeEach, vi } from "vitest";
@@ -20,14 +21,15 @@ vi.mock("lucide-react", async () => (await import("./libraries.tsx")).lucide);
 vi.mock("virtua", async () => (await import("./libraries.tsx")).virtua);
 vi.mock("wouter", async () => (await import("./libraries.tsx")).wouter);
 
-// Waits end as soon as their condition holds; the limits only matter on a slow machine.
-configure({ asyncUtilTimeout: 5_000 });
-vi.setConfig({ testTimeout: 20_000 });
+// Waits end as soon as their condition holds; the limit only matters on a slow machine.
+configure({ asyncUtilTimeout: 20_000 });
 // By default, every unsuccessful poll of a wait formats the whole page for its error message.
 configure({ getElementError: (message) => new Error(message ?? "") });
 
 export let node = new FakeNode();
 
+// happy-dom has none.
+vi.stubGlobal("MessageChannel", MessageChannel);
 vi.stubGlobal("fetch", (url: string, init: RequestInit) => node.fetch(url, init));
 vi.stubGlobal("WebSocket", function WebSocket() {
     return node.connect();

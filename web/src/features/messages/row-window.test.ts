@@ -12,12 +12,13 @@ let autoScroll: AutoScroll;
 let rows: RowWindow;
 let scroller: HTMLElement;
 let box: HTMLElement;
+/** Each rendered row's offset from the first, and their total height. */
+let layout: { tops: Map<Element, number>; height: number };
 
 const fixed = (element: HTMLElement, name: string, descriptor: PropertyDescriptor) =>
     Object.defineProperty(element, name, { configurable: true, ...descriptor });
 const padding = () => (box.style.paddingBlock.match(/[\d.]+/g) ?? [0, 0]).map(Number) as [number, number];
-const sum = (elements: Iterable<Element>) => [...elements].reduce((px, { id }) => px + heightOf(Number(id)), 0);
-const full = () => padding()[0] + sum(box.children) + padding()[1];
+const full = () => padding()[0] + layout.height + padding()[1];
 
 /** Lays out the requested rows vertically, as a browser would. */
 function draw() {
@@ -25,14 +26,19 @@ function draw() {
     const known = new Map([...box.children].map((row) => [row.id, row]));
     const drawn = entries.slice(...part).map(({ seq }) => known.get(String(seq)) ?? rowOf(Number(seq)));
     box.replaceChildren(...drawn);
+    layout = { tops: new Map(), height: 0 };
+    for (const row of drawn) {
+        layout.tops.set(row, layout.height);
+        layout.height += heightOf(Number(row.id));
+    }
     rows.drawn(entries, part);
 }
 
 function rowOf(seq: number): Element {
     const row = Object.assign(document.createElement("div"), { id: String(seq) });
     row.getBoundingClientRect = () => {
-        const before = [...box.children].slice(0, [...box.children].indexOf(row));
-        return new DOMRect(0, padding()[0] + sum(before) - scroller.scrollTop, 100, heightOf(seq));
+        const top = layout.tops.get(row) ?? layout.height;
+        return new DOMRect(0, padding()[0] + top - scroller.scrollTop, 100, heightOf(seq));
     };
     return row;
 }
@@ -59,6 +65,7 @@ function scrollBy(px: number) {
 }
 
 beforeEach(() => {
+    layout = { tops: new Map(), height: 0 };
     entries = rowsFrom(1_000, 1_500);
     scroller = document.createElement("div");
     box = document.createElement("div");

@@ -1,6 +1,6 @@
 import type { Role } from "@hubbub/sdk";
 import { screen, waitFor } from "@testing-library/preact";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { blockedPeople } from "@/lib/blocked.ts";
 import { client } from "@/lib/client.ts";
 import { ME, node, page, show, user } from "@/testing/views.ts";
@@ -42,10 +42,13 @@ test("newcomer with a self-assigned role is told about raid mode, without a requ
 
 test("raid mode banner expires without a push", async () => {
     node.list.details = { permissions: String(bitOf("timeout")) };
-    node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(1_500), joined_after: inMs(-60_000) }));
-    await show(<ModerationBanners community="c" />);
+    const { rerender } = await show(<div />);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldAdvanceTime: true });
+    node.on(`GET ${C}/raid-mode`, () => ({ until: inMs(600_000), joined_after: inMs(-60_000) }));
+    rerender(<ModerationBanners community="c" />);
     await screen.findByText(/^Raid mode in Sea/);
     expect(screen.queryByText("End raid mode")).toBeNull();
+    await vi.advanceTimersByTimeAsync(2 * 600_000);
     await waitFor(() => expect(screen.queryByText(/^Raid mode in Sea/)).toBeNull());
 });
 
