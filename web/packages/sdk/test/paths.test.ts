@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Api } from "../src/api.ts";
 
-test("crafted id cannot traverse to another route", async () => {
+test("s12: crafted id cannot traverse to another route", async () => {
     const asked: string[] = [];
     const fetch = async (address: unknown) => {
         asked.push(String(address));
