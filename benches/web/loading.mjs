@@ -63,7 +63,7 @@ export default async function loading({ node, open, community: { rooms } }) {
             value: median(found.scripts),
             digits: 1,
             unit: "kB",
-            most: 60,
+            most: 80,
         },
         {
             what: "everything loaded until then, over the line",

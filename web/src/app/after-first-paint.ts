@@ -1,6 +1,6 @@
-/** What the page does once it is drawn. */
+/** Set-up that runs after the first paint. */
 
-// Code is read in the computer's own font until this one is there: it is as large as half of the first script.
+// This font is large, so code uses the system's monospace font until it loads.
 import "@fontsource-variable/geist-mono/index.css";
 import { session } from "@/lib/session.ts";
 import { settleSignOut } from "@/lib/sign-out.ts";
@@ -8,20 +8,20 @@ import { followOtherTabs } from "./other-tabs.ts";
 import { showRefusedChanges } from "./refused-changes.ts";
 import { saveSnapshotOnHide } from "./save-snapshot.ts";
 
-const KEEP_AFTER_MS = 2_000;
+const REGISTER_DELAY_MS = 2_000;
 
 followOtherTabs();
 saveSnapshotOnHide();
 showRefusedChanges();
 if (session.get() !== "signed-in") void settleSignOut();
 
-/** Lets `sw.js` keep the page. Not while developing: it would show yesterday's files. */
-async function keepPage(): Promise<void> {
+/** Registers `sw.js`, except in development, where it would serve stale files. */
+async function registerServiceWorker(): Promise<void> {
     if (import.meta.env.PROD) await navigator.serviceWorker?.register("/sw.js");
 }
-// Storing all parts takes as much processor time as showing the page, so it waits until that is done.
+// Caching all chunks costs as much CPU as rendering the page, so it is delayed.
 setTimeout(() => {
-    keepPage().catch(() => {
-        // Forbidden here: then the page needs its server.
+    registerServiceWorker().catch(() => {
+        // Service workers are blocked, so the page cannot start offline.
     });
-}, KEEP_AFTER_MS);
+}, REGISTER_DELAY_MS);

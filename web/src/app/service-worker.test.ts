@@ -8,28 +8,28 @@ import { expect, test } from "vitest";
 const ORIGIN = "http://node";
 const SOURCE = readFileSync(new URL("../../public/sw.js", import.meta.url), "utf8");
 
-type Asked = string | { url: string };
-const pathOf = (asked: Asked) => new URL(typeof asked === "string" ? asked : asked.url, ORIGIN).pathname;
+type RequestLike = string | { url: string };
+const pathOf = (request: RequestLike) => new URL(typeof request === "string" ? request : request.url, ORIGIN).pathname;
 
 function browser(filesMax: number) {
     const server = { build: "one", isUp: true, isStorageBroken: false };
     const builds = new Map<string, Map<string, string>>();
-    const fetch = async (asked: Asked) => {
+    const fetch = async (request: RequestLike) => {
         if (!server.isUp) throw new TypeError("offline");
-        const path = pathOf(asked);
+        const path = pathOf(request);
         if (path !== "/") return new Response(path === "/parts.json" ? "[]" : `file ${path}`);
         return new Response(`<script src="/assets/${server.build}.js">`, { headers: { "content-type": "text/html" } });
     };
     const open = (name: string) => {
         const files = builds.get(name) ?? new Map<string, string>();
         builds.set(name, files);
-        const put = async (asked: Asked, answer: Response) => {
+        const put = async (request: RequestLike, answer: Response) => {
             const count = [...builds.values()].reduce((sum, build) => sum + build.size, 0);
             if (count >= filesMax) throw new DOMException("full", "QuotaExceededError");
-            files.set(pathOf(asked), await answer.text());
+            files.set(pathOf(request), await answer.text());
         };
-        const match = async (asked: Asked) =>
-            files.has(pathOf(asked)) ? new Response(files.get(pathOf(asked))) : undefined;
+        const match = async (request: RequestLike) =>
+            files.has(pathOf(request)) ? new Response(files.get(pathOf(request))) : undefined;
         const addAll = (paths: string[]) => Promise.all(paths.map(async (path) => put(path, await fetch(path))));
         return { put, match, addAll };
     };
@@ -47,8 +47,8 @@ function browser(filesMax: number) {
     const self = { addEventListener: listeners.set.bind(listeners), skipWaiting() {} };
     runInNewContext(SOURCE, { self, caches, fetch, URL, setTimeout() {}, location: { origin: ORIGIN }, navigator: {} });
 
-    /** Gives the text of the answer, once all work is done. Fails if any of it does. */
-    async function tell(type: string, path = "/") {
+    /** Dispatches an event, awaits all of its work, and returns the response's text. */
+    async function dispatch(type: string, path = "/") {
         const work: Promise<unknown>[] = [];
         let answer: Promise<Response> | undefined;
         listeners.get(type)?.({
@@ -60,16 +60,16 @@ function browser(filesMax: number) {
         await Promise.all(work);
         return response?.text();
     }
-    return { server, install: () => tell("install"), ask: (path: string) => tell("fetch", path) };
+    return { server, install: () => dispatch("install"), ask: (path: string) => dispatch("fetch", path) };
 }
 
-test("a part that a full storage does not take is answered all the same", async () => {
+test("chunk is served when the cache is full", async () => {
     const { install, ask } = browser(2);
     await install();
     expect(await ask("/assets/later.js")).toBe("file /assets/later.js");
 });
 
-test("with room for one build, the new one takes the place of the old", async () => {
+test("new build evicts the old one when only one fits", async () => {
     const { server, install, ask } = browser(2);
     await install();
     server.build = "two";
@@ -81,7 +81,7 @@ test("with room for one build, the new one takes the place of the old", async ()
     ]);
 });
 
-test("a broken storage fails neither the installation nor an answer", async () => {
+test("broken cache fails neither installation nor requests", async () => {
     const { server, install, ask } = browser(10);
     server.isStorageBroken = true;
     await install();

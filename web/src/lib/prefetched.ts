@@ -1,22 +1,22 @@
-/** Takes over what `public/appearance.js` has asked the server for while the page's own script was on its way. */
+/** Reuses the requests that `public/appearance.js` started while the first script was loading. */
 
-/** Older answers are not worth having. */
-const GOOD_MS = 10_000;
+/** Older responses are discarded. */
+const MAX_AGE_MS = 10_000;
 
-/** Another tab may be asking, and has its turn first. */
-const TURN_MS_MAX = 100;
+/** The longest wait for the prefetch to start, since another tab may hold the lock. */
+const LOCK_TIMEOUT_MS = 100;
 
-/** By URL, and by whom it was asked for. Each is taken once. */
+/** Prefetched responses, keyed by URL and authorisation. Each is used once. */
 const { asked, isAsking } = globalThis as { asked?: Map<string, Promise<Response>>; isAsking?: Promise<void> };
 
-/** Settled when the first question is on its way: drawing the page would hold it up. */
+/** Resolves once the first request is sent. Rendering earlier would delay it. */
 export const prefetchStarted = () =>
-    Promise.race([isAsking, new Promise((resolve) => setTimeout(resolve, TURN_MS_MAX))]);
+    Promise.race([isAsking, new Promise((resolve) => setTimeout(resolve, LOCK_TIMEOUT_MS))]);
 
 export const fetchPrefetched = (url: RequestInfo | URL, init?: RequestInit): Promise<Response> => {
     const key = url + ((init?.headers as Record<string, string> | undefined)?.authorization ?? "");
-    const answer = asked?.get(key);
+    const response = asked?.get(key);
     asked?.delete(key);
-    const ask = () => fetch(url, init);
-    return answer && performance.now() < GOOD_MS ? answer.catch(ask) : ask();
+    const refetch = () => fetch(url, init);
+    return response && performance.now() < MAX_AGE_MS ? response.catch(refetch) : refetch();
 };

@@ -10,18 +10,18 @@ import css from "./field.module.css";
 interface Labels {
     label: string;
     hint?: ReactNode;
-    /** Why the value was refused; shown beside the field and told to who does not see it. */
+    /** The validation error, shown beside the field and announced to screen readers. */
     error?: string | undefined;
 }
 
 interface FieldProps extends InputHTMLAttributes<HTMLInputElement>, Labels {
-    /** What stands in the box at its end, such as a button. */
+    /** Trailing content inside the box, such as a button. */
     end?: ReactNode;
 }
 
 export function Field({ label, hint, error, end, className = "", ...rest }: FieldProps) {
     const id = useId();
-    const input = <input id={id} {...rest} className={css.input} {...told(id, hint, error)} />;
+    const input = <input id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)} />;
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
             {end ? (
@@ -46,7 +46,7 @@ export function TextArea({
     const id = useId();
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
-            <textarea id={id} {...rest} className={css.input} {...told(id, hint, error)} />
+            <textarea id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)} />
         </Labelled>
     );
 }
@@ -62,14 +62,14 @@ export function Select({
     const id = useId();
     return (
         <Labelled id={id} label={label} hint={hint} error={error} className={className}>
-            <select id={id} {...rest} className={css.input} {...told(id, hint, error)}>
+            <select id={id} {...rest} className={css.input} {...ariaProps(id, hint, error)}>
                 {children}
             </select>
         </Labelled>
     );
 }
 
-const told = (id: string, hint: ReactNode, error: string | undefined) => ({
+const ariaProps = (id: string, hint: ReactNode, error: string | undefined) => ({
     "aria-invalid": error ? true : undefined,
     "aria-describedby": error || hint ? `${id}-note` : undefined,
 });

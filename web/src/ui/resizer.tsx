@@ -5,7 +5,7 @@ const STEP = 20;
 
 interface ResizerProps {
     label: string;
-    /** The edge of its parent at which it stands, in reading direction. */
+    /** The parent's edge that it sits on, in reading direction. */
     side: "start" | "end";
     width: number;
     min: number;
@@ -17,7 +17,7 @@ interface ResizerProps {
 /** An edge that sets the width of its parent: by dragging or the arrow keys. A double click resets it. */
 export function Resizer({ label, side, width, min, max, onResize, onReset }: ResizerProps) {
     const isAtRight = (side === "end") !== (document.documentElement.dir === "rtl");
-    const resize = (wanted: number) => onResize(Math.round(Math.max(min, Math.min(max, wanted))));
+    const resize = (requested: number) => onResize(Math.round(Math.max(min, Math.min(max, requested))));
     const begin = (event: PointerEvent<HTMLElement>) => {
         const edge = event.currentTarget;
         const box = edge.parentElement?.getBoundingClientRect();
@@ -36,7 +36,7 @@ export function Resizer({ label, side, width, min, max, onResize, onReset }: Res
         resize(width + ((event.key === "ArrowRight") === isAtRight ? STEP : -STEP));
     };
     return (
-        // biome-ignore lint/a11y/useSemanticElements: a line that can be moved is no <hr>
+        // biome-ignore lint/a11y/useSemanticElements: a movable separator is not an <hr>
         <div
             role="separator"
             tabIndex={0}

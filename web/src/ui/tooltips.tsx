@@ -1,4 +1,4 @@
-/** One tooltip for the whole page: what has `data-tip` shows it after a moment's rest, or when the keyboard gets there. */
+/** The page's single tooltip. It shows an element's `data-tip` after a short hover, or on keyboard focus. */
 
 import { useEffect, useRef } from "react";
 import { position } from "./position.ts";
@@ -6,8 +6,8 @@ import css from "./tooltips.module.css";
 
 const CAN_HOVER = matchMedia("(hover: hover)");
 const AFTER_MS = 450;
-/** Whoever has just read one sees the next at once. */
-const STILL_READING_MS = 400;
+/** Within this time after one tooltip, the next shows without a delay. */
+const SKIP_DELAY_MS = 400;
 
 export default function Tooltips() {
     const tip = useRef<HTMLDivElement>(null);
@@ -43,7 +43,7 @@ export default function Tooltips() {
             const isByKeyboard = event.type === "focusin" && element?.matches(":focus-visible");
             if (!element || isTouch || (event.type === "focusin" && !isByKeyboard)) return;
             owner = element;
-            const isReading = performance.now() - hiddenAt < STILL_READING_MS;
+            const isReading = performance.now() - hiddenAt < SKIP_DELAY_MS;
             timer = setTimeout(() => show(element), isReading ? 0 : AFTER_MS);
         };
         const ends = ["pointerdown", "keydown", "wheel", "blur"] as const;
@@ -57,7 +57,7 @@ export default function Tooltips() {
             for (const end of ends) removeEventListener(end, hide);
         };
     }, []);
-    // What it says is the name of its owner already.
+    // Hidden from screen readers, since it repeats the element's accessible name.
     return <div ref={tip} popover="manual" aria-hidden="true" className={css.tip} />;
 }
 

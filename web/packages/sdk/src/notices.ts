@@ -1,8 +1,8 @@
 /**
- * What happened in a room beside its messages: who came and went, what it is called now, what was pinned. A page of
- * history has messages alone, so this is read from the room's log, for the stretch that the room's timeline shows.
+ * A room's notices: joins, departures, renames and pins. History pages contain only messages, so notices are read from
+ * the room's log, for the range that the timeline shows.
  *
- * Failure: what could not be read is asked for again when the timeline changes the next time.
+ * Failure: a failed read is retried when the timeline next changes.
  */
 
 import type { Api } from "./api.ts";
@@ -14,20 +14,20 @@ const TYPES = ["member.joined", "member.left", "member.removed", "message.pinned
 
 export type Notice = Extract<RoomEvent, { type: (typeof TYPES)[number] }>;
 
-/** Both ends are part of it. */
-interface Stretch {
+/** An inclusive range of seqs. */
+interface SeqRange {
     readonly from: Seq;
     readonly to: Seq;
 }
 
 const LOG_PAGE = 100;
-/** Events looked through for one stretch. Where more than these lie between the messages, the others are left out. */
-const LOOKED_THROUGH_MAX = 1_000;
+/** The most events scanned for one range. Notices beyond that are omitted. */
+const SCAN_EVENTS_MAX = 1_000;
 
 const isNotice = (event: RoomEvent): event is Notice => (TYPES as readonly string[]).includes(event.type);
 
 /** The part of the log that a timeline shows. */
-function stretchOf({ messages, moreBefore, moreAfter, applied }: Timeline): Stretch {
+function rangeOf({ messages, moreBefore, moreAfter, applied }: Timeline): SeqRange {
     return {
         from: moreBefore ? (messages[0]?.seq ?? applied + 1) : 1,
         to: moreAfter ? (messages.at(-1)?.seq ?? 0) : applied,
@@ -35,7 +35,7 @@ function stretchOf({ messages, moreBefore, moreAfter, applied }: Timeline): Stre
 }
 
 /** The first seq from `at` on that is no message of the timeline. */
-function nextHole({ messages }: Timeline, at: Seq): Seq {
+function nextGap({ messages }: Timeline, at: Seq): Seq {
     let hole = at;
     for (const { seq } of messages) {
         if (seq > hole) break;
@@ -46,8 +46,8 @@ function nextHole({ messages }: Timeline, at: Seq): Seq {
 
 export class Notices implements Readable<readonly Notice[]> {
     private notices: readonly Notice[] = [];
-    /** What was looked through. */
-    private known: Stretch | null = null;
+    /** The range scanned so far. */
+    private known: SeqRange | null = null;
     private line: Timeline | null = null;
     private isReading = false;
     private readonly watchers = new Set<() => void>();
@@ -69,12 +69,12 @@ export class Notices implements Readable<readonly Notice[]> {
     follow(line: Timeline): void {
         if (!line.loaded) return;
         this.line = line;
-        this.hear(line);
+        this.receive(line);
         void this.read();
     }
 
-    /** Takes over what came live, if it follows what is known. */
-    private hear({ recent, applied }: Timeline): void {
+    /** Adds live events that directly follow the scanned range. */
+    private receive({ recent, applied }: Timeline): void {
         const { known } = this;
         const first = recent[0]?.seq;
         if (!known || first === undefined || applied <= known.to || first > known.to + 1) return;
@@ -86,20 +86,20 @@ export class Notices implements Readable<readonly Notice[]> {
         if (this.isReading) return;
         this.isReading = true;
         try {
-            for (let next = this.missing(); next; next = this.missing()) await this.lookThrough(next);
+            for (let next = this.missing(); next; next = this.missing()) await this.scan(next);
         } catch {
-            // The messages are there without it.
+            // The messages are still shown, without notices.
         } finally {
             this.isReading = false;
         }
     }
 
-    private missing(): Stretch | null {
+    private missing(): SeqRange | null {
         if (!this.line) return null;
-        const { from, to } = stretchOf(this.line);
+        const { from, to } = rangeOf(this.line);
         if (from > to) return null;
         if (this.known && (this.known.to < from - 1 || this.known.from > to + 1)) {
-            // The reader has gone to another place.
+            // The reader has jumped to another range.
             this.known = null;
             this.notices = [];
         }
@@ -109,12 +109,12 @@ export class Notices implements Readable<readonly Notice[]> {
         return known.from > from ? { from, to: known.from - 1 } : null;
     }
 
-    /** Reads the log where it has something else than messages. */
-    private async lookThrough({ from, to }: Stretch): Promise<void> {
+    /** Reads the log in the gaps between messages. */
+    private async scan({ from, to }: SeqRange): Promise<void> {
         const found: RoomEvent[] = [];
-        const holeFrom = (at: Seq) => (this.line ? nextHole(this.line, at) : at);
+        const holeFrom = (at: Seq) => (this.line ? nextGap(this.line, at) : at);
         let looked = 0;
-        for (let at = holeFrom(from); at <= to && looked < LOOKED_THROUGH_MAX; looked += LOG_PAGE) {
+        for (let at = holeFrom(from); at <= to && looked < SCAN_EVENTS_MAX; looked += LOG_PAGE) {
             const limit = Math.min(LOG_PAGE, to - at + 1);
             const path = `/v1/rooms/${this.room}/events?after=${at - 1}&limit=${limit}`;
             const { items } = await this.api.call<Page<RoomEvent>>("GET", path);

@@ -11,7 +11,7 @@ import type { Message, RoomEvent, RoomId, Seq } from "./types.ts";
 /** How many of the newest threads are followed. */
 const FOLLOWED_MAX = 200;
 /** A busy thread's root message is read at most once in this time. */
-const READ_EVERY_MS = 1_000;
+const RELOAD_INTERVAL_MS = 1_000;
 /** With more messages than this in one room, as after a reconnect, a page is read instead. */
 const SINGLE_MAX = 4;
 
@@ -21,18 +21,31 @@ export class Threads {
     /** Messages whose reply counts need reloading, by room. */
     private readonly due = new Map<RoomId, Set<Seq>>();
     private timer: Timer | null = null;
+    private isUpdateQueued = false;
 
     constructor(
         private readonly api: Api,
         private readonly timers: Timers,
         private readonly timelines: Timelines,
+        /** No thread is followed until this resolves. */
+        private readonly after?: Promise<unknown>,
     ) {}
 
     /** Follows the threads of the rooms that are followed live, and no others. */
     follow(): void {
+        if (this.isUpdateQueued) return;
+        this.isUpdateQueued = true;
+        Promise.resolve(this.after)
+            .then(() => this.isUpdateQueued && this.update())
+            .catch(() => {});
+    }
+
+    private update(): void {
+        this.isUpdateQueued = false;
         const roots = this.timelines
             .live()
             .flatMap((room) => this.timelines.get(room).messages.filter(({ thread }) => thread));
+        if (!roots.length && !this.followed.size) return;
         const before = new Set(this.followed.keys());
         this.followed.clear();
         for (const { room, seq, thread } of roots.slice(-FOLLOWED_MAX)) {
@@ -57,7 +70,7 @@ export class Threads {
     }
 
     /** A thread named after its root message loses the name when that text changes. */
-    hear({ room, type, data }: RoomEvent): void {
+    receive({ room, type, data }: RoomEvent): void {
         if (type !== "message.edited" && type !== "message.deleted") return;
         const hasThread = this.timelines.get(room).messages.some(({ seq, thread }) => seq === data.target && thread);
         if (hasThread) this.readSoon(room, data.target);
@@ -65,7 +78,7 @@ export class Threads {
 
     private readSoon(room: RoomId, seq: Seq): void {
         this.due.set(room, (this.due.get(room) ?? new Set<Seq>()).add(seq));
-        this.timer ??= this.timers.set(() => this.count(), READ_EVERY_MS);
+        this.timer ??= this.timers.set(() => this.count(), RELOAD_INTERVAL_MS);
     }
 
     private count(): void {
@@ -85,11 +98,12 @@ export class Threads {
         if (!thread) return;
         const before = this.timelines.get(room).messages.find((message) => message.seq === seq)?.thread;
         this.timelines.apply(room, { type: "thread", seq, thread });
-        // Replies that follow a moved message make nothing unread, so no push tells of them.
+        // Replies moved with their root make nothing unread, so they cause no push.
         if ((moved || moved_to) && before && before.replies !== thread.replies) this.readSoon(room, seq);
     }
 
     close(): void {
+        this.isUpdateQueued = false;
         this.timers.clear(this.timer);
         this.timer = null;
         this.followed.clear();

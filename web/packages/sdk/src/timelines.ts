@@ -10,8 +10,9 @@
  */
 
 import type { Api } from "./api.ts";
-import { patiently } from "./backoff.ts";
+import { withRetries } from "./backoff.ts";
 import type { Connection } from "./connection.ts";
+import { seqOfDate } from "./date-search.ts";
 import { asRefusal } from "./refusal.ts";
 import { can } from "./rights.ts";
 import { withHead } from "./rooms.ts";
@@ -23,17 +24,17 @@ import type { History, Page, RoomEvent, RoomId, Seq } from "./types.ts";
 const PAGE = 50;
 /** Timelines kept for a quick return. */
 const TIMELINES_MAX = 30;
-/** Concurrent changes of subscriptions, so that a thousand of them hold up no other request. */
-const LANES = 3;
+/** Limits concurrent subscription changes, so that a thousand of them do not block other requests. */
+const CONCURRENCY = 3;
 const LOG_PAGE = 100;
 /** Gaps longer than this are not worth replaying: the newest page is read instead. */
-const HEAL_EVENTS_MAX = 1_000;
+const GAP_EVENTS_MAX = 1_000;
 
 export interface TimelineHooks {
     /** Fills a room's empty timeline from the cache. */
     restore(room: RoomId): Promise<void>;
     changed(room: RoomId, action: TimelineAction): void;
-    /** A room is followed live from now on, or no longer. */
+    /** The set of live rooms has changed. */
     moved(): void;
 }
 
@@ -47,9 +48,9 @@ export class Timelines {
     /** Rooms that are not followed live, and whose subscription has yet to be changed or ended. */
     private readonly left = new Set<RoomId>();
     private leaving = 0;
-    /** The rooms to follow in mode `unread`, by who asked for it. */
+    /** The rooms to follow in mode `unread`, by owner. */
     private readonly unread = new Map<object, ReadonlySet<RoomId>>();
-    /** How far the rooms in mode `unread` were when last told. A resume tells of them again. */
+    /** The last pushed head of each room in mode `unread`. A resume repeats these pushes. */
     readonly unreadHeads = new Map<RoomId, Seq>();
     private isPaused = false;
     /** Rooms whose history was refused, and which therefore show only new messages. */
@@ -59,7 +60,7 @@ export class Timelines {
     private readonly healing = new Set<RoomId>();
     private readonly loading = new Map<string, Promise<void>>();
     /** The window being loaded, by room. */
-    private readonly wanted = new Map<RoomId, Promise<void>>();
+    private readonly pendingWindows = new Map<RoomId, Promise<void>>();
     /** Rooms in order of last use. */
     private recent: RoomId[] = [];
     /** While this is set, entering a room does not read its counts of replies; `Threads` does when it starts. */
@@ -114,7 +115,7 @@ export class Timelines {
         const { loaded, messages } = this.get(room);
         // A claim changes the author of imported messages without an event in their room.
         const isCurrent = loaded && !(this.cached.delete(room) && messages.some((message) => message.imported));
-        if (this.isLive(room) && !isCurrent && !this.wanted.has(room)) await this.show(room, {});
+        if (this.isLive(room) && !isCurrent && !this.pendingWindows.has(room)) await this.show(room, {});
     }
 
     /** The last handled seq of each room that is followed live, for resuming. */
@@ -148,14 +149,14 @@ export class Timelines {
         this.hooks.moved();
     }
 
-    /** Has `unread` pushed for these rooms while they are not followed live. Replaces the `owner`'s earlier rooms. */
+    /** Subscribes to these rooms in mode `unread` while they are not live. Replaces the `owner`'s earlier rooms. */
     followUnread(owner: object, rooms: ReadonlySet<RoomId>): void {
         const before = this.unread.get(owner) ?? new Set();
         this.unread.set(owner, rooms);
         this.leave([...before, ...rooms].filter((room) => before.has(room) !== rooms.has(room) && !this.isLive(room)));
     }
 
-    /** After a connection, whose session has these subscriptions: makes the missing ones, and ends those left over. */
+    /** Reconciles the session's subscriptions after connecting: adds missing ones and ends surplus ones. */
     connected(has: Readonly<Record<RoomId, { gap?: boolean }>>): void {
         for (const room of this.left) if (!has[room]) this.left.delete(room);
         for (const room of this.entered) if (!has[room] || has[room].gap) this.entered.delete(room);
@@ -164,10 +165,10 @@ export class Timelines {
         this.leaveClosed();
     }
 
-    /** Enters the open rooms again in which the person's rights may have changed. */
+    /** Resubscribes to open rooms whose permissions may have changed. */
     renew(isRenewed: (room: RoomId) => boolean): void {
         for (const room of this.entered) if (isRenewed(room)) this.entered.delete(room);
-        // Later, so that a room is not entered twice when this is part of a connection.
+        // Deferred, so that a room is not subscribed twice during connection setup.
         queueMicrotask(() => this.enterMissing());
     }
 
@@ -187,11 +188,11 @@ export class Timelines {
     leaveClosed(): void {
         const connection = this.connection();
         for (const room of this.left) {
-            if (!connection?.isReady || this.leaving >= LANES) return;
+            if (!connection?.isReady || this.leaving >= CONCURRENCY) return;
             this.left.delete(room);
             this.leaving++;
             // Decided at each attempt, since the room may have been opened again.
-            const ask = async () => {
+            const send = async () => {
                 if (this.isLive(room)) return;
                 const isWanted = [...this.unread.values()].some((rooms) => rooms.has(room));
                 this.unreadHeads.delete(room);
@@ -201,7 +202,7 @@ export class Timelines {
                     (await connection.request("subscribe", { room, mode: "unread" })).head,
                 );
             };
-            void patiently(ask, this.timers)
+            void withRetries(send, this.timers)
                 .catch(({ code }) => code === "disconnected" && this.left.add(room))
                 .then(() => {
                     this.leaving--;
@@ -228,10 +229,10 @@ export class Timelines {
             const line = this.get(room);
             const after = line.loaded ? { after: line.applied } : {};
             const follow = () => connection.request("subscribe", { room, mode: "live", ...after });
-            const followed = patiently(follow, this.timers);
+            const followed = withRetries(follow, this.timers);
             // No need to wait for the answer: the page and later events are merged by seq.
             const newest = () => this.loadNewest(room);
-            const shown = line.loaded ? undefined : (this.wanted.get(room)?.catch(newest) ?? newest());
+            const shown = line.loaded ? undefined : (this.pendingWindows.get(room)?.catch(newest) ?? newest());
             shown?.catch(() => {});
             const { permissions, members, online, head, read, mentions, gap } = await followed;
             this.state.access.set(room, { permissions: BigInt(permissions), members, online });
@@ -244,7 +245,7 @@ export class Timelines {
             this.state.failures.set(room, null);
             const known = this.get(room);
             const isRegained = can(BigInt(permissions), "history") && this.withheld.delete(room);
-            if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.readAnew(room);
+            if (isRegained || (line.loaded && (gap || known.stale || head < line.applied))) await this.reload(room);
             else if (!line.loaded && head > known.applied) this.gap(room, head);
             else if (!this.countsLater && line.messages.some(({ thread }) => thread)) await this.countReplies(room);
         } catch (error) {
@@ -256,12 +257,12 @@ export class Timelines {
     /** Brings a room that is not on screen up to `head`. */
     catchUp(room: RoomId, head: Seq): Promise<void> {
         this.gap(room, head);
-        return this.heal(room);
+        return this.fillGap(room);
     }
 
     /** The server was restored from a backup: forgets all messages except unsent ones. */
     reset(): void {
-        this.wanted.clear();
+        this.pendingWindows.clear();
         this.loading.clear();
         for (const room of this.state.timelines.keys()) this.apply(room, { type: "reset", isRestored: true });
     }
@@ -290,7 +291,6 @@ export class Timelines {
 
     /** Shows the messages from a given day on. Returns the first of them, or null if there are none. */
     async loadDate(room: RoomId, date: Date): Promise<Seq | null> {
-        const { seqOfDate } = await import("./date-search.ts");
         const seq = await seqOfDate(date.getTime(), (where) => this.history(room, where));
         if (seq !== null) await this.loadAround(room, seq);
         return seq;
@@ -337,16 +337,16 @@ export class Timelines {
     }
 
     private async show(room: RoomId, where: Where, anew = false): Promise<void> {
-        const asked = this.history(room, where).then((page) => {
-            if (this.wanted.get(room) === asked) this.apply(room, { type: "window", page, anew });
+        const pending = this.history(room, where).then((page) => {
+            if (this.pendingWindows.get(room) === pending) this.apply(room, { type: "window", page, anew });
         });
-        this.wanted.set(room, asked);
-        await asked.finally(() => {
-            if (this.wanted.get(room) === asked) this.wanted.delete(room);
+        this.pendingWindows.set(room, pending);
+        await pending.finally(() => {
+            if (this.pendingWindows.get(room) === pending) this.pendingWindows.delete(room);
         });
     }
 
-    /** Without the right `history`, a room is empty and begins at its head. */
+    /** Without the `history` permission, a room is empty and begins at its head. */
     private history(room: RoomId, where: Where): Promise<History> {
         return this.readPage(room, where).catch((error) => {
             if (asRefusal(error).code !== "forbidden") throw error;
@@ -360,7 +360,7 @@ export class Timelines {
         const fields = { limit: PAGE, ...where };
         const connection = this.connection();
         if (connection?.isReady) {
-            return patiently(() => connection.request("history", { room, ...fields }), this.timers);
+            return withRetries(() => connection.request("history", { room, ...fields }), this.timers);
         }
         const query = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
         return this.api.call<History>("GET", `/v1/rooms/${room}/messages?${query.join("&")}`);
@@ -403,32 +403,32 @@ export class Timelines {
         this.state.timelines.set(room, this.preview(room, after));
         this.hooks.changed(room, action);
         // A room that is not on screen is brought up to date when it is opened.
-        if ((after.missing || after.stale) && this.isLive(room)) void this.heal(room);
+        if ((after.missing || after.stale) && this.isLive(room)) void this.fillGap(room);
     }
 
     /** Fills a gap from the room's log, a page at a time. */
-    private async heal(room: RoomId): Promise<void> {
+    private async fillGap(room: RoomId): Promise<void> {
         if (this.healing.has(room)) return;
         this.healing.add(room);
         try {
             const { missing, stale } = this.get(room);
-            if (stale || !missing || missing.to - missing.from >= HEAL_EVENTS_MAX) return await this.readAnew(room);
+            if (stale || !missing || missing.to - missing.from >= GAP_EVENTS_MAX) return await this.reload(room);
             while (this.get(room).missing) {
                 const after = this.get(room).applied;
                 const path = `/v1/rooms/${room}/events?after=${after}&limit=${LOG_PAGE}`;
                 const { items } = await this.api.call<Page<RoomEvent>>("GET", path);
                 for (const event of items) this.apply(room, { type: "event", event });
-                if (this.get(room).applied === after) return await this.readAnew(room);
+                if (this.get(room).applied === after) return await this.reload(room);
             }
         } catch {
-            await this.readAnew(room).catch((error) => this.failed(room, error));
+            await this.reload(room).catch((error) => this.failed(room, error));
         } finally {
             this.healing.delete(room);
         }
     }
 
     /** Replaces the shown messages with a fresh page. They stay on screen until it arrives. */
-    private async readAnew(room: RoomId): Promise<void> {
+    private async reload(room: RoomId): Promise<void> {
         const { messages, moreAfter } = this.get(room);
         const middle = messages[Math.floor(messages.length / 2)]?.seq;
         await this.show(room, moreAfter && middle ? { around: middle } : {}, true);

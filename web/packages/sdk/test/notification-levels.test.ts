@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Client, type NotificationLevel, NotificationLevels } from "../src/index.ts";
-import { FakeSocket, HELLO, MovedTimers, settled } from "./fakes.ts";
+import { FakeSocket, HELLO, ManualTimers, settled } from "./fakes.ts";
 import { ME } from "./world.ts";
 
 /** A connected client whose requests about levels wait until the test answers them. */
@@ -10,7 +10,7 @@ async function connect() {
     const client = new Client({
         url: "http://node",
         cookies: false,
-        timers: new MovedTimers(),
+        timers: new ManualTimers(),
         // The directory is not part of these tests.
         restAfter: new Promise(() => {}),
         makeSocket: () => {
@@ -74,7 +74,7 @@ test("levels are read after each connection and follow pushes", async () => {
     expect(shown()).toEqual({ c: "none" });
 });
 
-test("a push during a read overrides the read", async () => {
+test("push during a read overrides the read", async () => {
     const { list, push, shown } = await connect();
     push("a", null);
     push("b", "all");
@@ -82,7 +82,7 @@ test("a push during a read overrides the read", async () => {
     expect(shown()).toEqual({ b: "all" });
 });
 
-test("a change is shown at once, survives a read, and is rolled back to the server's level if refused", async () => {
+test("optimistic level survives a read and rolls back if refused", async () => {
     const { levels, list, answer, shown } = await connect();
     const refused = levels.set("a", "all").catch(({ code }) => code);
     expect(shown()).toEqual({ a: "all" });

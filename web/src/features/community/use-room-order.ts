@@ -6,8 +6,8 @@ import { offerCategoryPermissions } from "@/parts/room/categories.ts";
 import { toast } from "@/ui/toasts.tsx";
 import { arranged, isSameOrder, type Placed, positioned } from "./room-order.ts";
 
-/** Somebody who moves a room by keyboard presses a key many times. */
-const SAVED_AFTER_MS = 600;
+/** Debounces saving, since a move by keyboard takes many key presses. */
+const SAVE_DELAY_MS = 600;
 
 const placed = (room: RoomEntry): Placed => ({
     id: room.id,
@@ -15,10 +15,10 @@ const placed = (room: RoomEntry): Placed => ({
     position: room.position,
 });
 
-/** The order of a community's rooms: as the server has it, or as somebody arranges it just now. */
+/** The order of a community's rooms, including unsaved local changes. */
 export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]) {
     const saved = arranged(rooms.map(placed));
-    const [wanted, setWanted] = useState<readonly Placed[] | null>(null);
+    const [pending, setPending] = useState<readonly Placed[] | null>(null);
     const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
 
     const save = async (order: readonly Placed[], moved: RoomId) => {
@@ -42,19 +42,19 @@ export function useRoomOrder(community: CommunityId, rooms: readonly RoomEntry[]
             toast(errorMessage(asRefusal(error)));
         }
         await client.directory.read(community);
-        // Unless it was moved on meanwhile.
-        setWanted((now) => (now === order ? null : now));
+        // Keep the local order if it has changed again meanwhile.
+        setPending((now) => (now === order ? null : now));
     };
 
     return {
-        order: wanted ?? saved,
-        /** Shows another order at once, and keeps it when nothing else comes for a moment. */
+        order: pending ?? saved,
+        /** Shows a new order at once, and saves it after a pause. */
         arrange(order: readonly Placed[], moved: RoomId, isSaved = true): void {
-            setWanted(order);
+            setPending(order);
             clearTimeout(timer.current);
-            if (isSaved && isSameOrder(order, saved)) setWanted(null);
-            else if (isSaved) timer.current = setTimeout(() => void save(order, moved), SAVED_AFTER_MS);
+            if (isSaved && isSameOrder(order, saved)) setPending(null);
+            else if (isSaved) timer.current = setTimeout(() => void save(order, moved), SAVE_DELAY_MS);
         },
-        cancel: () => setWanted(null),
+        cancel: () => setPending(null),
     };
 }

@@ -2,19 +2,19 @@ import { asRefusal, locateMessage, type Message } from "@hubbub/sdk";
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
 import { routes } from "@/lib/routes.ts";
-import { text } from "@/lib/text/text.ts";
+import { text } from "@/lib/text/core.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 const UNREADABLE = ["not_found", "not_member", "forbidden"];
 
 interface FollowOptions {
-    /** Takes the old place out of the browser's history, where Back would be redirected again. */
+    /** Replaces the history entry, so that Back is not redirected again. */
     replace?: boolean;
     /** Opens the message's thread, if it has one. In a forum it is always opened. */
     opensThread?: boolean;
 }
 
-/** Goes to the new place of a message that has left its room, or says why there is none. */
+/** Navigates to a moved message's new location, or shows why it cannot. */
 export async function followMove(
     { moved_to }: Pick<Message, "moved_to">,
     { replace = false, opensThread }: FollowOptions = {},

@@ -3,7 +3,7 @@ import { AutoScroll } from "./auto-scroll.ts";
 import type { Entry } from "./entries.ts";
 import { RowWindow } from "./row-window.ts";
 
-/** No row is as high as it is taken to be. */
+/** Actual heights differ from the estimates. */
 const heightOf = (seq: number) => 24 + ((seq * 37) % 90);
 const SCREEN_PX = 600;
 
@@ -12,27 +12,33 @@ let autoScroll: AutoScroll;
 let rows: RowWindow;
 let scroller: HTMLElement;
 let box: HTMLElement;
+/** Each rendered row's offset from the first, and their total height. */
+let layout: { tops: Map<Element, number>; height: number };
 
 const fixed = (element: HTMLElement, name: string, descriptor: PropertyDescriptor) =>
     Object.defineProperty(element, name, { configurable: true, ...descriptor });
 const padding = () => (box.style.paddingBlock.match(/[\d.]+/g) ?? [0, 0]).map(Number) as [number, number];
-const sum = (elements: Iterable<Element>) => [...elements].reduce((px, { id }) => px + heightOf(Number(id)), 0);
-const full = () => padding()[0] + sum(box.children) + padding()[1];
+const full = () => padding()[0] + layout.height + padding()[1];
 
-/** Draws what is asked for, one row below the other as a browser does. */
+/** Lays out the requested rows vertically, as a browser would. */
 function draw() {
     const part = rows.partOf(entries);
     const known = new Map([...box.children].map((row) => [row.id, row]));
     const drawn = entries.slice(...part).map(({ seq }) => known.get(String(seq)) ?? rowOf(Number(seq)));
     box.replaceChildren(...drawn);
+    layout = { tops: new Map(), height: 0 };
+    for (const row of drawn) {
+        layout.tops.set(row, layout.height);
+        layout.height += heightOf(Number(row.id));
+    }
     rows.drawn(entries, part);
 }
 
 function rowOf(seq: number): Element {
     const row = Object.assign(document.createElement("div"), { id: String(seq) });
     row.getBoundingClientRect = () => {
-        const before = [...box.children].slice(0, [...box.children].indexOf(row));
-        return new DOMRect(0, padding()[0] + sum(before) - scroller.scrollTop, 100, heightOf(seq));
+        const top = layout.tops.get(row) ?? layout.height;
+        return new DOMRect(0, padding()[0] + top - scroller.scrollTop, 100, heightOf(seq));
     };
     return row;
 }
@@ -40,7 +46,7 @@ function rowOf(seq: number): Element {
 const rowsFrom = (from: number, to: number) =>
     Array.from({ length: to - from }, (_, at) => ({ seq: from + at, by: "ana", text: "Good morning!" }) as Entry);
 
-/** Where the rows on screen stand. */
+/** The offsets of the visible rows. */
 function onScreen(): Map<string, number> {
     const tops = [...box.children].map((row) => [row.id, row.getBoundingClientRect().top] as const);
     return new Map(tops.filter(([id, top]) => top + heightOf(Number(id)) > 0 && top < SCREEN_PX));
@@ -59,6 +65,7 @@ function scrollBy(px: number) {
 }
 
 beforeEach(() => {
+    layout = { tops: new Map(), height: 0 };
     entries = rowsFrom(1_000, 1_500);
     scroller = document.createElement("div");
     box = document.createElement("div");
@@ -80,7 +87,7 @@ beforeEach(() => {
     draw();
 });
 
-it("begins with what fills the screen at the end, and draws more when that was seen", () => {
+it("renders one screen first, and more after the paint", () => {
     expectCovered();
     expect(onScreen().has("1499")).toBe(true);
     expect(box.children.length).toBeLessThan(35);
@@ -88,7 +95,7 @@ it("begins with what fills the screen at the end, and draws more when that was s
     expect(box.children.length).toBeGreaterThan(onScreen().size + 8);
 });
 
-it("keeps still what is on screen while one scrolls up and down", () => {
+it("visible rows do not shift during scrolling", () => {
     rows.seen();
     autoScroll.release();
     for (const px of [...Array(120).fill(-150), ...Array(60).fill(170)]) {
@@ -100,7 +107,7 @@ it("keeps still what is on screen while one scrolls up and down", () => {
     }
 });
 
-it("can be pressed while it moves by itself, and soon after somebody has scrolled", () => {
+it("rows are clickable during auto-scroll and soon after user scroll", () => {
     vi.useFakeTimers();
     const isPressed = () => box.style.pointerEvents !== "none";
     entries = rowsFrom(1_000, 1_501);
@@ -115,7 +122,7 @@ it("can be pressed while it moves by itself, and soon after somebody has scrolle
     vi.useRealTimers();
 });
 
-it("keeps still what is on screen while older messages come above it", () => {
+it("prepending older messages does not shift visible rows", () => {
     autoScroll.release();
     scrollBy(-100_000);
     expect(onScreen().has("1000")).toBe(true);
@@ -135,7 +142,7 @@ it("stays at the end of a busy room with few rows", () => {
     }
 });
 
-it("goes to a row that was not drawn", () => {
+it("scrolls to an unrendered row", () => {
     rows.jump(40, "center");
     expect(onScreen().get("1040")).toBeGreaterThan(SCREEN_PX * 0.3);
     expect(onScreen().get("1040")).toBeLessThan(SCREEN_PX * 0.6);

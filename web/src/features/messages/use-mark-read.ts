@@ -3,7 +3,7 @@ import { useEffect, useState, useSyncExternalStore } from "react";
 import { client } from "@/lib/client.ts";
 import { roomMarks } from "@/lib/room-marks.ts";
 
-const isLookedAt = () => document.visibilityState === "visible" && document.hasFocus();
+const isPageActive = () => document.visibilityState === "visible" && document.hasFocus();
 
 function watchAttention(changed: () => void): () => void {
     const ends = new AbortController();
@@ -12,9 +12,9 @@ function watchAttention(changed: () => void): () => void {
     return () => ends.abort();
 }
 
-/** Marks the room read while its end is on screen and the window is looked at. */
+/** Marks the room as read while its end is visible and the window is active. */
 export function useMarkRead(room: RoomId, line: Timeline, isAtEnd: boolean): void {
-    const isReading = useSyncExternalStore(watchAttention, isLookedAt) && isAtEnd && line.loaded && !line.moreAfter;
+    const isReading = useSyncExternalStore(watchAttention, isPageActive) && isAtEnd && line.loaded && !line.moreAfter;
     useEffect(() => {
         if (isReading) client.read(room, line.applied);
     }, [room, isReading, line.applied]);
@@ -28,18 +28,18 @@ function unreadAfter(room: RoomId): Seq | null {
 }
 
 /**
- * The last message that was read when the room was opened: the line "New" stands below it and stays there. It moves only
- * when more has come while nobody looked.
+ * The read marker when the room was opened, which positions the "New" line. It moves only if messages arrive while the
+ * user is away.
  */
 export function useLastRead(room: RoomId, line: Timeline): Seq | null {
     const [lastRead, setLastRead] = useState(() => unreadAfter(room));
-    // A hidden page gets only the room's badge, and its messages when it is looked at again.
+    // A hidden page gets only the room's badge; the messages load when it is shown again.
     const missed = useSyncExternalStore(
         client.state.rooms.subscribe,
         () => document.hidden && unreadAfter(room) !== null,
     );
     useEffect(() => {
-        if (isLookedAt() || !(line.applied || missed)) return;
+        if (isPageActive() || !(line.applied || missed)) return;
         setLastRead((before) => {
             const after = unreadAfter(room);
             return after !== null && (before === null || after > before) ? after : before;

@@ -6,23 +6,23 @@ import css from "./mentions-below.module.css";
 
 const MENTIONED = "[data-mentions]";
 
-/** Leads to mentions in communities that stand further down than the list before it shows. */
+/** Scrolls to communities with mentions below the visible part of the rail. */
 export function MentionsBelow() {
     const place = useRef<HTMLDivElement>(null);
     const [below, setBelow] = useState<ReadonlySet<Element>>(new Set());
     const rooms = useListedRooms();
     const tiles = () => [...(place.current?.previousElementSibling?.querySelectorAll(MENTIONED) ?? [])];
-    // Rooms that change bring and take mentions.
+    // Mentions change with the rooms.
     useEffect(() => {
         const hidden = new Set<Element>();
-        const look = (entries: IntersectionObserverEntry[]) => {
+        const onIntersect = (entries: IntersectionObserverEntry[]) => {
             for (const { target, isIntersecting, boundingClientRect, rootBounds } of entries) {
                 if (!isIntersecting && boundingClientRect.top > (rootBounds?.top ?? 0)) hidden.add(target);
                 else hidden.delete(target);
             }
             setBelow(new Set(hidden));
         };
-        const observer = new IntersectionObserver(look, { root: place.current?.previousElementSibling ?? null });
+        const observer = new IntersectionObserver(onIntersect, { root: place.current?.previousElementSibling ?? null });
         for (const tile of tiles()) observer.observe(tile);
         if (!tiles().length) setBelow(hidden);
         return () => observer.disconnect();

@@ -1,4 +1,4 @@
-/** Filters as people read them: who, where and what their values mean. */
+/** Readable labels for filters and their values. */
 
 import { isConversation, type User } from "@hubbub/sdk";
 import {
@@ -42,18 +42,18 @@ const ICONS = {
     reply: Reply,
 };
 type Attribute = keyof typeof ICONS;
-/** Of filters without a value. */
-const BESIDE: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };
+/** The icons of filters without a value. */
+const OPERATOR_ICONS: Partial<Record<Operator, typeof Link2>> = { has: Link2, is: Pin };
 
 const isAttribute = (value: string): value is Attribute => Object.hasOwn(ICONS, value);
 
-/** Somebody by the name that no other has. */
+/** Finds a user by username. */
 export function userCalled(name: string): User | undefined {
-    const asked = name.toLowerCase();
-    if (asked === "me") return client.state.me.get() ?? undefined;
+    const username = name.toLowerCase();
+    if (username === "me") return client.state.me.get() ?? undefined;
     for (const id of client.state.users.keys()) {
         const user = client.state.users.get(id);
-        if (user?.name === asked) return user;
+        if (user?.name === username) return user;
     }
     return undefined;
 }
@@ -96,7 +96,7 @@ export function iconOf(operator: Operator, value: string, size: 16 | 18 = 16): R
             <RoomIcon room={room} size={size} />
         );
     }
-    const Icon = isAttribute(known) ? ICONS[known] : (BESIDE[operator] ?? CalendarDays);
+    const Icon = isAttribute(known) ? ICONS[known] : (OPERATOR_ICONS[operator] ?? CalendarDays);
     return <Icon size={size} />;
 }
 
@@ -104,7 +104,7 @@ interface FilterLabelProps {
     filter: Filter;
 }
 
-/** `from: Ana Ferreira`, with her picture. */
+/** A label such as `from: Ana Ferreira`, with an avatar. */
 export function FilterLabel({ filter }: FilterLabelProps) {
     const { operator, value, isExcluded } = filter;
     return (

@@ -1,4 +1,4 @@
-/** The search that the URL names. Those before it are kept, so that "back" shows at once what was there. */
+/** The search in the URL. Earlier searches are cached, so that Back shows them at once. */
 
 import { search as askServer, type Refusal } from "@hubbub/sdk";
 import { useEffect } from "react";
@@ -9,32 +9,32 @@ import { Search, type SearchState } from "./search.ts";
 
 const KEPT_MAX = 10;
 const PAGE = 25;
-/** Refusals that are over once the page is connected again. */
+/** Errors that a reconnect resolves. */
 const OFFLINE = ["offline", "disconnected", "timeout"];
 
 export const isOffline = ({ code }: Refusal): boolean => OFFLINE.includes(code);
 
 const kept = new Map<string, Search>();
 
-/** The search for a text, as it was left. */
+/** Returns the cached search for a query, or creates one. */
 function searchOf(text: string, sort: Sort): Search {
     const me = client.state.me.get()?.id ?? "";
     const key = [me, sort, text].join("\n");
-    const known = kept.get(key) ?? new Search((cursor, signal) => ask(text, sort, cursor, signal));
+    const known = kept.get(key) ?? new Search((cursor, signal) => fetchPage(text, sort, cursor, signal));
     kept.delete(key);
     kept.set(key, known);
     if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value ?? "");
     return known;
 }
 
-async function ask(q: string, sort: Sort, cursor: string | null, signal: AbortSignal) {
+async function fetchPage(q: string, sort: Sort, cursor: string | null, signal: AbortSignal) {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const answer = await askServer(client.api, { q, sort, cursor, zone, limit: PAGE, counts: !cursor }, { signal });
     client.people.learn(answer.users);
     return answer;
 }
 
-/** Asks for it, unless there is nothing to search for. */
+/** Runs the search, unless the query is empty. */
 export function useSearchFor(text: string, sort: Sort): { search: Search; state: SearchState } {
     const search = searchOf(text, sort);
     const state = useValue(search.state);

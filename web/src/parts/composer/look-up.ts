@@ -8,7 +8,7 @@ import { toSource, unknownNames } from "./names.ts";
 /** Names looked up for one message; further ones stay plain text. */
 const NAMES_MAX = 50;
 /** After this time a message goes out with the names that are known. */
-const LOOK_UP_MS_MAX = 8_000;
+const LOOKUP_TIMEOUT_MS = 8_000;
 
 /** The text with the names of known people and rooms turned into mentions. */
 export const withMentions = (text: string, room: RoomId): string => toSource(text, knownNames(room));
@@ -16,7 +16,7 @@ export const withMentions = (text: string, room: RoomId): string => toSource(tex
 /** The text as it is sent: with mentions, and with `/me` or `/shrug` applied. */
 export const toMessage = (text: string, room: RoomId): string => applyTextCommand(withMentions(text, room));
 
-/** The first members of the room whose name begins with `query`. The roles that do become known too. */
+/** The first members of the room whose name starts with `query`. Also caches the matching roles. */
 export async function findMembers(room: RoomId, query: string, signal: AbortSignal): Promise<User[]> {
     const { users, roles } = await suggestMentions(client.api, room, query, { signal });
     client.people.learn(users);
@@ -28,7 +28,7 @@ export async function findMembers(room: RoomId, query: string, signal: AbortSign
 export function lookUpNames(text: string, room: RoomId): Promise<unknown> | null {
     const names = unknownNames(text, knownNames(room)).slice(0, NAMES_MAX);
     if (!names.length) return null;
-    const signal = AbortSignal.timeout(LOOK_UP_MS_MAX);
+    const signal = AbortSignal.timeout(LOOKUP_TIMEOUT_MS);
     // A request may still be waiting for a token, which the signal does not abort.
     const timeout = new Promise((resolve) => signal.addEventListener("abort", resolve));
     return Promise.race([Promise.allSettled(names.map((name) => findMembers(room, name, signal))), timeout]);

@@ -4,19 +4,19 @@ import { createStore } from "@/lib/store.ts";
 
 export const emojiNames = createStore<ReadonlyMap<string, string> | null>(null);
 
-let isAsked = false;
+let isRequested = false;
 
 export function loadEmojiNames(): void {
-    if (isAsked) return;
-    isAsked = true;
+    if (isRequested) return;
+    isRequested = true;
     import("./list.ts").then(
         ({ emojiList }) =>
             emojiNames.set(
                 new Map(emojiList.flatMap(({ emoji, names }) => names.map((name) => [name, emoji] as const))),
             ),
         () => {
-            // The next name that is drawn asks again.
-            isAsked = false;
+            // Retry when the next name is rendered.
+            isRequested = false;
         },
     );
 }

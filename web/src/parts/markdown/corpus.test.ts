@@ -22,7 +22,7 @@ interface Mentions {
 /** The server reads the mentions out of the same texts. */
 const corpus: Case[] = JSON.parse(readFileSync("../protocol/tests/markdown.json", "utf8"));
 
-/** Whom a tree shows, wherever they stand in it. */
+/** Collects all mentions in a tree. */
 function mentionsIn(node: unknown, found: Mentions = { users: [], roles: [], everyone: false }): Mentions {
     if (typeof node !== "object" || node === null) return found;
     const { type, id = "" } = node as { type?: string; id?: string };
@@ -40,12 +40,12 @@ test.each([...new Set(corpus.map(({ about }) => about))])("%s", (about) => {
     }
 });
 
-test("code is found where it stands in the text", () => {
+test("code spans report their source positions", () => {
     const text = "> a `b\n> c` d\n\n- ```\n  e\n  ```\n`` f` ``";
     expect(codeRanges(text).map(([from, to]) => text.slice(from, to))).toEqual(["`b\n> c`", "e", "`` f` ``"]);
 });
 
-test("URLs are found where they stand in the text", () => {
+test("URLs report their source positions", () => {
     const text = "> https://a.example/?u=@ada, @bob\n\n[@eve](https://b.example/-#tides) `c`";
     expect(verbatimRanges(text).map(([from, to]) => text.slice(from, to))).toEqual([
         "https://a.example/?u=@ada",
@@ -54,7 +54,7 @@ test("URLs are found where they stand in the text", () => {
     ]);
 });
 
-test("any mixture of signs is read, in whichever order it stands", () => {
+test("random markup parses without error", () => {
     const signs = [
         ..."*_~|`[](){}<>@#:!\\-+=.&\"'/ \t\n\r\u200d\ufe0f\u202e\ud83d\ude00é漢",
         "```",
@@ -77,8 +77,8 @@ test("any mixture of signs is read, in whichever order it stands", () => {
     }
 });
 
-/** One text that is eight times as long takes as long as eight texts, whatever they hold, and however busy the machine is. */
-test("a text that was made to be slow takes no longer than others", () => {
+/** Compares the CPU time of one long text with that of eight short ones, so other load on the machine has no effect. */
+test("pathological input parses in linear time", () => {
     const parts = [
         "`",
         "**a ",

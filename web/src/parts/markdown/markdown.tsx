@@ -1,6 +1,6 @@
-/** A message as it was written, drawn: from a tree of plain values to elements, never through HTML. */
+/** Renders a message's Markdown, from its syntax tree straight to elements and never through HTML. */
 
-import { createElement, lazy, type ReactNode, Suspense, useMemo } from "react";
+import { createElement, type ReactNode, useMemo } from "react";
 import { CodeBlock } from "./code-block.tsx";
 import { EmojiName } from "./emoji-name.tsx";
 import css from "./markdown.module.css";
@@ -9,16 +9,15 @@ import { MessageLink } from "./message-link.tsx";
 import { parse } from "./parse.ts";
 import { isOnlyEmoji, wordsOf } from "./plain-text.ts";
 import { Spoiler } from "./spoiler.tsx";
+import { TableBlock } from "./table-block.tsx";
 import { TaskMark } from "./task-mark.tsx";
 import type { Block, Inline } from "./tree.ts";
 
-const TableBlock = lazy(() => import("./table-block.tsx").then(({ TableBlock }) => ({ default: TableBlock })));
-
 interface MarkdownProps {
     text: string;
-    /** Set inside the last paragraph, behind its last word. */
+    /** Appended inside the last paragraph. */
     end?: ReactNode;
-    /** One line without blocks, links and buttons, for what is clicked as a whole. */
+    /** Renders one line without blocks, links or buttons, for use inside a clickable element. */
     inline?: boolean;
 }
 
@@ -34,18 +33,18 @@ export function Markdown({ text, end, inline = false }: MarkdownProps) {
     return createElement("div", { className }, ...children);
 }
 
-/** More marks on a letter than any language has: they would be drawn over the neighbours. */
+/** More combining marks than any language needs. They would overlap adjacent lines. */
 const STACKED = /\p{Mn}{5}/u;
 
-// Children are handed over one by one and not as a list: they are never reordered, so they need no keys.
+// Children are spread as arguments: they are never reordered, so they need no keys.
 
-/** `outline` holds the written levels of the headings that the block stands under. */
+/** `outline` holds the source levels of the headings above the block. */
 function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode {
     switch (block.type) {
         case "paragraph":
             return createElement("p", null, ...words(block.children), end);
         case "heading": {
-            // The size is as written; the rank skips none, so that the page's outline stays whole.
+            // The size follows the source, but heading levels skip none, to keep the page's outline valid.
             while ((outline.at(-1) ?? 0) >= block.level) outline.pop();
             const rank = Math.min(outline.push(block.level) + 1, 6);
             return createElement(`h${rank}`, { dir: "auto", "data-level": block.level }, ...words(block.children), end);
@@ -57,11 +56,7 @@ function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode
         case "rule":
             return <hr />;
         case "table":
-            return (
-                <Suspense fallback={null}>
-                    <TableBlock align={block.align} rows={block.rows} draw={words} />
-                </Suspense>
-            );
+            return <TableBlock align={block.align} rows={block.rows} draw={words} />;
         case "list": {
             const items = block.items.map(({ checked, blocks }) =>
                 createElement(

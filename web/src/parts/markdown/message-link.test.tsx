@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { show } from "@/testing/views.ts";
 import { MessageLink } from "./message-link.tsx";
 
-test.each(["/rooms/R", "//other.example", "/\\other.example"])("s24: a link to %s here stays here", async (path) => {
+test.each(["/rooms/R", "//other.example", "/\\other.example"])("s24: local link to %s stays on site", async (path) => {
     await show(
         <MessageLink href={location.origin + path} words="there">
             there

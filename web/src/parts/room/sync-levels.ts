@@ -9,12 +9,12 @@ import { text } from "@/lib/text/text.ts";
 import { toast } from "@/ui/toasts.tsx";
 
 /** Refusals after which another upload would fail too. */
-const FINAL = ["bad_request", "forbidden", "not_found", "not_member"];
+const PERMANENT_CODES = ["bad_request", "forbidden", "not_found", "not_member"];
 
 const levels = new NotificationLevels(client);
 const { notificationLevels, rooms } = client.state;
 
-/** Sets the level of a room, thread or community; for `seconds`, or for good. */
+/** Sets the level of a room, thread or community, for `seconds` or permanently. */
 export function setLevel(room: RoomId, level: Level, seconds?: number): void {
     const { [room]: _, ...others } = notificationLevels.get();
     const until = seconds ? new Date(client.serverNow() + seconds * 1_000).toISOString() : undefined;
@@ -46,7 +46,7 @@ function uploadLocal(): void {
         const uploaded = notificationLevels.get()[room] ? Promise.resolve() : levels.set(room, level);
         uploaded.then(
             () => dropLocal(room),
-            (error) => FINAL.includes(asRefusal(error).code) && dropLocal(room),
+            (error) => PERMANENT_CODES.includes(asRefusal(error).code) && dropLocal(room),
         );
     }
 }

@@ -16,7 +16,7 @@ import { MARKS_COPY, type RoomMarks, roomMarks } from "@/lib/room-marks.ts";
 import { save } from "@/lib/storage.ts";
 import { attempt } from "@/ui/attempt.ts";
 
-/** Counts reads and changes, so that an answer which a later one has overtaken is dropped. */
+/** Counts reads and changes, so that stale responses are dropped. */
 let version = 0;
 /** Changes are sent one after another, so that a mark and its removal cannot overtake each other. */
 let sending: Promise<unknown> = Promise.resolve();
@@ -27,12 +27,12 @@ function show(marks: RoomMarks): void {
 }
 
 async function read(): Promise<void> {
-    const asked = ++version;
+    const requestVersion = ++version;
     await sending;
-    if (asked !== version) return;
+    if (requestVersion !== version) return;
     const all =
         client.state.preferences.get()?.room_preferences ?? (await listRoomPreferences(client.api).catch(() => null));
-    if (all && asked === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
+    if (all && requestVersion === version) show(Object.fromEntries(all.map((mark) => [mark.room, mark])));
 }
 
 /** Shows a change at once, and returns to the server's state if it is refused. */

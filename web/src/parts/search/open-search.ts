@@ -1,4 +1,4 @@
-/** Where a search begins from elsewhere: a key, the header of a room, the quick switcher. */
+/** Opens the search from a shortcut, a room's header or the quick switcher. */
 
 import { navigate } from "wouter/use-browser-location";
 import { client } from "@/lib/client.ts";
@@ -9,8 +9,8 @@ import { inRoom } from "./room-filter.ts";
 import { writeFilter } from "./search-text.ts";
 import { searchPath, shownIn } from "./search-url.ts";
 
-/** How often somebody has asked to write into the field; it takes the focus each time. */
-export const fieldAsked = createStore(0);
+/** Incremented to request the focus for the search field. */
+export const focusRequests = createStore(0);
 
 const openRoom = () => location.pathname.match(/^\/rooms\/([^/]+)/)?.[1];
 
@@ -21,18 +21,18 @@ export function openSearch(text = ""): void {
     if (!room) return;
     typeAhead();
     navigate(searchPath(room, text, "relevance", shownIn(location.pathname)));
-    fieldAsked.set(fieldAsked.get() + 1);
+    focusRequests.set(focusRequests.get() + 1);
 }
 
 /**
- * Follows the keys that browsers search a page with: they search the open room. Pressed again in the field they are the
- * browser's own. Says whether they were taken.
+ * Handles the browser's find shortcut by searching the open room. A second press, in the field, goes to the browser.
+ * Returns whether it was handled.
  */
 export function takeFind(): boolean {
     const id = openRoom();
     if (!id || document.activeElement?.closest("search")) return false;
     const room = client.state.rooms.get().get(id);
-    if (document.querySelector("search")) fieldAsked.set(fieldAsked.get() + 1);
+    if (document.querySelector("search")) focusRequests.set(focusRequests.get() + 1);
     else openSearch(room && writeFilter(inRoom(room)));
     return true;
 }

@@ -12,7 +12,7 @@ const corpus: string[] = JSON.parse(readFileSync("../protocol/tests/markdown.jso
     ({ text }: { text: string }) => text,
 );
 
-/** Numbers from 0 to 1 that are the same in every run. */
+/** Seeded pseudo-random numbers from 0 to 1. */
 function seeded(state: number): () => number {
     return () => {
         state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -24,17 +24,17 @@ const random = seeded(7);
 const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
 const several = <T>(most: number, make: () => T): T[] => Array.from({ length: 1 + random() * most }, make);
 
-test("what messages can say passes through the rich field unchanged", () => {
+test("message syntax round-trips through the rich field", () => {
     for (const text of corpus) {
         const doc = open(text);
         if (doc) expect(parse(markdownOf(doc)), text).toEqual(parse(text));
     }
-    // A spoiler that ends in a space, marks within the same marks, and an emoji's name as words stay in the other field.
+    // These stay in Markdown: a spoiler that ends in a space, a mark nested in itself, and a literal emoji name.
     const spaced = "||secret|| a ||the gardener did it. || c || d";
     expect(corpus.filter((text) => !open(text))).toEqual([spaced, "*(*inner*)*", "\\:wave:"]);
 });
 
-test("any mixture of texts is unchanged, or is not opened", () => {
+test("random texts round-trip or are not opened", () => {
     const texts = several(200, () => several(4, () => pick(corpus)).join(pick(["\n", " ", "\n\n", "", "\n> "])));
     const opened = texts.filter((text) => {
         const doc = open(text);
@@ -44,7 +44,7 @@ test("any mixture of texts is unchanged, or is not opened", () => {
     expect(opened.length / texts.length).toBeGreaterThan(0.95);
 });
 
-test("no word and no sign is lost, whatever somebody writes", () => {
+test("serialising any document loses no text", () => {
     const SIGNS = [
         "a",
         "b c",
@@ -98,7 +98,7 @@ test("no word and no sign is lost, whatever somebody writes", () => {
     }
 });
 
-test("signs that mean nothing get no backslash, others do", () => {
+test("only significant punctuation is escaped", () => {
     const written = (text: string, ...marks: Mark[]) =>
         markdownOf(schema.node("doc", null, [schema.node("paragraph", null, [schema.text(text, marks)])]));
     for (const text of [
