@@ -149,7 +149,7 @@ impl Markers {
     }
 
     /// Whether a user has a session here, connected or not.
-    pub(crate) fn has_session(&self, user: UserId) -> bool {
+    pub fn has_session(&self, user: UserId) -> bool {
         self.readers.lock().contains_key(&user)
     }
 

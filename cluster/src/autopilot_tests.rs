@@ -66,7 +66,7 @@ fn standby_replaces_dead_voter_and_group_never_shrinks() {
 #[test]
 fn voters_are_spread_across_zones() {
     let members: Vec<_> = [(1, 0), (2, 0), (3, 0), (4, 1), (5, 2)].map(|(node, zone)| candidate(node, zone)).into();
-    assert_eq!(expected(&members, &nodes(&[1, 2, 3]), 3), nodes(&[1, 4, 5]));
+    assert_eq!(wanted(&members, &nodes(&[1, 2, 3]), 3), nodes(&[1, 4, 5]));
 }
 
 #[test]
@@ -136,7 +136,7 @@ proptest! {
             match change {
                 None => {
                     let stable = |node: &NodeId| members.iter().any(|member| member.node == *node && member.stable);
-                    if expected(&members, &voters, max) == voters {
+                    if wanted(&members, &voters, max) == voters {
                         let others = members.iter().filter(|m| m.stable && !voters.contains(&m.node)).count();
                         prop_assert!(learners.iter().all(stable) && learners.is_disjoint(&voters));
                         prop_assert_eq!(learners.len(), others.min(STANDBYS_MAX));

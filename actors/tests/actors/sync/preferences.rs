@@ -1,6 +1,6 @@
 //! The account, the personal lists and the followed threads that come with the answer to `sync`.
 
-use hubbub_communities::Action;
+use hubbub_communities::{Action, Personal};
 use hubbub_protocol::{
     ids::{RoomId, Seq},
     op::Op,
@@ -27,7 +27,10 @@ async fn preferences_are_sent_unless_the_client_has_them() {
     assert_eq!(since(&device, &first.cursor).await, SyncedPreferences::default());
 
     world.communities.conversations().set_block(bob, ada.user, true).await.expect("no permission is needed");
-    world.personal.set_favourite(bob.user, general, true).await.expect("members have permission");
+    Personal::new(world.hub.handles())
+        .set_favourite(bob.user, general, true)
+        .await
+        .expect("members have permission");
     let second = since(&device, &first.cursor).await.preferences.expect("they have changed");
     assert_eq!(second.blocks, Some(vec![ada.user]));
     assert!(matches!(second.room_preferences.as_deref(), Some([only]) if only.room == general && only.favourite));

@@ -12,8 +12,6 @@ use syn::{
     punctuated::Punctuated,
 };
 
-syn::custom_keyword!(path);
-
 /// `get, path = "/v1/rooms/{r}", …`
 struct RouteArguments {
     method: Ident,
@@ -25,7 +23,10 @@ impl Parse for RouteArguments {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let method = input.parse()?;
         input.parse::<Token![,]>()?;
-        input.parse::<path>()?;
+        let key: Ident = input.parse()?;
+        if key != "path" {
+            return Err(syn::Error::new(key.span(), "`path` must follow the method"));
+        }
         input.parse::<Token![=]>()?;
         Ok(Self { method, path: input.parse()?, description: input.parse()? })
     }

@@ -17,7 +17,7 @@ use hubbub_operations::{
 };
 use hubbub_protocol::ports::Clock as _;
 use hubbub_storage::{
-    LogStore as _, PostgresStore, PostgresUrl, SqliteStore,
+    PostgresStore, PostgresUrl, SqliteStore,
     transfer::{self, TransferError, TransferSummary, backup::SecretChange},
 };
 use serde_json::json;

@@ -59,6 +59,8 @@ pub(super) struct ClassifiedLines {
     pub(super) positions: HashMap<String, name_cache::LogPosition>,
 }
 
+type RoomsAndUsers = (Vec<RoomId>, Vec<UserId>);
+
 /// An import into one community.
 #[derive(Debug)]
 pub struct Importer {
@@ -150,7 +152,7 @@ impl Importer {
         &'a mut self,
         rooms: &'a [String],
         users: &'a [String],
-    ) -> BoxFuture<'a, Result<(Vec<RoomId>, Vec<UserId>), Refusal>> {
+    ) -> BoxFuture<'a, Result<RoomsAndUsers, Refusal>> {
         Box::pin(async move {
             let store = self.hub.store().clone();
             let new_rooms = self.known.look_up_rooms(&*store, rooms.iter().map(String::as_str)).await?;

@@ -45,9 +45,8 @@ impl Play {
     /// Refusals are ignored; every action that succeeds must appear in the archive.
     async fn step(&mut self, number: usize) {
         self.world.clock.advance(std::time::Duration::from_millis(self.rng.random_range(0..50)));
-        let (hub, owner) = (self.world.hub.clone(), self.people[0]);
+        let (rooms, owner) = (self.world.hub.rooms(), self.people[0]);
         let communities = self.world.communities.clone();
-        let (hub, rooms) = (hub.clone(), hub.rooms());
         let caller = *self.people.choose(&mut self.rng).expect("people");
         let at = self.rng.random_range(0..self.rooms.len());
         let (room, seq) = (self.rooms[at].0, self.rooms[at].1.choose(&mut self.rng).copied());

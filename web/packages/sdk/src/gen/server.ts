@@ -787,7 +787,7 @@ export type DeleteMessages = {
     seqs: Seq[];
 };
 
-/** How far a delivery is. */
+/** The state of a delivery. */
 export type DeliveryState = "pending" | "delivered" | "failed";
 
 /** `POST /v1/auth/totp/disable`. Without either field the sign-in must be recent. */
@@ -800,7 +800,6 @@ export type DisableTotp = {
 
 /** The result of examining a node. */
 export type DoctorReport = {
-    /** The findings. */
     findings: Finding[];
     /** Whether the node is running; less can be checked on a stopped node. */
     running: boolean;
@@ -997,7 +996,7 @@ export type File = {
     reason: string | null;
     /** Its size in bytes. */
     size: number;
-    /** How far it has come. */
+    /** Its processing state. */
     state: FileState;
     /** Its media type: as announced until it has been checked, and then as its content says. */
     type: string;
@@ -1024,7 +1023,7 @@ export type FileRules = {
     denied?: string[] | undefined;
 };
 
-/** How far a file has come. */
+/** The processing state of a file. */
 export type FileState = "uploading" | "checking" | "scanning" | "quarantined" | "processing" | "ready" | "rejected";
 
 /** How much room the files of a person or community take. */
@@ -1111,7 +1110,7 @@ export type History = {
     users: User[];
 };
 
-/** By what rooms are compared. */
+/** The measure to rank rooms by. */
 export type HotBy = "cpu" | "deliveries" | "bytes";
 
 /** Rates per second. */
@@ -1291,7 +1290,7 @@ export type Job = {
     periodic: boolean;
     /** When its first attempt was or is due. */
     since: Timestamp;
-    /** Where it stands. */
+    /** Its state. */
     state: JobState;
 };
 
@@ -1326,7 +1325,7 @@ export type JobKinds = {
 /** How a kind of work is run. */
 export type JobShape = "queue" | "periodic" | "loop";
 
-/** Where a stored job stands. */
+/** The state of a stored job. */
 export type JobState = "scheduled" | "waiting" | "running" | "retrying" | "given_up";
 
 /** A token, without its secret. */
@@ -1548,7 +1547,7 @@ export type MadeJoinToken = {
 
 /** A token that was made just now. */
 export type MadeToken = Token & {
-    /** For `Authorization: Bearer` and `identify`; it is told once. */
+    /** For `Authorization: Bearer` and `identify`; it is shown only once. */
     access_token: string;
 };
 
@@ -1878,11 +1877,11 @@ export type Moves = {
     moved: MessageMove[];
 };
 
-/** A room, and where people find it. */
+/** A room and its community. */
 export type NamedRoom = {
     /** Its community. */
     community: CommunityId;
-    /** The name of that. */
+    /** The community's name. */
     community_name: string;
     /** Its name. */
     name: string;
@@ -2439,7 +2438,7 @@ export type Refresh = {
     refresh_token?: string | undefined;
 };
 
-/** A documented "no": an answer to the caller, not a failure of the server's. */
+/** A documented error response, as opposed to a server failure. */
 export type Refusal = {
     /** Where in that field: the first character that is wrong, and the one after the last. */
     at?: number[];
@@ -2522,13 +2521,13 @@ export type RemovedFiles = {
     objects: number;
 };
 
-/** `POST /v1/auth/password`: replaces a password by its name and the one so far, which may be good once. */
+/** `POST /v1/auth/password`: replaces a password, given the account's name and its current or one-time password. */
 export type ReplacePassword = {
     /** The account's name. */
     name: string;
-    /** At least 10 characters, and another. */
+    /** At least 10 characters, and different from the current one. */
     new_password: string;
-    /** The password so far, or the one-time password that an operator handed over. */
+    /** The current password, or the one-time password that an operator handed over. */
     password: string;
     /** A one-time code or a recovery code, if the account has a second factor. */
     totp?: string | undefined;
@@ -2898,13 +2897,13 @@ export type ScheduledMessage = {
 
 /** A page of messages that were found. */
 export type SearchAnswer = {
-    /** Whether all messages were searched that there were when it was asked. */
+    /** Whether all messages that existed at the time of the request were searched. */
     complete: boolean;
     /** Words that no message has, and what was searched for instead. */
     corrections: Correction[];
     /** How many match in which room and by whom, when that was asked for. */
     counts: SearchCounts | null;
-    /** What was not understood as it was probably meant; absent when there is nothing. */
+    /** Warnings about input that may have been misinterpreted; absent if there are none. */
     hints?: SearchHint[];
     /** For each shard with newer messages than were searched, how far it was: the time of the newest one. */
     indexed_through: Record<string, Timestamp>;
@@ -2928,7 +2927,7 @@ export type SearchCounts = {
     rooms: RoomCount[];
 };
 
-/** Something about a search that was carried out all the same. */
+/** A warning about a search that was still carried out. */
 export type SearchHint = {
     /** The field of the question that it is about: `zone` or `q`. */
     field: string;
@@ -3048,7 +3047,7 @@ export type Sent = {
     repeat?: boolean;
     /** The message's place. */
     seq: Seq;
-    /** When it was taken in. */
+    /** When it was received. */
     ts: Timestamp;
 };
 
@@ -3185,7 +3184,7 @@ export type SignInProvider = {
     name: string;
 };
 
-/** What signing in gives. */
+/** The result of signing in. */
 export type SignedIn = {
     /** A JWT for `Authorization: Bearer` and `identify`. */
     access_token: string;
@@ -3193,7 +3192,7 @@ export type SignedIn = {
     expires_in: number;
     /** Good for one `refresh`. */
     refresh_token: string;
-    /** Who one is. */
+    /** The signed-in account. */
     user: User;
 };
 
@@ -3207,23 +3206,23 @@ export type SignedRequest = {
     url: string;
 };
 
-/** What a node says of itself. Counts are since its start. */
+/** A node's self-reported status. Counters start at 0 with the process. */
 export type Standing = {
-    /** Actors of it that failed. */
+    /** Actor failures. */
     actors_failed: number;
     /** Events it appended. */
     appended: number;
     /** Appends that wait for the store. */
     appends_waiting: number;
-    /** When it said so, by its own clock. */
+    /** The time of the report, by the node's clock. */
     at: Timestamp;
     /** WebSocket connections open. */
     connections: number;
-    /** Time that the process was at work on all cores, in milliseconds. */
+    /** CPU time across all cores, in milliseconds. */
     cpu_ms: number;
     /** Events it handed to connections. */
     delivered: number;
-    /** Memory of the process in use, in bytes; 0 where the system does not tell. */
+    /** Resident memory in bytes; 0 if the system does not report it. */
     memory_bytes: number;
     /** Rooms in its memory. */
     rooms_active: number;
@@ -3231,7 +3230,7 @@ export type Standing = {
     sessions: number;
     /** How many shards it owns. */
     shards: number;
-    /** For how long it has run, in milliseconds; 0 where an older release does not tell. */
+    /** Uptime in milliseconds; 0 if an older release does not report it. */
     up_ms: number;
     /** Its version. */
     version: string;
@@ -3253,7 +3252,7 @@ export type State = "ok" | "warning" | "fault";
 /** A user's presence status. */
 export type Status = "online" | "idle" | "dnd" | "invisible" | "offline";
 
-/** Who and what fills the disk. Each list starts with the largest. */
+/** Disk usage. Each list is sorted largest first. */
 export type StorageReport = {
     /** Communities. */
     communities: NamedUsage[];
@@ -3305,18 +3304,18 @@ export type Subscribed = {
     read: Seq;
 };
 
-/** Something that may stand there. */
+/** One completion. */
 export type Suggestion = {
     /** What it is. */
     kind: SuggestionKind;
-    /** What is put in. */
+    /** The text to insert. */
     text: string;
 };
 
 /** What a suggestion is. */
 export type SuggestionKind = "word" | "filter" | "value" | "person" | "room";
 
-/** What may stand where somebody types. */
+/** Completions for the text at the cursor. */
 export type Suggestions = {
     /** The characters that a suggestion replaces: the first, and the one after the last. */
     at: number[];
@@ -3380,7 +3379,7 @@ export type Token = {
     created_at: Timestamp;
     /** When it ends. */
     expires_at: Timestamp;
-    /** Its id, which opens nothing. */
+    /** Its id, which is not a secret. */
     id: SessionId;
     /** What it is called. */
     name: string;
@@ -3441,7 +3440,7 @@ export type UpdateMe = {
     avatar?: string | undefined;
     /** A few lines about oneself, at most 300 characters; empty for none. */
     bio?: string | undefined;
-    /** The password so far. */
+    /** The current password. */
     current_password?: string | undefined;
     /** The name that is shown. */
     display?: string | undefined;
@@ -3555,7 +3554,7 @@ export type UploadSlot = {
     upload: SignedRequest;
 };
 
-/** What something takes. */
+/** Storage used. */
 export type Usage = {
     /** Their bytes as uploaded. Equal files are stored once, and count each time. */
     file_bytes: number;
@@ -3668,7 +3667,7 @@ export type WebhookDelivery = {
     room: RoomId;
     /** Its position in that room. */
     seq: Seq;
-    /** How far it is. */
+    /** Its state. */
     state: DeliveryState;
     /** The HTTP status of the last attempt. */
     status: number | null;
