@@ -11,8 +11,6 @@ use super::rooms::{Lab, id_of};
 impl Lab {
     /// Makes a request whose job hangs on its first message, and returns the restarted node.
     async fn interrupt(&self, by: &Value, request: &str, body: Value) -> World {
-        // With the clock paused, the timeout fires only once every task is blocked.
-        tokio::time::pause();
         self.world.store.faults().hold_messages(true);
         let hanging = tokio::time::timeout(Duration::from_secs(1), self.send_request(by, request, body)).await;
         assert!(hanging.is_err(), "{hanging:?}");
@@ -22,7 +20,6 @@ impl Lab {
         let orphan = Job { version: job.version + 1, ..job.clone() };
         assert!(self.world.app.store().update_job(&orphan, job.version).await.expect("a write"));
         tokio::time::sleep(Duration::from_secs(5)).await;
-        tokio::time::resume();
         self.world.store.faults().hold_messages(false);
         self.world.clock.advance(Duration::from_secs(11));
         self.world.restarted().await
