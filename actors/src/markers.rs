@@ -237,6 +237,12 @@ impl Markers {
     pub(crate) fn mentions_changed(&self, mention_change: &MentionChange) {
         let (room, mut readers) = (mention_change.room, self.readers.lock());
         self.withdrawn.lock().note(mention_change);
+        if let Some(to) = mention_change.cut() {
+            readers.values_mut().for_each(|reader| reader.cut_mentions(room, to));
+            drop(readers);
+            self.everyone.lock().remove(room, ..=to);
+            return self.changes.mentions(None, room, to);
+        }
         let change = |user: UserId, reader: &mut Reader| {
             let [before, after] = mention_change.of_user(user);
             before.iter().filter(|seq| !after.contains(seq)).for_each(|seq| reader.remove_mention(room, *seq));
@@ -267,7 +273,7 @@ impl Markers {
         };
         let (before, after) = (of_everyone(&mention_change.before), of_everyone(&mention_change.after));
         if let Some(seq) = before.filter(|_| before != after) {
-            everyone.remove(room, seq);
+            everyone.remove(room, seq..=seq);
         }
         if let Some(seq) = after {
             everyone.add(room, seq, mention_change.by);

@@ -34,6 +34,9 @@ pub trait RetentionStore: Send + Sync + Debug {
     /// The room must have an event after `to`, or its seqs would be used again.
     async fn remove_events(&self, room: RoomId, to: Seq, limit: usize) -> Result<bool, StoreError>;
 
+    /// The newest `limit` events after `to` that edit a message up to `to` or give it a thread, newest first.
+    async fn texts_after_cut(&self, room: RoomId, to: Seq, limit: usize) -> Result<Vec<Seq>, StoreError>;
+
     /// For each room and author, the messages and the bytes of all events in a shard after `after`, up to `until`.
     async fn log_usage(
         &self,

@@ -1,6 +1,6 @@
 //! Mentions of everyone, counted on demand because most local users never need the count.
 
-use std::collections::HashMap;
+use std::{collections::HashMap, ops::RangeBounds};
 
 use hubbub_protocol::ids::{RoomId, Seq, UserId};
 
@@ -49,10 +49,10 @@ impl EveryoneMentions {
         }
     }
 
-    /// Withdraws a mention.
-    pub(super) fn remove(&mut self, room: RoomId, seq: Seq) {
+    /// Withdraws the mentions of these events.
+    pub(super) fn remove(&mut self, room: RoomId, seqs: impl RangeBounds<Seq>) {
         if let Some(mentions) = self.rooms.get_mut(&room) {
-            mentions.retain(|(known, ..)| *known != seq);
+            mentions.retain(|(known, ..)| !seqs.contains(known));
             if mentions.is_empty() {
                 self.rooms.remove(&room);
             }
@@ -85,9 +85,9 @@ mod tests {
         assert_eq!([count(&mentions, bob, 0), count(&mentions, bob, 4), count(&mentions, ada, 0)], [2, 1, 0]);
         mentions.exempt(room, Seq(9), [bob].into_iter());
         assert_eq!([count(&mentions, bob, 0), count(&mentions, UserId::from_raw(3), 0)], [1, 2]);
-        mentions.remove(room, Seq(9));
+        mentions.remove(room, Seq(9)..=Seq(9));
         assert_eq!(count(&mentions, bob, 0), 1);
-        mentions.remove(room, Seq(4));
+        mentions.remove(room, ..=Seq(4));
         assert!(mentions.rooms.is_empty());
     }
 }

@@ -89,6 +89,11 @@ impl Reader {
         }
     }
 
+    /// Withdraws the mentions up to `to`.
+    pub(super) fn cut_mentions(&mut self, room: RoomId, to: Seq) {
+        self.change_mentions(room, |unread| unread.read(to));
+    }
+
     pub(super) fn mentions(&self) -> Vec<(RoomId, Unread)> {
         self.mentions.clone()
     }

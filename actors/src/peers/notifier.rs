@@ -25,6 +25,7 @@ use hubbub_protocol::{
     peer::{Class, PeerMessage, Stream},
     push::Push,
 };
+use hubbub_storage::StoreError;
 
 use super::{
     Peers,
@@ -47,6 +48,9 @@ use crate::{
 const USERS: Stream = Class::Deliver.stream_for(0);
 /// Users of one message: 64 KiB of ids.
 const USERS_MAX: usize = 8_192;
+/// Edits of expired messages whose mentions are withdrawn from memory, each in one pass over the connected users.
+/// Those of older edits last until their user has read the room or signed in anew.
+const LATER_TEXTS_MAX: usize = 200;
 
 #[derive(Debug)]
 pub struct Notifier {
@@ -102,6 +106,20 @@ impl Notifier {
         self.mentions_changed(mention_change, seq);
         self.slots
             .with_relay(mention_change.room, |relay| relay.cast(RelayMessage::MentionsChanged { seq }).is_ok());
+    }
+
+    /// Withdraws the mentions in the messages up to `to` once the store has none of them. The cut itself has missed
+    /// those that later events added, and those loaded from the store since.
+    ///
+    /// # Errors
+    /// Those of the store.
+    pub async fn messages_expired(self: &Arc<Self>, room: RoomId, to: Seq) -> Result<(), StoreError> {
+        self.mentions_changed_late(&MentionChange::cut_at(room, to), to);
+        for seq in self.env.store.texts_after_cut(room, to, LATER_TEXTS_MAX).await? {
+            self.mentions_changed_late(&MentionChange::clearing(room, seq), seq);
+            tokio::task::yield_now().await;
+        }
+        Ok(())
     }
 
     /// Sends an update to users who are on other nodes, via their homes.

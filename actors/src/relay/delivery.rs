@@ -27,8 +27,10 @@ impl Delivery {
     /// The delivery of `event`, whose push is `frame`.
     #[must_use]
     pub fn of(event: &Event, frame: Arc<Frame>) -> Self {
-        let everyone =
-            matches!(&event.body, EventBody::MessageCreated(created) if created.mentions.has_all_members());
+        let everyone = match &event.body {
+            EventBody::MessageCreated(created) => created.mentions.has_all_members() && !created.is_backdated(),
+            _ => false,
+        };
         let (seq, class) = (event.seq, event.body.kind().class());
         let former_member = match &event.body {
             EventBody::MemberLeft { user } | EventBody::MemberRemoved { user, .. } => Some(*user),

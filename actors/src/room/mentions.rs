@@ -42,12 +42,30 @@ impl MentionChange {
             (EventBody::MessageDeleted { .. }, Some(message)) => {
                 (message.by, message.mentioned.clone(), Vec::new())
             }
-            _ => return None,
+            (body, _) => return body.cut().map(|to| Self::cut_at(event.room, to)),
         };
         let mut mention_change = Self { room: event.room, by, before, after };
         mention_change.before.retain(|(whom, _)| *whom != Some(by));
         mention_change.after.retain(|(whom, _)| *whom != Some(by));
         (mention_change.before != mention_change.after).then_some(mention_change)
+    }
+
+    /// Withdraws whichever mentions the event `seq` has added. No account has the id 0, so nobody is exempt.
+    #[must_use]
+    pub fn clearing(room: RoomId, seq: Seq) -> Self {
+        Self { room, by: UserId::from_raw(0), before: vec![(None, seq)], after: Vec::new() }
+    }
+
+    /// Withdraws all mentions up to `to`. As in the event, seq 0 marks a cut; earlier releases withdraw those at `to`.
+    #[must_use]
+    pub fn cut_at(room: RoomId, to: Seq) -> Self {
+        Self { before: vec![(None, to), (None, Seq(0))], ..Self::clearing(room, to) }
+    }
+
+    /// The last event whose mentions go, if this is [`Self::cut_at`].
+    #[must_use]
+    pub fn cut(&self) -> Option<Seq> {
+        if let [(None, to), (None, Seq(0))] = self.before[..] { Some(to) } else { None }
     }
 
     /// Mentions are metadata beside the log, so that unread counts need not read texts.

@@ -8,7 +8,7 @@ use hubbub_protocol::{
 };
 
 use super::world::{ADA, BOB, MANY, Owner, ROOM, SHARD, START_TIME, edits, key, pins, says};
-use crate::{Store, Window};
+use crate::{Effect, NewestMessage, Store, Window};
 
 pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store>) {
     let mut owner = Owner::of(&store, SHARD).await;
@@ -16,7 +16,9 @@ pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store
         owner.stage_keyed(ROOM, ADA, Some(key(number)), says(if number <= 90 { "expired" } else { "kept" }));
     }
     owner.commit().await;
-    owner.put(ROOM, ADA, edits(Seq(3), "expired too")).await;
+    let edit = owner.put(ROOM, ADA, edits(Seq(3), "expired too")).await;
+    let mentions = [Seq(5), Seq(95), edit].map(|seq| Effect::AddMention { user: Some(BOB), room: ROOM, seq });
+    store.apply(&mentions).await.expect("a write");
     owner.put(ROOM, BOB, pins(Seq(4))).await;
     assert_eq!(store.counts(&[ROOM]).await.expect("a read")[0].0, 100);
     let head = owner.put(ROOM, BOB, EventBody::cut_at(Seq(90))).await;
@@ -40,6 +42,15 @@ pub async fn retention_removes_old_events_and_log_continues(store: Arc<dyn Store
     assert_eq!(found.map(|found| found.seq), Some(Seq(95)), "a repeat of what is kept is still found");
     assert_eq!(store.heads(&[ROOM]).await.expect("a read"), [head]);
     assert_eq!(owner.put(ROOM, ADA, says("on")).await, head.next());
+
+    assert_eq!(store.texts_after_cut(ROOM, Seq(90), MANY).await.expect("a read"), [edit]);
+    assert_eq!(store.unread_mentions(&[(BOB, ROOM)]).await.expect("a read")[&(BOB, ROOM)], [Seq(95)]);
+    let last = owner.put(ROOM, BOB, says("last")).await;
+    let only_last = NewestMessage { seq: last, by: BOB, by_others: Seq(0) };
+    for (to, newest) in [(head.next(), only_last), (last, NewestMessage::default())] {
+        owner.put(ROOM, ADA, EventBody::cut_at(to)).await;
+        assert_eq!(store.newest(&[ROOM]).await.expect("a read"), [newest], "a cut counts before its rows go");
+    }
 }
 
 pub async fn usage_is_summed_by_room_and_author(store: Arc<dyn Store>) {

@@ -85,6 +85,12 @@ impl RoomLog {
         until
     }
 
+    /// The events after `to` that gave a text or a title to a message up to `to`, newest first.
+    pub(super) fn texts_after_cut(&self, to: Seq) -> Vec<Seq> {
+        let later = self.events.values().rev().filter(|event| event.seq > to && event.kind.has_text());
+        later.filter_map(|event| (decode(event).ok()?.target()? <= to).then_some(event.seq)).collect()
+    }
+
     pub(super) fn rewrite(&mut self, event: &Event) {
         if let Some(stored) = self.events.get_mut(&event.seq) {
             stored.push = event.encode();

@@ -2,7 +2,10 @@
 
 use std::collections::HashMap;
 
-use hubbub_protocol::ids::{RoomId, Seq, UserId};
+use hubbub_protocol::{
+    event::Event,
+    ids::{RoomId, Seq, UserId},
+};
 
 use super::{
     Database,
@@ -58,6 +61,14 @@ async fn up_to<D: Database>(
 ) -> Result<HashMap<RoomId, (NewestMessage, bool)>, StoreError> {
     // Not a join: a plan made while the log was small would scan all of it.
     let its_row = "FROM message n WHERE n.room_id = newest.room_id AND n.seq = newest.seq";
+    // The rows up to a cut stay as they are until a job has deleted them, which gives the cut a target.
+    let pending_cut = format!(
+        "SELECT c.body FROM message AS c{} WHERE c.room_id = newest.room_id AND c.kind IN (4, 7, 8) AND c.kind = 4 \
+         AND c.target IS NULL AND c.seq > newest.seq - {} AND {} ORDER BY c.seq DESC LIMIT 1",
+        D::by_index("message_mark"),
+        NewestMessage::REACH,
+        D::body_contains("c", r#""from":0,"#),
+    );
     let sql = format!(
         "WITH newest AS MATERIALIZED (SELECT wanted.value AS room_id, (SELECT m.seq FROM message m \
          WHERE m.room_id = wanted.value AND m.seq <= wanted.other AND m.kind = 1 AND {} \
@@ -65,8 +76,8 @@ async fn up_to<D: Database>(
          SELECT room_id, seq, (SELECT n.sender {its_row}), \
          (SELECT CASE WHEN {} THEN -1 ELSE (SELECT o.seq FROM message o \
          WHERE o.room_id = newest.room_id AND o.kind = 1 AND o.seq < newest.seq AND o.seq > newest.seq - {} \
-         AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END {its_row}) \
-         FROM newest WHERE seq IS NOT NULL",
+         AND o.sender <> n.sender AND NOT ({}) AND {} ORDER BY o.seq DESC LIMIT 1) END {its_row}), \
+         ({pending_cut}) FROM newest WHERE seq IS NOT NULL",
         is_shown::<D>("m", "wanted.value"),
         D::pairs(1),
         is_imported::<D>("n"),
@@ -78,8 +89,10 @@ async fn up_to<D: Database>(
     let found = database.read("the newest messages", statement.planned_once()).await?;
     let of_row = |row: &D::Row| {
         let (seq, by) = (Seq::from_sql(row.number(1)), UserId::from_sql(row.number(2)));
-        let newest = NewestMessage { seq, by, by_others: Seq(row.count(3)) };
-        (RoomId::from_sql(row.number(0)), (newest, row.number(3) < 0))
+        let cut = row.bytes(4).get(1..).and_then(|body| Event::decode(body).ok()?.body.cut());
+        let kept = |seq: Seq| Some(seq).filter(|seq| Some(*seq) > cut);
+        let newest = NewestMessage { seq: kept(seq)?, by, by_others: kept(Seq(row.count(3))).unwrap_or_default() };
+        Some((RoomId::from_sql(row.number(0)), (newest, row.number(3) < 0)))
     };
-    Ok(found.iter().map(of_row).collect())
+    Ok(found.iter().filter_map(of_row).collect())
 }
