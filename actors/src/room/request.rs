@@ -94,6 +94,12 @@ impl NewPost {
         self.extras.as_ref().map_or(&[], |extras| &extras.files)
     }
 
+    /// The same as the first message of a post in a forum.
+    pub(super) fn headed(mut self, heading: Heading) -> Self {
+        self.extras.get_or_insert_default().heading = Some(heading);
+        self
+    }
+
     /// A post that is only a text.
     #[must_use]
     pub const fn of(key: MessageKey, text: String) -> Self {
@@ -115,6 +121,15 @@ pub struct PostExtras {
     pub files: Vec<Attachment>,
     /// Why the files cannot be sent. The room decides, since a retry of a stored message succeeds anyway.
     pub files_refused: Option<Refusal>,
+    /// Set if the message starts a post in a forum.
+    pub heading: Option<Heading>,
+}
+
+/// The title and tags of a post in a forum. Without a title it is named after its message.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Heading {
+    pub title: Option<String>,
+    pub tags: Vec<String>,
 }
 
 impl PostExtras {

@@ -14,11 +14,13 @@ use futures_util::{FutureExt as _, future::BoxFuture};
 use hubbub_protocol::{
     event::{Event, EventBody},
     frame::Frame,
-    ids::Seq,
+    ids::{RoomId, Seq},
+    room::{Parent, RoomKind},
+    thread_title::title_of,
     time::Timestamp,
     words,
 };
-use hubbub_storage::{Effect, NewestMessage};
+use hubbub_storage::{Effect, NewestMessage, metadata::Room};
 use hubbub_trace::{Span, SpanKind};
 
 use super::{InFlight, PendingReply, QueuedRequest, RoomState};
@@ -32,7 +34,7 @@ use crate::{
     room::{
         NewPost, RoomRef,
         core::Decision,
-        request::{RoomReply, RoomRequest},
+        request::{Heading, RoomReply, RoomRequest},
         side_effects::{SideEffects, answer_set_by, file_effects},
     },
 };
@@ -84,13 +86,31 @@ impl RoomState {
                     effects = screened.effects();
                 }
                 let reply = RoomReply::Sent { seq: event.seq, ts: event.ts, repeat: false };
-                let accepted = Accepted { event: *event, reply: Some((pending.answer, reply)) };
-                self.append(permit.since(), vec![accepted], effects);
+                let thread = pending.access.as_ref().and_then(|access| self.thread_for(&access.room, post, &event));
+                let mut accepted = vec![Accepted { event: *event, reply: Some((pending.answer, reply)) }];
+                if let Some((event, thread)) = thread {
+                    accepted.push(Accepted { event, reply: None });
+                    effects.push(Effect::PutRoom(thread));
+                }
+                self.append(permit.since(), accepted, effects);
             }
             Ok(Decision::Repeat(seq, ts)) => self.answer_repeat(seq, ts, pending.answer),
             Ok(Decision::Search(since)) => self.search_key(author, post.key, since, (permit, pending)),
             Err(refusal) => pending.refuse(refusal),
         }
+    }
+
+    /// If the message `first` starts a post: the event that follows it, and the post's thread.
+    fn thread_for(&self, forum: &Room, post: &NewPost, first: &Event) -> Option<(Event, Box<Room>)> {
+        let Heading { title, tags } = post.extras.as_ref()?.heading.clone()?;
+        let name = |named| self.deps.metadata_cache.cached_name(self.room, named);
+        let title = title.unwrap_or_else(|| title_of(&post.text, name));
+        let (room, parent) =
+            (RoomId::from_raw(self.deps.env.next_id()), Parent { room: self.room, seq: first.seq });
+        let thread = Room::new(room, forum.community, RoomKind::Thread, title.clone(), first.ts);
+        let body = EventBody::ThreadCreated { target: first.seq, room, title };
+        let event = Event { seq: first.seq.next(), key: None, body, ..*first };
+        Some((event, Box::new(Room { parent: Some(parent), tags, ..thread })))
     }
 
     /// **Append**: submits events from `requested_at` to the appender, with the `effects` that commit with them. The

@@ -38,10 +38,11 @@ impl Rooms {
         let (permissions, asked) = (access.permissions, self.prepared(caller.user, &access, post).await?);
         let sent =
             self.call(room, RoomRequest::Post { caller, post: asked.clone() }, Some(access)).await?.sent()?;
-        if sent.repeat
+        let has_thread = asked.extras.as_ref().is_some_and(|extras| extras.heading.is_some());
+        if (sent.repeat || has_thread)
             && let Ok(message) = self.read_for_author(caller, room, sent.seq).await
         {
-            return Ok((message, true));
+            return Ok((message, sent.repeat));
         }
         Ok((as_sent(caller, room, asked, sent, permissions), sent.repeat))
     }

@@ -95,13 +95,13 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
             room.parent = Some(Parent { room: group.room, seq });
             let body = EventBody::ThreadCreated { target: seq, room: room.id, title: room.name.clone() };
             events.push(ImportedEvent { by: item.by, ts, key: None, body });
-            effects.push(Effect::PutImported {
+            effects.extend(thread.ext.clone().map(|ext| Effect::PutImported {
                 community: group.community,
                 kind: ImportKind::Thread,
-                ext: thread.ext.clone(),
+                ext,
                 id: room.id.raw(),
                 seq: Seq(0),
-            });
+            }));
             effects.push(Effect::PutRoom(Box::new(room)));
         }
     }

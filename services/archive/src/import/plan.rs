@@ -28,8 +28,8 @@ pub enum ReplyTarget {
 /// A thread that starts from a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewThread {
-    /// Its external id.
-    pub ext: String,
+    /// Its external id; none for a post that the archive has as a plain message.
+    pub ext: Option<String>,
     /// Its room; the parent's seq is not known yet.
     pub room: Room,
 }
@@ -111,7 +111,7 @@ pub fn plan(
                 let prepared = names.titled_threads.remove(&ext);
                 let room = prepared.unwrap_or_else(|| new_room(home, names::title_of(&line.text)));
                 names.threads.insert(ext.clone(), room.id);
-                Some(Box::new(NewThread { ext, room }))
+                Some(Box::new(NewThread { ext: Some(ext), room }))
             }
             _ => None,
         };

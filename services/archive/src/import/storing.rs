@@ -11,10 +11,16 @@ use hubbub_actors::{Hub, room::ImportedEvent};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{RoomId, Seq},
+    room::RoomKind,
 };
 use hubbub_storage::{Effect, refusal::store_refusal};
 
-use super::{group, pace::Pace, plan::Group};
+use super::{
+    group,
+    pace::Pace,
+    plan::{Group, NewThread},
+};
+use crate::names::title_of;
 
 /// Rooms that are stored at once; the appender takes 2,048.
 pub(super) const ROOMS_AT_ONCE: usize = 256;
@@ -65,7 +71,8 @@ pub(super) async fn archive_all(
 ///
 /// # Errors
 /// `busy`, `unavailable`.
-pub(super) async fn store_groups(hub: &Hub, pace: &mut Pace, groups: Vec<Group>) -> Result<u64, Refusal> {
+pub(super) async fn store_groups(hub: &Hub, pace: &mut Pace, mut groups: Vec<Group>) -> Result<u64, Refusal> {
+    start_posts(hub, &mut groups).await?;
     let threads = groups.iter().flat_map(|group| &group.items).filter(|item| item.thread.is_some()).count();
     // Each group with the seqs of its messages that are stored.
     let mut left: VecDeque<_> = groups.into_iter().map(|group| (Arc::new(group), Arc::new(Vec::new()))).collect();
@@ -88,6 +95,23 @@ pub(super) async fn store_groups(hub: &Hub, pace: &mut Pace, groups: Vec<Group>)
             left.push_front((group, stored));
         }
     }
+}
+
+/// A forum holds only posts, so a message there without a thread gets one.
+async fn start_posts(hub: &Hub, groups: &mut [Group]) -> Result<(), Refusal> {
+    // A line without a thread is never in a thread's group, whose room therefore need not be read.
+    for Group { room, items, .. } in groups {
+        if items.iter().all(|item| item.line.thread.is_some()) {
+            continue;
+        }
+        let found = hub.metadata_cache().room(*room).await?;
+        let Some(forum) = found.filter(|room| room.kind == RoomKind::Forum) else { continue };
+        for item in items.iter_mut().filter(|item| item.thread.is_none() && !item.line.is_deleted()) {
+            let room = hub.rooms().new_thread(&forum, Seq(0), title_of(&item.line.text));
+            item.thread = Some(Box::new(NewThread { ext: None, room }));
+        }
+    }
+    Ok(())
 }
 
 /// Stores the next `count` messages of a group, and adds their seqs to `stored`.
