@@ -171,6 +171,7 @@ channels:
       AutomodUpdatedEvent: {$ref: "#/components/messages/AutomodUpdatedEvent"}
       PollVotedEvent: {$ref: "#/components/messages/PollVotedEvent"}
       PollClosedEvent: {$ref: "#/components/messages/PollClosedEvent"}
+      MessageCompletedEvent: {$ref: "#/components/messages/MessageCompletedEvent"}
       FileUpdatedEvent: {$ref: "#/components/messages/FileUpdatedEvent"}
       FileRemovedEvent: {$ref: "#/components/messages/FileRemovedEvent"}
 operations:
@@ -451,6 +452,7 @@ operations:
       - {$ref: "#/channels/socket/messages/AutomodUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/PollVotedEvent"}
       - {$ref: "#/channels/socket/messages/PollClosedEvent"}
+      - {$ref: "#/channels/socket/messages/MessageCompletedEvent"}
       - {$ref: "#/channels/socket/messages/FileUpdatedEvent"}
       - {$ref: "#/channels/socket/messages/FileRemovedEvent"}
 components:
@@ -1511,6 +1513,20 @@ components:
           type: {const: poll.closed}
           by: {"$ref": "#/components/schemas/UserId"}
           data: {type: object, required: [target], properties: {target: {"$ref": "#/components/schemas/Seq"}}}
+    MessageCompletedEvent:
+      name: MessageCompletedEvent
+      summary: "A later import has added files to an imported message. It is no edit."
+      payload:
+        type: object
+        required: [ev, room, seq, ts, type, by, data]
+        properties:
+          ev: {const: room}
+          room: {"$ref": "#/components/schemas/RoomId"}
+          seq: {"$ref": "#/components/schemas/Seq"}
+          ts: {"$ref": "#/components/schemas/Time"}
+          type: {const: message.completed}
+          by: {"$ref": "#/components/schemas/UserId"}
+          data: {type: object, required: [target, text, files], properties: {target: {"$ref": "#/components/schemas/Seq"}, text: {type: string}, files: {type: array, items: {"$ref": "#/components/schemas/Attachment"}}}}
     FileUpdatedEvent:
       name: FileUpdatedEvent
       summary: "A file of a message has reached another state."

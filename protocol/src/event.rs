@@ -180,6 +180,7 @@ mod tests {
             EventBody::AutomodUpdated { rule: EntryId::from_raw(8), deleted: true },
             EventBody::PollVoted { target: Seq(3), answers: vec![1], counts: vec![0, 1], voters: 1 },
             EventBody::PollClosed { target: Seq(3) },
+            EventBody::MessageCompleted { target: Seq(3), text: "at dusk".into(), files: Vec::new() },
             EventBody::FileUpdated {
                 target: Seq(3),
                 file: crate::ids::FileId::from_raw(4),

@@ -137,6 +137,11 @@ impl MessageState {
                 self.mention(mentions.clone(), event.seq);
                 self.edited_at = Some(event.ts);
             }
+            EventBody::MessageCompleted { text, files, .. } if !self.deleted => {
+                self.named_thread = self.has_named_thread();
+                self.text.clone_from(text);
+                self.files.extend_from_slice(files);
+            }
             EventBody::MessageDeleted { moved_to, .. } => {
                 self.moved_to = self.moved_to.or(*moved_to);
                 self.delete();

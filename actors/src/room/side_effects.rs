@@ -98,19 +98,14 @@ pub(super) fn answer_set_by(body: &EventBody) -> Option<Option<Seq>> {
 /// How an event changes which files are in which messages.
 pub(super) fn file_effects(event: &Event) -> Vec<Effect> {
     let (room, seq, by, ts) = (event.room, event.seq, event.by, event.ts);
+    let attach = |seq: Seq, files: &[Attachment]| -> Vec<Effect> {
+        let used =
+            |file: &Attachment| FileUse { file: file.id, room, seq, by, ts, size: file.size, state: file.state };
+        files.iter().map(|file| Effect::File(FileEffect::Attach(used(file)))).collect()
+    };
     let effect = match event.body {
-        EventBody::MessageCreated(ref created) => {
-            let used = |file: &Attachment| FileUse {
-                file: file.id,
-                room,
-                seq,
-                by,
-                ts,
-                size: file.size,
-                state: file.state,
-            };
-            return created.files.iter().map(|file| Effect::File(FileEffect::Attach(used(file)))).collect();
-        }
+        EventBody::MessageCreated(ref created) => return attach(seq, &created.files),
+        EventBody::MessageCompleted { target, ref files, .. } => return attach(target, files),
         EventBody::FileUpdated { target, file, state, .. } => FileEffect::Update { file, room, seq: target, state },
         EventBody::FileRemoved { target, file, .. } => FileEffect::Detach { file, room, seq: target },
         EventBody::MessageDeleted { target, .. } => {

@@ -78,6 +78,7 @@ fn touch(event: &StoredEvent) -> Option<Touch> {
         EventBody::MessageCreated(_) => about(at, at, Missed::News),
         EventBody::MessageEdited { target, .. }
         | EventBody::MessageDeleted { target, .. }
+        | EventBody::MessageCompleted { target, .. }
         | EventBody::FileUpdated { target, .. }
         | EventBody::FileRemoved { target, .. } => about(target, target, Missed::Changes),
         EventBody::MessagesPurged { from, to, .. } => about(from, to, Missed::Changes),

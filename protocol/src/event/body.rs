@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{MessageContent, MovedMessage, error::EventError};
 use crate::{
-    attachment::FileState,
+    attachment::{Attachment, FileState},
     emoji::Emoji,
     ids::{EntryId, FileId, RoleId, RoomId, Seq, UserId},
     text::Mentions,
@@ -171,6 +171,9 @@ bodies! {
     FileUpdated = 27, "file.updated" { target: Seq, file: FileId, state: FileState, size: u64 };
     /// A file has left a message, because it was rejected or its sender removed it.
     FileRemoved = 28, "file.removed" { target: Seq, file: FileId, reason: String };
+    /// A later import has brought what an imported message lacked: `files` are added, and `text` no longer says that
+    /// they are missing. It is no edit.
+    MessageCompleted = 29, "message.completed" { target: Seq, text: String, files: Vec<Attachment> };
 }
 
 impl EventBody {
@@ -194,6 +197,7 @@ impl EventBody {
     pub const fn target(&self) -> Option<Seq> {
         match self {
             Self::MessageEdited { target, .. }
+            | Self::MessageCompleted { target, .. }
             | Self::MessageDeleted { target, .. }
             | Self::ReactionAdded { target, .. }
             | Self::ReactionRemoved { target, .. }

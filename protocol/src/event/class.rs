@@ -43,6 +43,7 @@ impl EventKind {
             | Self::MemberTimedOut => EventClass::Members,
             Self::MessageCreated
             | Self::MessageEdited
+            | Self::MessageCompleted
             | Self::MessageDeleted
             | Self::MessagesPurged
             | Self::MessagePinned

@@ -37,6 +37,7 @@ impl EventBody {
             // Messages, and what is about their files.
             Self::MessageCreated(_)
             | Self::MessageEdited { target: _, text: _, mentions: _ }
+            | Self::MessageCompleted { target: _, text: _, files: _ }
             | Self::FileUpdated { target: _, file: _, state: _, size: _ }
             | Self::FileRemoved { target: _, file: _, reason: _ }
             // These belong to the community.

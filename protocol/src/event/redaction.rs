@@ -19,7 +19,7 @@ impl EventKind {
     /// Whether events of this kind contain text of a message.
     #[must_use]
     pub const fn has_text(self) -> bool {
-        matches!(self, Self::MessageCreated | Self::MessageEdited | Self::ThreadCreated)
+        matches!(self, Self::MessageCreated | Self::MessageEdited | Self::MessageCompleted | Self::ThreadCreated)
     }
 }
 
@@ -29,7 +29,9 @@ impl Event {
     pub fn deletes_text_of(&self, other: &Self) -> bool {
         let message = match other.body {
             EventBody::MessageCreated(_) => other.seq,
-            EventBody::MessageEdited { target, .. } | EventBody::ThreadCreated { target, .. } => target,
+            EventBody::MessageEdited { target, .. }
+            | EventBody::MessageCompleted { target, .. }
+            | EventBody::ThreadCreated { target, .. } => target,
             _ => return false,
         };
         match &self.body {
@@ -56,6 +58,10 @@ impl Event {
             EventBody::MessageEdited { text, mentions, .. } => {
                 text.clear();
                 *mentions = Mentions::default();
+            }
+            EventBody::MessageCompleted { text, files, .. } => {
+                text.clear();
+                files.clear();
             }
             EventBody::ThreadCreated { title, .. } => title.clear(),
             _ => {}

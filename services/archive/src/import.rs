@@ -17,6 +17,7 @@
 
 pub mod changes;
 pub mod community;
+mod completing;
 mod conversations;
 mod creating;
 mod files;

@@ -44,6 +44,8 @@ pub enum SkipReason {
     Title,
     /// A file is missing or was rejected.
     File,
+    /// A file may have been removed here.
+    FileRemoved,
     /// A custom emoji cannot be made.
     Emoji,
     /// Its picture is rejected.
@@ -72,6 +74,7 @@ impl SkipReason {
             Self::File => {
                 "a file is missing from the archive, damaged, infected or beyond a limit: the message is here without it"
             }
+            Self::FileRemoved => "has a file that may have been removed here: the message stays without it",
             Self::Emoji => "the name of a custom emoji is not allowed, or the community has too many",
             Self::EmojiPicture => {
                 "the picture of a custom emoji is damaged or too large: the emoji is here without it"

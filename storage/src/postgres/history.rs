@@ -26,7 +26,7 @@ use crate::{
 macro_rules! select_redacted {
     ($room:literal, $rest:literal) => {
         concat!(
-            "SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, CASE WHEN kind IN (1, 2, 9) AND \
+            "SELECT room_id, seq, shard_seq, kind::bigint, sender, ts, body, CASE WHEN kind IN (1, 2, 9, 29) AND \
              (SELECT true FROM message d WHERE d.room_id = ",
             $room,
             " AND d.kind = 3 AND d.target = coalesce(message.target, message.seq) AND d.seq > d.target LIMIT 1) \

@@ -34,8 +34,8 @@ pub(crate) fn texts_to_redact<D: Database>(deletion: &Event) -> Option<Statement
                 AND ($5 = 0 OR sender = $5)";
     let sql = format!(
         "SELECT seq, body FROM message WHERE room_id = $1 AND kind = 1 AND seq IN ({gone}) UNION ALL \
-         SELECT seq, body FROM message{} WHERE room_id = $1 AND kind IN (2, 9) AND target IN ({gone}) AND seq < $4 \
-         ORDER BY 1",
+         SELECT seq, body FROM message{} WHERE room_id = $1 AND kind IN (2, 9, 29) AND target IN ({gone}) \
+         AND seq < $4 ORDER BY 1",
         D::by_index("message_target")
     );
     let statement = Statement::of(sql).bind(deletion.room.to_sql()).bind(from.to_sql()).bind(to.to_sql());

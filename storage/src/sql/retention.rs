@@ -53,7 +53,7 @@ impl<D: Database> RetentionStore for D {
         let until = first.saturating_add(limit_of(limit.max(1)) - 1).min(to.to_sql());
         let range = |sql: String| Statement::of(sql).bind(room.to_sql()).bind(first).bind(until);
         let later = range(format!(
-            "SELECT seq, body FROM message{} WHERE room_id = $1 AND target BETWEEN $2 AND $3 AND kind IN (2, 9) \
+            "SELECT seq, body FROM message{} WHERE room_id = $1 AND target BETWEEN $2 AND $3 AND kind IN (2, 9, 29) \
              AND seq > $4",
             D::by_index("message_target")
         ));

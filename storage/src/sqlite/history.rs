@@ -33,7 +33,7 @@ macro_rules! select {
 macro_rules! select_redacted {
     ($rest:literal) => {
         concat!(
-            "SELECT room_id, seq, shard_seq, kind, sender, ts, body, kind IN (1, 2, 9) AND EXISTS (SELECT 1 FROM \
+            "SELECT room_id, seq, shard_seq, kind, sender, ts, body, kind IN (1, 2, 9, 29) AND EXISTS (SELECT 1 FROM \
              message AS d INDEXED BY message_deleted WHERE d.room_id = message.room_id AND d.kind = 3 \
              AND d.target = coalesce(message.target, message.seq) AND d.seq > d.target) FROM message ",
             $rest

@@ -15,7 +15,10 @@ use super::{
     output::{Output, UNREADABLE},
     values::{digest, reactions},
 };
-use crate::line::{Line, PersonLine, RoomLine};
+use crate::{
+    line::{Line, PersonLine, RoomLine},
+    stand_ins::DELETED_FILE,
+};
 
 /// The lists of conversations, each with whether they are private.
 const LISTS: [(&str, bool); 4] =
@@ -170,7 +173,7 @@ fn message(
     for file in files {
         // The free plan hides old files, and of these and of deleted ones only the id is left.
         if file.any_text(&["name", "title", "permalink"]).is_empty() && !uploads.contains_key(file.text("id")) {
-            out.note_missing(&mut line, if file.text("mode") == "tombstone" { "a deleted file" } else { "a file" });
+            out.note_missing(&mut line, if file.text("mode") == "tombstone" { DELETED_FILE } else { "a file" });
             continue;
         }
         // `url_private` has a token of the workspace in it, so it is never kept.

@@ -1,4 +1,4 @@
-//! Applies an archive's changes to previously imported messages: edits, deletions, reactions, pins, threads.
+//! Applies an archive's changes to previously imported messages: files, edits, deletions, reactions, pins, threads.
 //!
 //! # Invariants
 //!
@@ -24,6 +24,7 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, effect::ImportKind, metadata::Room};
 
 use super::{
+    completing::Completion,
     finding::Messages,
     import_notes,
     importer::Importer,
@@ -46,6 +47,7 @@ struct Change<'a> {
     state: &'a MessageState,
     archived: ArchivedState,
     changes: MessageChanges,
+    completion: Option<Completion>,
     /// Whether the line's thread has to be started from the message.
     begins_thread: bool,
     /// What cannot be applied.
@@ -68,8 +70,8 @@ impl StoredChanges {
 }
 
 impl Change<'_> {
-    fn is_none(&self) -> bool {
-        self.changes == MessageChanges::default() && !self.begins_thread && self.left_out.is_empty()
+    fn has_events(&self) -> bool {
+        self.changes != MessageChanges::default() || self.begins_thread || self.completion.is_some()
     }
 }
 
@@ -100,28 +102,38 @@ impl Importer {
     /// Applies lines to stored messages, each given with its index in `messages`.
     pub(super) async fn apply_changes(
         &mut self,
-        known: Vec<(Incoming, usize)>,
+        mut known: Vec<(Incoming, usize)>,
         messages: &Messages,
     ) -> Result<(), Refusal> {
         let store = self.hub.store().clone();
         self.known.look_up_threads(&*store, known.iter().map(|(incoming, _)| &incoming.line)).await?;
-        let compared = known.iter().filter_map(|(incoming, at)| {
-            let change = self.compare(incoming, messages.known.messages.get(*at)?, messages.states.get(*at)?);
-            (!change.is_none()).then_some(change)
-        });
-        let compared: Vec<Change<'_>> = compared.collect();
+        let (count, mut compared) = (known.len(), Vec::new());
+        for (incoming, at) in &mut known {
+            let Some((existing, state)) = messages.known.messages.get(*at).zip(messages.states.get(*at)) else {
+                continue;
+            };
+            let completion = self.complete(incoming, existing, state).await?;
+            let change = self.compare(incoming, existing, state, completion);
+            if change.has_events() || !change.left_out.is_empty() {
+                compared.push(change);
+            }
+        }
         let note = |change: &Change<'_>| change.archived.record_name(change.existing.room, change.existing.seq);
         let notes: Vec<String> = compared.iter().map(note).collect();
         // A repeated or older archive holds states that were applied before.
         let before = import_notes::recorded(&*store, self.community.id, &notes).await?;
         let mut changes = Vec::new();
-        for (change, _) in compared.into_iter().zip(notes).filter(|(_, note)| !before.contains(note)) {
+        for (mut change, note) in compared.into_iter().zip(notes) {
+            // The records say nothing about files, so the completion stays.
+            if before.contains(&note) {
+                (change.changes, change.begins_thread, change.left_out) = Default::default();
+            }
             change.left_out.iter().for_each(|why| self.left_out.add(*why, change.incoming.number));
-            if change.changes != MessageChanges::default() || change.begins_thread {
+            if change.has_events() {
                 changes.push(change);
             }
         }
-        self.progress.skipped += (known.len() - changes.len()) as u64;
+        self.progress.skipped += (count - changes.len()) as u64;
         self.progress.changed += changes.len() as u64;
         if changes.is_empty() {
             return Ok(());
@@ -142,6 +154,7 @@ impl Importer {
         incoming: &'a Incoming,
         existing: &'a ExistingMessage,
         state: &'a MessageState,
+        completion: Option<Completion>,
     ) -> Change<'a> {
         let line = &incoming.line;
         let mut left_out = Vec::new();
@@ -157,7 +170,10 @@ impl Importer {
                 archived.edited = existing.state.edited;
             }
         }
-        let mut changes = existing.state.changes_to(&archived);
+        let mut changes = match &completion {
+            Some(done) => ArchivedState { text: done.text.clone(), ..existing.state.clone() }.changes_to(&archived),
+            None => existing.state.changes_to(&archived),
+        };
         let mut begins_thread = false;
         let older = state.imported.as_ref().is_some_and(|from| from.edited) && !archived.edited;
         if existing.is_room_deleted {
@@ -178,9 +194,10 @@ impl Importer {
                 Err(why) => left_out.push(why),
             }
             changes.fewer_unnamed = false;
-            return Change { incoming, existing, state, archived, changes, begins_thread, left_out };
+            return Change { incoming, existing, state, archived, changes, completion, begins_thread, left_out };
         }
-        Change { incoming, existing, state, archived, changes: MessageChanges::default(), begins_thread, left_out }
+        let changes = MessageChanges::default();
+        Change { incoming, existing, state, archived, changes, completion, begins_thread, left_out }
     }
 
     /// Whether the line's thread has to be started from its message.
@@ -242,7 +259,7 @@ impl Importer {
 
     /// Adds a change's events, and the records that mark it as applied.
     fn add_events(&self, change: &Change<'_>, stored: &mut StoredChanges) {
-        let Change { existing, state, archived, changes, .. } = change;
+        let Change { existing, state, archived, changes, completion, .. } = change;
         let (target, community) = (existing.seq, self.community.id);
         let stored_emoji = |wanted: &Emoji| state.as_reacted(wanted).clone();
         let user = |name: &String| self.known.user(name).unwrap_or(self.community.owner);
@@ -252,13 +269,18 @@ impl Importer {
                 stored.effects.push(Effect::ForgetName { room, name });
             }
         }
+        if let Some(text) = changes.text.as_ref().or(completion.as_ref().map(|done| &done.text))
+            && let Some((thread, from)) = state.thread.clone()
+            && let Some(to) = thread_title::updated(&from, &[&state.text], text, |_| None)
+        {
+            let parent = Parent { room: existing.room, seq: target };
+            stored.effects.push(Effect::RetitleThread { thread, parent, from, to });
+        }
+        if let Some(Completion { text, files }) = completion {
+            stored
+                .event(state.by, EventBody::MessageCompleted { target, text: text.clone(), files: files.clone() });
+        }
         if let Some(text) = changes.text.clone() {
-            if let Some((thread, from)) = state.thread.clone()
-                && let Some(to) = thread_title::updated(&from, &[&state.text], &text, |_| None)
-            {
-                let parent = Parent { room: existing.room, seq: target };
-                stored.effects.push(Effect::RetitleThread { thread, parent, from, to });
-            }
             stored.event(
                 state.by,
                 EventBody::MessageEdited { target, text, mentions: change.incoming.line.mentioned() },

@@ -49,6 +49,8 @@ export function applyEvent<M extends Message & { readonly asOf?: number }>(
     switch (event.type) {
         case "message.edited":
             return { ...message, text: event.data.text, edited_at: event.ts, mentions: event.data.mentions };
+        case "message.completed":
+            return { ...message, text: event.data.text, files: [...message.files, ...event.data.files] };
         case "message.deleted": {
             const { moved_to } = event.data;
             return { ...message, ...DELETED, ...(moved_to && { moved_to }) };

@@ -12,6 +12,7 @@ use crate::{
     },
     line::{EmojiLine, Entry, LINE_BYTES_MAX, Line, LineFile, REACTIONS_MAX},
     names::title_of,
+    stand_ins,
 };
 
 const NO_FILE: &str =
@@ -75,7 +76,7 @@ impl Output<'_> {
     /// Notes in a message that it had a file for which the export has neither content nor URL.
     pub(in crate::convert) fn note_missing(&mut self, line: &mut Line, what: &str) {
         self.preview.leave_out(NO_FILE, &format!("{what} in {}", line.room));
-        line.text = stacked([std::mem::take(&mut line.text), format!("({what}, not in the export)")]);
+        line.text = stacked([std::mem::take(&mut line.text), stand_ins::note(what)]);
     }
 
     /// Adds a file to a message, or else a link to its `address`.
@@ -120,8 +121,7 @@ impl Output<'_> {
     pub(in crate::convert) fn message(&mut self, mut line: Line) -> Result<(), ConvertError> {
         (line.id, line.text) = (line.id.replace('\0', ""), line.text.replace('\0', ""));
         if line.text.trim().is_empty() && line.files.is_empty() && !line.is_deleted() {
-            (line.text, line.kind) =
-                ("(a message without text in the export)".to_owned(), Some("system".to_owned()));
+            (line.text, line.kind) = (stand_ins::NO_TEXT.to_owned(), Some("system".to_owned()));
         }
         if self.conversations.contains(&line.room) {
             line.reply_to = line.reply_to.take().or(line.thread.take().filter(|first| *first != line.id));
