@@ -339,6 +339,7 @@ impl Importer {
         let new_thread = || new_room(&self.hub, &self.community, RoomKind::Thread, title(), None);
         let mut room = prepared.remove(&name).unwrap_or_else(new_thread);
         room.parent = Some(Parent { room: existing.room, seq: existing.seq });
+        room.created_at = room.created_at.min(state.written_at());
         started.insert(name.clone(), room.id);
         let body = EventBody::ThreadCreated { target: existing.seq, room: room.id, title: room.name.clone() };
         stored.event(state.by, body);
