@@ -15,9 +15,12 @@ pub mod collect;
 pub mod facts;
 mod finding;
 mod members;
+pub(crate) mod stored;
 mod uploads;
 
 use serde::{Deserialize, Serialize};
+
+use crate::state::AppState;
 
 pub use self::finding::{Finding, State};
 pub use facts::Facts;
@@ -37,7 +40,21 @@ impl Report {
     /// Evaluates `facts`.
     #[must_use]
     pub fn of(facts: &Facts) -> Self {
-        let findings = checks::check(facts);
+        Self::with(facts, checks::check(facts))
+    }
+
+    /// Examines a running node, including a sample of what its store holds.
+    pub async fn of_running(app: &AppState) -> Self {
+        let facts = collect::running(app).await;
+        let mut findings = checks::check(&facts);
+        if matches!(facts.store, facts::StoreFacts::Reached(_)) {
+            let (history, records) = tokio::join!(stored::history(app.store()), stored::records(app.store()));
+            findings.extend(history.into_iter().chain(records));
+        }
+        Self::with(&facts, findings)
+    }
+
+    fn with(facts: &Facts, findings: Vec<Finding>) -> Self {
         let state = findings.iter().map(|finding| finding.state).max().unwrap_or(State::Ok);
         Self { state, running: facts.running, findings }
     }

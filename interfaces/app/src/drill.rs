@@ -29,7 +29,7 @@ use self::{
     record::{Record, Running},
     shapes::{Drill, DrillCluster, DrillStep},
 };
-use crate::state::App;
+use crate::{doctor::stored, state::App};
 
 /// How often a node reads the record, and after how many equal reads it removes the drill: 30 s.
 const WATCH_INTERVAL: Duration = Duration::from_secs(5);
@@ -51,6 +51,7 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
     if let Some(previous) = wait_until_abandoned(app).await? {
         remove_abandoned(app, &previous).await?;
     }
+    let (history, uploads) = tokio::join!(stored::history(app.store()), Box::pin(stored::uploads(&app.files)));
     let (nodes, key) = (cluster::nodes(app).await, secrets::token());
     let (user, room) = (|| UserId::from_raw(app.next_id()), || RoomId::from_raw(app.next_id()));
     let running = Running {
@@ -73,7 +74,8 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
     };
     Record::change(app.store(), claim).await?;
     tracing::info!(community.id = %running.community, "drill started");
-    community::create(app, &running, key, nodes).await
+    let drill = community::create(app, &running, key, nodes).await?;
+    Ok(Drill { history, uploads: Some(uploads), ..drill })
 }
 
 /// The previous drill, once it has stopped taking steps; `None` if there is none, or it is removed meanwhile.

@@ -1,6 +1,6 @@
-//! Backups that lack uploaded files.
+//! Backups that lack uploaded files, or events that the store has lost.
 //!
-//! Such a backup is a failure, but it has all messages, so it is kept under a name that is neither listed nor pruned:
+//! Such a backup is a failure, but it has all the rest, so it is kept under a name that is neither listed nor pruned:
 //! `hubbub-20261219T213000Z.backup.lacks-3`. A folder holds at most two: the newest, and an older one that lacks less.
 
 use std::{
@@ -10,35 +10,45 @@ use std::{
 };
 
 use hubbub_base::failure::Failure;
+use hubbub_storage::transfer::backup::Damage;
 
 use crate::{files::FileReport, folder};
 
 const SUFFIX: &str = ".lacks-";
 
-/// The name of a backup that lacks `missing` files; `name` itself if it lacks none.
+/// The name of a backup that lacks `missing` files and rows; `name` itself if it lacks none.
 pub(crate) fn name(name: String, missing: u64) -> String {
     if missing == 0 { name } else { format!("{name}{SUFFIX}{missing}") }
 }
 
-/// What is wrong with a backup that lacks `missing` files, and the remedy.
+/// What is wrong with a backup that lacks `missing` files and whose store has `damage`, and the remedy.
 #[must_use]
-pub fn reason(missing: u64) -> String {
-    format!(
-        "{missing} uploaded files are missing or damaged in the file storage: check that its disk is mounted and \
-         that `files.url` is right; `hubbub file list --missing` lists them, and `hubbub file remove` gives one up"
-    )
+pub fn reason(missing: u64, damage: &Damage) -> Option<String> {
+    let mut reasons = Vec::new();
+    if !damage.is_empty() {
+        reasons.push(format!("the store is damaged: {damage}: {}", Damage::REMEDY));
+    }
+    if missing > 0 {
+        reasons.push(format!(
+            "{missing} uploaded files are missing or damaged in the file storage: check that its disk is mounted and \
+             that `files.url` is right; `hubbub file list --missing` lists them, and `hubbub file remove` gives one up"
+        ));
+    }
+    (!reasons.is_empty()).then(|| reasons.join(". Also, "))
 }
 
-pub(crate) fn failure(file: &Path, files: &FileReport) -> Failure {
-    Failure::Failed(format!(
-        "the backup is incomplete, and no older one was removed: {}. Among them: {}. Everything else is in {}",
-        reason(files.missing),
-        files.missing_keys.join(", "),
+/// The failure to report for the backup in `file`, if it is incomplete.
+pub(crate) fn failure(file: &Path, files: &FileReport, damage: &Damage) -> Option<Failure> {
+    let reason = reason(files.missing, damage)?;
+    let keys =
+        if files.missing > 0 { format!(" Among them: {}.", files.missing_keys.join(", ")) } else { String::new() };
+    Some(Failure::Failed(format!(
+        "the backup is incomplete, and no older one was removed: {reason}.{keys} Everything else is in {}",
         file.display()
-    ))
+    )))
 }
 
-/// Removes the incomplete backups beside `made`, except the best one if it lacks fewer than `missing` files.
+/// Removes the incomplete backups beside `made`, except the best one if it lacks fewer than `missing` files and rows.
 pub(crate) fn remove_superseded(made: &Path, missing: u64) {
     let entries = made.parent().and_then(|folder| fs::read_dir(folder).ok()).into_iter().flatten().flatten();
     let mut others: Vec<(u64, Reverse<PathBuf>)> = entries

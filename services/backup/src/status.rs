@@ -258,7 +258,9 @@ impl Backups {
         // The node may have started while its clock was ahead.
         let due = scheduled.then(|| self.plan().due(self.last_cut(Kind::Routine, now), self.since.min(now)));
         let missed = due.is_some_and(|due| self.plan().is_missed(due, now));
-        let (failure, running) = (self.failure.lock().clone(), *self.running.lock());
+        // With a damaged record, `last` would pass for "there is no backup yet".
+        let damage = self.logged_damage.lock().first().cloned();
+        let (failure, running) = (self.failure.lock().clone().or(damage), *self.running.lock());
         BackupStatus { scheduled, configured, last, due, missed, failure, running }
     }
 
@@ -291,7 +293,8 @@ impl Backups {
     pub async fn store_last(&self, store: &dyn Store, kind: Kind, last: LastBackup) -> Result<(), StoreError> {
         kind.record().write(store, &last).await?;
         *self.last_of(kind).lock() = Some(last);
-        Ok(())
+        let was_damaged = !self.logged_damage.lock().is_empty();
+        if was_damaged { self.load_last(store).await } else { Ok(()) }
     }
 }
 

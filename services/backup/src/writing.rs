@@ -3,7 +3,7 @@
 //! # Failure
 //!
 //! If it ends early, there is no backup. A killed process leaves a hidden file, which the next backup removes.
-//! A backup that lacks uploaded files is a failure too ([`super::incomplete`]).
+//! A backup that lacks uploaded files or events is a failure too ([`super::incomplete`]).
 
 use std::{
     fs::{self, File, Permissions},
@@ -18,7 +18,7 @@ use hubbub_base::{disk::Disk, failure::Failure};
 use hubbub_disk as disk;
 use hubbub_protocol::ids::NodeId;
 use hubbub_storage::transfer::backup::{
-    Header,
+    Damage, FrameInspection, Header,
     frame::{Frame, Kind, MARK, Splitter},
 };
 use tempfile::NamedTempFile;
@@ -124,7 +124,7 @@ pub fn write(
         .tempfile_in(folder)
         .map_err(|error| failed(folder, &error))?;
     let spare = SpareRoom::beside(store, folder);
-    let (header, files) = fill(&part, spare.as_ref(), passphrase, chunks, step).map_err(|stop| match stop {
+    let (header, files, damage) = fill(&part, spare.as_ref(), passphrase, chunks, step).map_err(|stop| match stop {
         Stop::Disk(error) => failed(folder, &error),
         Stop::Source(why) => Failure::Failed(why),
         Stop::Store => Failure::Failed(format!(
@@ -133,10 +133,11 @@ pub fn write(
             folder.display()
         )),
     })?;
-    let made =
-        publish(part, folder, header, files, passphrase.is_some()).map_err(|error| failed(folder, &error))?;
-    incomplete::remove_superseded(&made.file, made.files.missing);
-    if made.files.missing > 0 { Err(incomplete::failure(&made.file, &made.files)) } else { Ok(made) }
+    let missing = files.missing.saturating_add(damage.count());
+    let made = publish(part, folder, header, files, missing, passphrase.is_some())
+        .map_err(|error| failed(folder, &error))?;
+    incomplete::remove_superseded(&made.file, missing);
+    incomplete::failure(&made.file, &made.files, &damage).map_or(Ok(made), Err)
 }
 
 enum Stop {
@@ -158,7 +159,7 @@ fn fill(
     passphrase: Option<&Passphrase>,
     mut chunks: mpsc::Receiver<Bytes>,
     step: Step<'_>,
-) -> Result<(Header, FileReport), Stop> {
+) -> Result<(Header, FileReport, Damage), Stop> {
     let file = part.as_file().try_clone()?;
     file.lock()?;
     let out = BufWriter::new(file);
@@ -172,6 +173,7 @@ fn fill(
         |why: &dyn std::fmt::Display| Stop::Source(format!("what the node sends {why}: no backup was made"));
     let (mut frames, mut header, mut rows) = (Splitter::default(), None::<Header>, 0);
     let (mut is_packing, mut files) = (true, FileCounter::default());
+    let mut inspection = FrameInspection::default();
     while let Some(chunk) = chunks.blocking_recv() {
         frames.push(&chunk);
         while let Some(frame) = frames.next_frame().map_err(|flaw| source(&flaw))? {
@@ -179,6 +181,9 @@ fn fill(
                 header = Some(frame.header().map_err(|flaw| source(&flaw))?);
             }
             files.add(&frame).map_err(|flaw| source(&flaw))?;
+            if let Some(header) = &header {
+                inspection.add(header, &frame).map_err(|flaw| source(&flaw))?;
+            }
             rows += frame.rows();
             step(rows, header.as_ref().map_or(0, |header| header.rows));
             // Most uploads are already compressed, and `folder::list` needs the end frame uncompressed.
@@ -194,7 +199,7 @@ fn fill(
     let cut = || Stop::Source("the node could not go on, its log says why: no backup was made".to_owned());
     frames.end().map_err(|_| cut())?;
     out.finish()?.finish()?;
-    Ok((header.ok_or_else(cut)?, files.report))
+    Ok((header.ok_or_else(cut)?, files.report, inspection.finish()))
 }
 
 /// Gives the file its final name. If two backups share a second, the later one's time is advanced.
@@ -203,12 +208,13 @@ fn publish(
     folder: &Path,
     header: Header,
     files: FileReport,
+    missing: u64,
     sealed: bool,
 ) -> io::Result<FinishedBackup> {
     let bytes = part.as_file().metadata()?.len();
     let mut cut = header.cut;
     loop {
-        let file = folder.join(incomplete::name(name(cut, sealed), files.missing));
+        let file = folder.join(incomplete::name(name(cut, sealed), missing));
         match part.persist_noclobber(&file) {
             Ok(_) => {
                 disk::sync_folder_of(&file)?;

@@ -70,7 +70,6 @@ impl SqliteStore {
             .clone()
             .pragma("cache_size", WRITER_CACHE)
             .pragma("wal_autocheckpoint", CHECKPOINT_PAGES)
-            // Overwritten data, such as a deleted message's text, must not linger in the free space of its page.
             .pragma("secure_delete", "fast");
         copy_guard::check(file)?;
         restrict_permissions(file);
@@ -80,6 +79,8 @@ impl SqliteStore {
             // Without preallocation commits are merely slower; a failing disk shows up at the next write.
             let _ = reserve_journal(&mut writer).await;
         }
+        // Deleted text must not linger in freed pages either. Set earlier, this would write the reserve twice.
+        sqlx::query("PRAGMA secure_delete = on").execute(&mut writer).await.map_err(fail)?;
         // On a full disk the mark cannot be written, but the store still serves its data.
         let _ = copy_guard::mark(&mut writer, file).await;
         let checkpoints = Checkpoints::new(options.clone().create_if_missing(false));

@@ -1,4 +1,4 @@
-//! Works on a stopped node's file without upgrading it: copies it, and records where its data was moved.
+//! Works on a stopped node's file without upgrading it: copies or compacts it, and records where its data was moved.
 //!
 //! A move is recorded in a table outside the schema, so the record works with any file version, is included in
 //! copies of the file, and is excluded from backups.
@@ -9,7 +9,7 @@ use std::{
     path::Path,
 };
 
-use sqlx::{ConnectOptions, Connection, Row, SqliteConnection, sqlite::SqliteConnectOptions};
+use sqlx::{AssertSqlSafe, ConnectOptions, Connection, Row, SqliteConnection, sqlite::SqliteConnectOptions};
 
 use super::{
     SqliteStore, copy_guard,
@@ -39,6 +39,23 @@ impl SqliteStore {
         copied.map_err(|error| {
             let _ = fs::remove_file(to);
             StoreError::Open(format!("cannot copy {} to {}: {error}", file.display(), to.display()))
+        })
+    }
+
+    /// Rewrites `file` without its free space, in one transaction. Returns its size in bytes before and after.
+    ///
+    /// # Errors
+    /// A sentence with the remedy; the store still has all its data.
+    pub async fn compact(file: &Path) -> Result<(u64, u64), StoreError> {
+        let mut connection = connect(file).await?;
+        let sizes = vacuum(&mut connection, file).await;
+        // If the journal cannot be merged, the next start picks it up.
+        let _ = connection.close().await;
+        sizes.map_err(|error| match open_failed(file, &error) {
+            StoreError::Open(why) => StoreError::Open(format!(
+                "{why}; nothing is lost, and compacting needs free space for twice the data that the store keeps"
+            )),
+            other => other,
         })
     }
 
@@ -78,6 +95,20 @@ impl SqliteStore {
         let _ = connection.close().await;
         written.map_err(|error| open_failed(file, &error))
     }
+}
+
+async fn vacuum(connection: &mut SqliteConnection, file: &Path) -> Result<(u64, u64), sqlx::Error> {
+    const MERGE_JOURNAL: &str = "PRAGMA wal_checkpoint(TRUNCATE)";
+    sqlx::query(MERGE_JOURNAL).execute(&mut *connection).await?;
+    let before = fs::metadata(file)?.len();
+    // The intermediate copy goes beside the store: it may not fit into memory, and a container may have no `/tmp`.
+    let folder = std::path::absolute(file)?.with_file_name("").to_string_lossy().replace('\'', "''");
+    let sql = format!(
+        "PRAGMA temp_store = file; PRAGMA temp_store_directory = '{folder}'; PRAGMA secure_delete = on; VACUUM; \
+         PRAGMA temp_store_directory = ''; {MERGE_JOURNAL}"
+    );
+    sqlx::raw_sql(AssertSqlSafe(sql)).execute(connection).await?;
+    Ok((before, fs::metadata(file)?.len()))
 }
 
 async fn write_copy(source: &mut SqliteConnection, to: &Path) -> Result<(), sqlx::Error> {

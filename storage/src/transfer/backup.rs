@@ -26,17 +26,21 @@
 //! * All rows come from one point in time: one read transaction of the embedded store, or one PostgreSQL snapshot.
 //! * Writers are not blocked. SQLite's own online backup would restart on every write. A reader only keeps the
 //!   journal from being reset, so the journal grows by whatever is sent during the backup.
-//! * Memory use does not grow with the store, except for about 100 bytes per room and per uploaded file.
+//! * Memory use does not grow with the store, except for about 400 bytes per room and 100 per uploaded file.
 //! * No file content can make the reader panic or use more memory than [`frame::CONTENT_BYTES_MAX`] allows for.
 //!
 //! # Failure
 //!
 //! A [`Flaw`] says what is wrong with the file and what to do. Any partial restore from it is undone.
+//! [`Damage`] is in the store itself: such a store is backed up and restored as it is, and the caller reports it.
 
+mod checking;
 mod content;
+mod damage;
 mod error;
 pub mod frame;
 mod header;
+mod inspection;
 mod read;
 mod restore;
 mod source;
@@ -49,9 +53,11 @@ mod tests;
 use crate::transfer::shape::Shape;
 
 pub use self::content::{Content, ContentSource, NamedContent};
+pub use self::damage::{ACCEPTED_LOSSES, Damage, Losses};
 pub use self::error::{Flaw, RestoreError, UnfitEnd};
 pub use self::header::{Header, Schemas};
 pub use super::connection::SecretChange;
+pub use read::FrameInspection;
 pub use restore::{RestoreSummary, RestoreTarget, restore, unfinished};
 pub use source::BackupSource;
 pub use write::{BackupInfo, Snapshot, UnfinishedBackup};

@@ -52,7 +52,16 @@ impl StoreConnection {
 
     /// Streams all rows. Only the driver's read-ahead is held in memory.
     pub(crate) fn rows<'a>(&'a mut self, shape: &'a Shape) -> BoxStream<'a, Result<Vec<Cell>, sqlx::Error>> {
-        let sql = AssertSqlSafe(shape.select());
+        self.query(shape, shape.select())
+    }
+
+    /// Streams the rows of a query that returns the columns of `shape`.
+    pub(crate) fn query<'a>(
+        &'a mut self,
+        shape: &'a Shape,
+        sql: String,
+    ) -> BoxStream<'a, Result<Vec<Cell>, sqlx::Error>> {
+        let sql = AssertSqlSafe(sql);
         match self {
             Self::Sqlite(connection) => {
                 Box::pin(sqlx::query(sql).fetch(connection).map_ok(move |row| shape.cells(&row)))

@@ -97,6 +97,11 @@ impl Shape {
         (!self.columns.is_empty()).then_some(self)
     }
 
+    /// The index of a column in its rows.
+    pub(crate) fn position(&self, column: &str) -> Option<usize> {
+        self.columns.iter().position(|known| known.name == column)
+    }
+
     /// The kinds of its columns, in their order.
     pub(crate) fn kinds(&self) -> impl ExactSizeIterator<Item = Kind> + '_ {
         self.columns.iter().map(|column| column.kind)

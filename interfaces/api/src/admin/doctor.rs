@@ -1,10 +1,7 @@
 //! `GET /v1/admin/doctor`: diagnoses the responding node, and its cluster as seen from that node.
 
 use axum::{Json, extract::State};
-use hubbub_app::{
-    doctor::{Report, collect},
-    state::App,
-};
+use hubbub_app::{doctor::Report, state::App};
 
 use crate::{
     extract::signed_in::Operator,
@@ -21,5 +18,5 @@ pub(super) fn routes() -> Routes {
     responses((status = 200, description = "What was found", body = Report))
 )]
 async fn doctor(State(app): State<App>, _: Operator) -> Json<Report> {
-    Json(Report::of(&collect::running(&app).await))
+    Json(Box::pin(Report::of_running(&app)).await)
 }

@@ -76,7 +76,19 @@ pub(super) async fn create(
     for talker in &running.talkers {
         talkers.push(sign_in(app, *talker).await?);
     }
-    Ok(Drill { id, key, owner, guest, talkers, rooms, private_room, has_search: app.drills.has_search, nodes })
+    Ok(Drill {
+        id,
+        key,
+        owner,
+        guest,
+        talkers,
+        rooms,
+        private_room,
+        has_search: app.drills.has_search,
+        nodes,
+        history: None,
+        uploads: None,
+    })
 }
 
 /// Removes the remaining resources listed in `running`.

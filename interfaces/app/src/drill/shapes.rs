@@ -5,7 +5,7 @@ use std::{fmt, time::Duration};
 use hubbub_protocol::ids::{CommunityId, NodeId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 
-use crate::drill_state::ClientListener;
+use crate::{doctor::Finding, drill_state::ClientListener};
 
 /// The maximum duration of a drill. Its ledger then has about 100,000 messages, in 50 MB.
 pub const DURATION_MAX: Duration = Duration::from_hours(1);
@@ -42,6 +42,10 @@ pub struct Drill {
     pub has_search: bool,
     /// All nodes, including those that are down.
     pub nodes: Vec<DrillNode>,
+    /// What a sample of the existing logs has shown. Earlier releases take none.
+    pub history: Option<Finding>,
+    /// The same for the uploaded files.
+    pub uploads: Option<Finding>,
 }
 
 impl fmt::Debug for Drill {

@@ -129,7 +129,7 @@ pub(super) async fn verify_newest(
     };
     let newest = newest.ok_or_else(|| Failure::NotFound(format!("there is no backup in {}", folder.display())))?;
     let (restored, files) = restore::try_out(&newest.file, sealing, data_dir, config).await?;
-    if let Some(missing) = restore::missing(&files) {
+    if let Some(missing) = restore::missing(&restored.damage, &files) {
         return Err(Failure::Damaged(missing));
     }
     Ok(format!("the backup of {} was restored, and its {} rows match", restored.header.cut, restored.moved.rows))

@@ -183,8 +183,12 @@ impl DrillOptions {
         let nodes = endpoint::reach_all(&drill.nodes, self.target.url.as_deref(), &self.node, findings).await;
         let run = Run::new(drill, nodes, findings);
         let duration = self.duration.unwrap_or(if self.watch { DURATION_MAX } else { DURATION });
-        let script = Script { duration, disrupt: self.disrupt, watch: self.watch };
+        // Nothing is disrupted after a finding.
+        let is_sound = run.drill.history.iter().chain(&run.drill.uploads).all(|sample| sample.remedy.is_none());
+        let script = Script { duration, disrupt: self.disrupt && is_sound, watch: self.watch };
         let is_complete = !run.nodes.is_empty() && Box::pin(script.play(&run, stop)).await;
+        findings.add_sample(Check::Storage, run.drill.history.as_ref());
+        findings.add_sample(Check::Files, run.drill.uploads.as_ref());
         run.progress("removing what the drill has made");
         let removed = end(&run, link, is_complete && !findings.has_failed()).await;
         findings.conclude(

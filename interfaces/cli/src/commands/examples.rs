@@ -69,6 +69,8 @@ pub(super) const STORE: &str = "\
 Examples:
   hubbub store migrate --from sqlite --to postgres://chat@db.internal/chat
   hubbub store upgrade                          after updating Hubbub, without starting the node
+  hubbub store check                            look for holes in the logs
+  hubbub store compact                          give the space of deleted messages back
   hubbub store reuse                            go back to the store used before a migration";
 
 pub(super) const CONFIG: &str = "\

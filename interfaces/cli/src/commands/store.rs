@@ -1,4 +1,6 @@
-//! `hubbub store`: moves the embedded store to PostgreSQL, upgrades a store, and switches back to a previous one.
+//! `hubbub store`: checks, compacts and upgrades a store, moves it to PostgreSQL, and switches back to a previous one.
+
+mod check;
 
 use std::{path::Path, str::FromStr};
 
@@ -20,6 +22,7 @@ use hubbub_storage::{
     PostgresStore, PostgresUrl, SqliteStore,
     transfer::{self, TransferError, TransferSummary, backup::SecretChange},
 };
+use indicatif::HumanBytes;
 use serde_json::json;
 
 use super::{bar::Bar, form::Form};
@@ -33,6 +36,11 @@ pub enum StoreCommand {
     Upgrade(Upgrade),
     /// Let a stopped node use the store at `store.url` again after migrating away from it.
     Reuse(Form),
+    /// Look for missing events and unreadable rows in the whole store; the node may be running.
+    Check(check::Check),
+    /// Shrink the embedded store of a stopped node: give free space back, and leave no deleted text in the file.
+    #[command(visible_alias = "vacuum")]
+    Compact(Form),
 }
 
 /// A store to move from.
@@ -75,6 +83,8 @@ impl StoreCommand {
     pub async fn run(self, data_dir: &Path, config: impl FnOnce() -> PartialConfig) -> Result<(), Failure> {
         match self {
             Self::Migrate(options) => Box::pin(options.run(data_dir, config)).await,
+            Self::Check(options) => Box::pin(options.run(data_dir, &config().finish()?.store)).await,
+            Self::Compact(form) => Box::pin(compact(data_dir, &config().finish()?.store, form)).await,
             Self::Upgrade(options) => Box::pin(options.run(data_dir, &config().finish()?)).await,
             Self::Reuse(form) => Box::pin(reuse(data_dir, &config().finish()?.store, form)).await,
         }
@@ -204,6 +214,23 @@ impl Upgrade {
         });
         Ok(())
     }
+}
+
+async fn compact(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), Failure> {
+    if config.url != EMBEDDED {
+        let remedy =
+            "this compacts only the embedded store: for PostgreSQL, stop the nodes and run `VACUUM FULL` in psql";
+        return Err(Failure::Usage(remedy.to_owned()));
+    }
+    location::check(data_dir, config).await?;
+    let data = lock_embedded(data_dir)?;
+    let file = data.store();
+    let (before, after) = SqliteStore::compact(&file).await?;
+    if form.json {
+        return output::json(&json!({"file": file, "bytes_before": before, "bytes": after}));
+    }
+    output::line(&format!("compacted {} from {} to {}", file.display(), HumanBytes(before), HumanBytes(after)));
+    Ok(())
 }
 
 async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), Failure> {

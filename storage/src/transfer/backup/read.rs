@@ -5,9 +5,11 @@ use std::io::Read;
 use tokio::sync::mpsc;
 
 use super::{
+    damage::Damage,
     error::Flaw,
     frame::{Frame, Kind, Splitter},
     header::Header,
+    inspection::Inspection,
 };
 use crate::transfer::{cell::Cell, digest::Digests, packed::unpack, shape::Shape};
 
@@ -72,6 +74,29 @@ fn parts(backup: &mut impl Read, mut give: impl FnMut(Part) -> bool) -> Result<(
             return Ok(());
         }
         frames.push(buffer.get(..read).unwrap_or_default());
+    }
+}
+
+/// Finds the damage of a store in the frames of its backup.
+#[derive(Debug, Default)]
+pub struct FrameInspection(Inspection);
+
+impl FrameInspection {
+    /// Inspects a frame of the backup that has `header`.
+    ///
+    /// # Errors
+    /// The frame's rows cannot be read.
+    pub fn add(&mut self, header: &Header, frame: &Frame) -> Result<(), Flaw> {
+        if frame.kind == Kind::Rows {
+            let (table, rows) = unpacked(frame, |table| header.tables.get(table).cloned())?;
+            self.0.add(&header.tables[table], &rows);
+        }
+        Ok(())
+    }
+
+    #[must_use]
+    pub fn finish(self) -> Damage {
+        self.0.finish()
     }
 }
 

@@ -13,8 +13,10 @@ use std::{
 use tokio::sync::mpsc;
 
 use super::{
+    damage::Damage,
     error::{Flaw, RestoreError},
     header::Header,
+    inspection::Inspection,
     read::{Part, read},
 };
 use crate::{
@@ -51,6 +53,8 @@ pub struct RestoreSummary {
     pub header: Header,
     /// The backup's contents, with every row verified.
     pub moved: TransferSummary,
+    /// What the store had already lost when it was backed up.
+    pub damage: Damage,
 }
 
 /// The partial file left by a killed restore into `file`, if any.
@@ -75,13 +79,21 @@ pub async fn restore(
     let Some(Part::Header(header)) = parts.recv().await.transpose()? else {
         return Err(Flaw::Damaged("it has no header").into());
     };
-    let mut job = RestoreJob { header: &header, parts, changes, progress: &mut progress, done: 0 };
+    let mut inspection = Inspection::default();
+    let mut job = RestoreJob {
+        header: &header,
+        parts,
+        changes,
+        progress: &mut progress,
+        done: 0,
+        inspection: &mut inspection,
+    };
     let moved = match target {
         RestoreTarget::File(file) => into_file(file, &mut job).await,
         RestoreTarget::Database(url) => into_database(url, &mut job).await,
     };
     drop(job);
-    Ok(RestoreSummary { moved: moved?, header: *header })
+    Ok(RestoreSummary { moved: moved?, header: *header, damage: inspection.finish() })
 }
 
 struct RestoreJob<'a> {
@@ -90,6 +102,7 @@ struct RestoreJob<'a> {
     changes: &'a [SecretChange],
     progress: &'a mut (dyn FnMut(Progress) + Send),
     done: u64,
+    inspection: &'a mut Inspection,
 }
 
 impl RestoreJob<'_> {
@@ -121,9 +134,9 @@ impl RestoreJob<'_> {
             match self.parts.recv().await.transpose()?.ok_or(Flaw::CutShort)? {
                 Part::Rows(table, rows) => {
                     let count = rows.len() as u64;
-                    if let Some(shape) = tables.get(table)
-                        && let Err(error) = connection.insert(shape, rows).await
-                    {
+                    let shape = tables.get(table).ok_or(Flaw::Damaged("it has a table too many"))?;
+                    self.inspection.add(shape, &rows);
+                    if let Err(error) = connection.insert(shape, rows).await {
                         self.look_for_flaw(&error).await?;
                         return Err(failed(error).into());
                     }

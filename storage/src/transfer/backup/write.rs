@@ -9,8 +9,10 @@ use tokio::sync::mpsc;
 
 use super::{
     content::{self, Content, ContentSource, NamedContent},
+    damage::Damage,
     frame::{Frame, Kind, MARK},
     header::{Header, Schemas},
+    inspection::Inspection,
 };
 use crate::{
     error::{Cause, ErrorChain},
@@ -88,11 +90,16 @@ impl Snapshot {
         Ok(Self { connection, schema: Schemas::KNOWN, tables })
     }
 
-    /// Sends the whole backup to `to`, frame by frame. Returns how many files the file storage lacks.
+    /// Sends the whole backup to `to`, frame by frame. Returns how many files the file storage lacks, and the store's
+    /// damage except for unreadable events: decoding them is left to the receiver.
     ///
     /// # Errors
     /// [`UnfinishedBackup`]: the output has no end frame, so it is not a valid backup.
-    pub async fn write(mut self, about: BackupInfo, to: &mpsc::Sender<Bytes>) -> Result<u64, UnfinishedBackup> {
+    pub async fn write(
+        mut self,
+        about: BackupInfo,
+        to: &mpsc::Sender<Bytes>,
+    ) -> Result<(u64, Damage), UnfinishedBackup> {
         let (schema, tables) = (self.schema, std::mem::take(&mut self.tables));
         let (mut rows, mut events, mut files, mut named) = (0, 0, 0, BTreeMap::new());
         for shape in &tables {
@@ -108,8 +115,9 @@ impl Snapshot {
         give(to, MARK.to_vec()).await?;
         let text = serde_json::to_vec(&header).map_err(|error| UnfinishedBackup::Store(error.into()))?;
         give(to, Frame::bytes(Kind::Header, &text)).await?;
+        let mut inspection = Inspection::without_decoding();
         for (number, shape) in header.tables.iter().enumerate() {
-            let digests = self.table(number, shape, &mut named, to).await?;
+            let digests = self.table(number, shape, &mut named, &mut inspection, to).await?;
             give_digests(number, &digests, to).await?;
         }
         // Nothing was written, so an error while closing is harmless.
@@ -126,7 +134,7 @@ impl Snapshot {
             give_content(&named, found, to).await?;
         }
         give(to, Frame::bytes(Kind::End, &rows.to_le_bytes())).await?;
-        Ok(missing)
+        Ok((missing, inspection.finish()))
     }
 
     async fn table(
@@ -134,6 +142,7 @@ impl Snapshot {
         number: usize,
         shape: &Shape,
         named: &mut BTreeMap<String, (u64, String)>,
+        inspection: &mut Inspection,
         to: &mpsc::Sender<Bytes>,
     ) -> Result<Digests, UnfinishedBackup> {
         let shared = Arc::new(shape.clone());
@@ -153,6 +162,7 @@ impl Snapshot {
             if batch.len() >= BATCH_ROWS || bytes >= BATCH_BYTES || (last && !batch.is_empty()) {
                 let (shape, rows) = (shared.clone(), std::mem::take(&mut batch));
                 bytes = 0;
+                inspection.add(&shape, &rows);
                 // Hashing takes milliseconds, which is too long to block an actor.
                 let packed = tokio::task::spawn_blocking(move || {
                     rows.iter().for_each(|row| digests.add(&shape, row));

@@ -160,11 +160,13 @@ async fn backup(State(app): State<App>, operator: Operator) -> ApiResult<Respons
     let (to, chunks) = mpsc::channel(CHUNKS_AHEAD);
     let about = app.backup_info();
     let writing = tokio::spawn(async move {
-        let missing = snapshot.write(about, &to).await;
-        if let Ok(missing @ 1..) = &missing {
-            app.backups.set_failure(Some(incomplete::reason(*missing)));
+        let written = snapshot.write(about, &to).await;
+        if let Ok((missing, damage)) = &written
+            && let Some(reason) = incomplete::reason(*missing, damage)
+        {
+            app.backups.set_failure(Some(reason));
         }
-        missing
+        written
     });
     // A failure ends the connection early, which the reader notices.
     let end = stream::once(async move {

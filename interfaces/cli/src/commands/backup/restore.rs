@@ -29,7 +29,7 @@ use hubbub_storage::{
     AccountStore as _, CommunityStore as _, PostgresUrl, SqliteStore, StoreError,
     transfer::{
         TransferError,
-        backup::{RestoreError, RestoreSummary, RestoreTarget, restore},
+        backup::{Damage, RestoreError, RestoreSummary, RestoreTarget, restore},
     },
 };
 use serde_json::json;
@@ -85,13 +85,20 @@ async fn read_files(
     files::read(file, backup, &*opening::storage(data_dir, &config.files)?, purpose).await
 }
 
-/// A description of the missing files, if any.
-pub(super) fn missing(FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
-    (*missing > 0).then(|| format!(
-"{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: use the \
- `[files]` settings of the node that was backed up, or copy the files back",
-missing_keys.join(", ")
-))
+/// A description of the events and files that a backup lacks, if any.
+pub(super) fn missing(damage: &Damage, FileReport { missing, missing_keys, .. }: &FileReport) -> Option<String> {
+    let mut found = Vec::new();
+    if !damage.is_empty() {
+        found.push(format!("the store was damaged when it was backed up: {damage}: {}", Damage::REMEDY));
+    }
+    if *missing > 0 {
+        found.push(format!(
+            "{missing} uploaded files are missing or damaged, both in the backup and in the file storage, such as {}: \
+             use the `[files]` settings of the node that was backed up, or copy the files back",
+            missing_keys.join(", ")
+        ));
+    }
+    (!found.is_empty()).then(|| found.join(". Also, "))
 }
 
 /// Restores into `onto`, which keeps its cluster number only if it equals `cluster`.
@@ -139,12 +146,12 @@ pub(super) async fn try_out(
 pub(super) async fn verify(options: Verify, data_dir: &Path, config: &NodeConfig) -> Result<(), Failure> {
     let (restored, files) = try_out(&options.file, &options.sealing, data_dir, config).await?;
     report(&options.file, &restored, &files, "can be restored", options.json)?;
-    missing(&files).map_or(Ok(()), |missing| Err(Failure::Damaged(missing)))
+    missing(&restored.damage, &files).map_or(Ok(()), |missing| Err(Failure::Damaged(missing)))
 }
 
 fn report(
     file: &Path,
-    RestoreSummary { header, moved }: &RestoreSummary,
+    RestoreSummary { header, moved, damage }: &RestoreSummary,
     files: &FileReport,
     what: &str,
     json: bool,
@@ -152,7 +159,7 @@ fn report(
     if json {
         return output::json(&json!({
             "file": file, "cut": header.cut, "hubbub": header.hubbub, "store": header.store,
-            "rows": moved.rows, "events": moved.events, "rooms": moved.rooms, "files": files,
+            "rows": moved.rows, "events": moved.events, "rooms": moved.rooms, "files": files, "damage": damage,
         }));
     }
     output::line(&format!(
@@ -240,7 +247,7 @@ impl Restore {
             &format!("was restored into {}", urls::display_url(&config.store.url)),
             self.json,
         )?;
-        missing(&files).inspect(|missing| output::to_stderr(missing));
+        missing(&restored.damage, &files).inspect(|missing| output::to_stderr(missing));
         if let Err(error) = written {
             output::to_stderr(&format!(
                 "cannot write the backed-up node's settings to {}: {error}",

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
+use hubbub_app::doctor::Finding;
 use hubbub_base::{clock::millis, output};
 use parking_lot::Mutex;
 use serde::Serialize;
@@ -149,6 +150,18 @@ impl Findings {
         match outcome {
             Ok(found) => self.pass(check, found),
             Err(found) => self.fail(check, found),
+        }
+    }
+
+    /// Adds the node's sample of members' data to a check that has ended. A good sample alone passes no check.
+    pub(super) fn add_sample(&self, check: Check, sample: Option<&Finding>) {
+        if let Some(Finding { found, remedy: Some(remedy), .. }) = sample {
+            self.fail(check, format!("{found}: {remedy}"));
+        } else if let Some(outcome) =
+            self.outcomes.lock().get_mut(&check).filter(|outcome| outcome.state == State::Ok)
+        {
+            let none = "members' data was not sampled: upgrade the node";
+            outcome.found.push(sample.map_or(none, |sample| sample.found.as_str()).to_owned());
         }
     }
 
