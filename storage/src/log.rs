@@ -8,7 +8,7 @@ use std::fmt::Debug;
 use async_trait::async_trait;
 use bytes::Bytes;
 use hubbub_protocol::{
-    event::EventKind,
+    event::{Event, EventKind},
     ids::{Epoch, MessageKey, NodeId, RoomId, Seq, ShardSeq, UserId},
     message::MessageState,
     shard::ShardId,
@@ -17,7 +17,7 @@ use hubbub_protocol::{
 
 use crate::{
     append::{AppendBatch, AppendOutcome, NewEvent},
-    error::StoreError,
+    error::{Cause, StoreError},
     info::{Durability, StoreInfo},
     pool::PoolStatus,
     witness::{Position, Witness},
@@ -53,6 +53,34 @@ pub struct StoredEvent {
     /// The encoded push as it was appended; once its message is deleted, without the text
     /// ([`hubbub_protocol::event::redaction`]).
     pub push: Bytes,
+}
+
+impl StoredEvent {
+    /// Decodes the push.
+    ///
+    /// # Errors
+    /// [`StoreError::Undecodable`].
+    pub fn decode(&self) -> Result<Event, StoreError> {
+        Event::decode(&self.push).map_err(|error| self.undecodable(error.into()))
+    }
+
+    /// Checks that the push is JSON with its seq, before it is passed on without being decoded.
+    ///
+    /// # Errors
+    /// [`StoreError::Undecodable`].
+    pub fn check(&self) -> Result<(), StoreError> {
+        #[derive(serde::Deserialize)]
+        struct Numbered {
+            seq: Seq,
+        }
+        let text = str::from_utf8(&self.push).map_err(|error| self.undecodable(error.into()))?;
+        let Numbered { seq } = serde_json::from_str(text).map_err(|error| self.undecodable(error.into()))?;
+        if seq == self.seq { Ok(()) } else { Err(self.undecodable(format!("it has the seq {seq}").into())) }
+    }
+
+    fn undecodable(&self, source: Cause) -> StoreError {
+        StoreError::Undecodable { room: self.room, seq: self.seq, source }
+    }
 }
 
 impl From<&NewEvent> for StoredEvent {

@@ -136,6 +136,7 @@ impl RelayState {
         tokio::spawn(async move {
             let limit = usize::try_from(REPLAY_EVENTS_MAX).unwrap_or(usize::MAX);
             let read = deps.env.store.events(room, after, limit).await;
+            let read = read.and_then(|events| events.iter().try_for_each(StoredEvent::check).map(|()| events));
             let _ = me.cast(RelayMessage::Replayed { after, read });
         });
     }
@@ -171,7 +172,7 @@ impl RelayState {
         past.retain(|event| event.seq < begin);
         let space = RING_MAX.saturating_sub(self.ring.len());
         past.drain(..past.len().saturating_sub(space));
-        if past.last().is_some_and(|newest| newest.seq.next() == begin) {
+        if past.first().is_some_and(|oldest| oldest.seq.0 + past.len() as u64 == begin.0) {
             // Some may have been deleted after they were read.
             let mut past = VecDeque::from(past);
             redact_deleted(&mut past, self.ring.iter());
@@ -221,7 +222,9 @@ impl RelayState {
                 next = next.next();
             }
         }
-        (next == head.next() && !past.iter().any(|event| event.cuts_after(after))).then_some(past)
+        // The count reveals a hole in the stored log.
+        let is_whole = next == head.next() && after.0 + past.len() as u64 == head.0;
+        (is_whole && !past.iter().any(|event| event.cuts_after(after))).then_some(past)
     }
 
     pub(super) fn unfollow(&mut self, session: SessionId) {

@@ -211,6 +211,7 @@ impl Rooms {
         self.may_read(caller, room).await?;
         let read = self.store().events(room, after, limit).await;
         let events = read.or_unavailable()?;
+        events.iter().try_for_each(hubbub_storage::StoredEvent::check).or_unavailable()?;
         let next = (events.len() == limit).then(|| events.last().map(|event| event.seq)).flatten();
         Ok((events.into_iter().map(|event| event.push).collect(), next))
     }

@@ -52,7 +52,7 @@ use std::{
 };
 
 use hubbub_actors::{bounded_cache::BoundedCache, caller::Caller};
-use hubbub_base::{config::values::Registration, store::restored::restored_at};
+use hubbub_base::{config::values::Registration, store::record, store::restored::restored_at};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{DeviceId, TsidGenerator, UserId},
@@ -200,8 +200,7 @@ impl Auth {
         config: AuthConfig,
         sign_out: Arc<dyn SignOut>,
     ) -> Result<Self, StoreError> {
-        let fresh: [u8; 32] = rand::random();
-        let refresh_key = store.secret_or("refresh-key", &fresh).await?;
+        let refresh_key = record::key_or(&*store, "refresh-key", rand::random(), "everyone signs in again").await?;
         let access_ttl = config.access_ttl.min(ACCESS_TTL_MAX);
         let parts = Parts {
             keys: KeyRing::open(Arc::clone(&store), clock.now()).await?,

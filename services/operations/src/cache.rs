@@ -2,7 +2,7 @@
 
 use std::{str::FromStr, sync::Arc};
 
-use hubbub_base::failure::Failure;
+use hubbub_base::{failure::Failure, store::record};
 use hubbub_storage::{HintCache, NoCache, RedisCache, RedisUrl, Store, StoreError};
 
 use crate::membership::Membership;
@@ -50,8 +50,7 @@ pub fn to_redis(url: &str, membership: Option<&Membership>, secret: &[u8]) -> Re
 
 /// The secret that seals cached values, shared by all nodes.
 async fn secret(store: &dyn Store) -> Result<Vec<u8>, StoreError> {
-    let fresh: [u8; 32] = rand::random();
-    store.secret_or(KEY, &fresh).await
+    record::key_or(store, KEY, rand::random(), "the cache then fills again").await.map(Vec::from)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Reading a row by position, whichever database it comes from.
 
+use serde::de::DeserializeOwned;
 use sqlx::{Row, sqlite::SqliteRow};
 
 /// A row.
@@ -20,6 +21,18 @@ pub(crate) trait Columns: Send + Sync {
     }
     fn bytes(&self, at: usize) -> &[u8] {
         self.maybe_bytes(at).unwrap_or_default()
+    }
+    /// A column with JSON, in a row that is read together with those of other people, and so must not fail the read.
+    /// A damaged value is logged and gives `None`; backups and `doctor` report it too.
+    fn json<T: DeserializeOwned>(&self, at: usize, column: &'static str) -> Option<T> {
+        let decoded = serde_json::from_str(&self.maybe_text(at)?).ok();
+        if decoded.is_none() {
+            tracing::error!(
+                column,
+                "a stored value is damaged and has no effect: `hubbub store check` names its row"
+            );
+        }
+        decoded
     }
     /// A count, or another number that is never negative.
     fn count(&self, at: usize) -> u64 {

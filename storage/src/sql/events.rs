@@ -70,20 +70,11 @@ pub(crate) fn key_of(by: i64, key: &[u8]) -> Option<(UserId, MessageKey)> {
     Some((UserId::from_sql(by), MessageKey(Uuid::from_slice(key).ok()?)))
 }
 
-fn decoded(event: &StoredEvent) -> Result<Event, StoreError> {
-    let source = |error: hubbub_protocol::event::EventError| StoreError::Undecodable {
-        room: event.room,
-        seq: event.seq,
-        source: error.into(),
-    };
-    Event::decode(&event.push).map_err(source)
-}
-
 /// The initial states of the messages in `created`, in seq order.
 pub(crate) fn created_messages(created: &[StoredEvent]) -> Result<Vec<MessageState>, StoreError> {
     let mut states = Vec::with_capacity(created.len());
     for event in created {
-        states.extend(MessageState::begin(&decoded(event)?));
+        states.extend(MessageState::begin(&event.decode()?));
     }
     Ok(states)
 }
@@ -96,7 +87,7 @@ pub(crate) fn apply_events(
 ) -> Result<Vec<MessageState>, StoreError> {
     later.sort_unstable_by_key(|event| event.seq);
     for event in &later {
-        let event = decoded(event)?;
+        let event = event.decode()?;
         match event.target() {
             Some(seq) => {
                 if let Ok(at) = states.binary_search_by_key(&seq, |state| state.seq) {
@@ -113,7 +104,7 @@ pub(crate) fn apply_events(
 pub(crate) fn pinned_messages(marks: &[StoredEvent]) -> Result<Vec<Seq>, StoreError> {
     let mut pins: Vec<Seq> = Vec::new();
     for mark in marks {
-        let Some(target) = decoded(mark)?.target() else { continue };
+        let Some(target) = mark.decode()?.target() else { continue };
         match mark.kind {
             EventKind::MessagePinned if !pins.contains(&target) => pins.push(target),
             EventKind::MessageUnpinned => pins.retain(|pin| *pin != target),

@@ -49,7 +49,7 @@ fn file(row: &impl Columns) -> File {
         state: state(&row.text(7)),
         name: row.text(13),
         description: row.maybe_text(14),
-        voice: row.maybe_text(20).and_then(|json| serde_json::from_str(&json).ok()),
+        voice: row.json(20, "file.voice"),
     };
     File {
         attachment,

@@ -37,8 +37,9 @@ async fn settings<D: Database>(
     from: Statement,
 ) -> Result<HashMap<UserId, NotificationSettings>, StoreError> {
     let found = database.read("notification settings", selecting("user_id, body", from)).await?;
-    let of =
-        |row: &D::Row| (UserId::from_sql(row.number(0)), serde_json::from_str(&row.text(1)).unwrap_or_default());
+    let of = |row: &D::Row| {
+        (UserId::from_sql(row.number(0)), row.json(1, "notification_settings.body").unwrap_or_default())
+    };
     Ok(found.iter().map(of).collect())
 }
 

@@ -110,7 +110,7 @@ fn add(all: &mut HashMap<UserId, StoredPreferences>, row: &impl Columns) {
         DRAFT => theirs.drafts.push(Draft { room, text: words, updated_at: Timestamp(row.number(3)) }),
         WARNING => theirs.has_warnings = true,
         THREAD => theirs.followed_threads.push(room),
-        _ => theirs.notification_settings = serde_json::from_str(&words).unwrap_or_default(),
+        _ => theirs.notification_settings = row.json(4, "notification_settings.body").unwrap_or_default(),
     }
 }
 

@@ -181,7 +181,7 @@ pub(crate) fn room(row: &impl Columns) -> Room {
         link_previews: row.flag(20),
         retention_days: row.maybe_number(21).map(small),
         answer: row.maybe_number(22).map(Seq::from_sql),
-        requests: row.maybe_text(23).and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default(),
+        requests: row.json(23, "room.requests").unwrap_or_default(),
     }
 }
 

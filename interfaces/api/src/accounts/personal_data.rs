@@ -12,7 +12,7 @@ use hubbub_archive::bundle::{Bundle, file_path};
 use hubbub_protocol::{
     attachment::{Attachment, FileState},
     error::{ErrorCode, Refusal},
-    event::{Event, EventBody},
+    event::EventBody,
     ids::{CommunityId, UserId},
     message::MessageState,
     rest,
@@ -97,7 +97,7 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
 
 /// The export line for an event; `None` if it has no remaining content from this person.
 async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
-    let Ok(event) = Event::decode(&stored.push) else { return Ok(None) };
+    let event = stored.decode().map_err(|error| store_refusal(&error))?;
     let seq = event.target().unwrap_or(event.seq);
     let found = app.store().message(event.room, seq).await.map_err(|error| store_refusal(&error))?;
     let mut line = match (event.body, found.filter(|message| !message.deleted)) {

@@ -19,7 +19,8 @@ pub struct Record<T> {
     value: PhantomData<fn() -> T>,
 }
 
-fn damaged(key: &str, cause: &dyn Display, advice: &str) -> StoreError {
+/// The error for the record `key`, which cannot be decoded. See [`Record::new`] for `advice`.
+pub fn damaged(key: &str, cause: &dyn Display, advice: &str) -> StoreError {
     StoreError::Damaged(format!(
         "the store's record `{key}` is damaged ({cause}): remove it with `DELETE FROM secret WHERE name = '{key}'`; \
          {advice}"
@@ -58,8 +59,17 @@ pub async fn read_bytes<const N: usize>(
     key: &str,
     advice: &str,
 ) -> Result<Option<[u8; N]>, StoreError> {
-    let bytes = store.secret(key).await?.map(<[u8; N]>::try_from).transpose();
-    bytes.map_err(|bytes| damaged(key, &format!("{} bytes instead of {N}", bytes.len()), advice))
+    store.secret(key).await?.map(|bytes| sized(key, bytes, advice)).transpose()
+}
+
+/// Reads a secret key, which is set to `fresh` if there is none. A truncated one would be easy to guess.
+pub async fn key_or(store: &dyn Store, key: &str, fresh: [u8; 32], advice: &str) -> Result<[u8; 32], StoreError> {
+    sized(key, store.secret_or(key, &fresh).await?, advice)
+}
+
+fn sized<const N: usize>(key: &str, bytes: Vec<u8>, advice: &str) -> Result<[u8; N], StoreError> {
+    <[u8; N]>::try_from(bytes)
+        .map_err(|bytes| damaged(key, &format!("{} bytes instead of {N}", bytes.len()), advice))
 }
 
 #[cfg(test)]

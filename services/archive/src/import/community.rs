@@ -102,7 +102,7 @@ async fn owner(hub: &Hub) -> Result<UserId, Refusal> {
         .secret_or(placeholder_owner::KEY, &fresh.to_be_bytes())
         .await
         .map_err(|error| store_refusal(&error))?;
-    let id = UserId::from_raw(kept.try_into().map_or(fresh, u64::from_be_bytes));
+    let id = placeholder_owner::decode(&kept).map_err(|error| store_refusal(&error))?;
     if store.user(id).await.map_err(|error| store_refusal(&error))?.is_some() {
         return Ok(id);
     }

@@ -9,6 +9,7 @@ use std::fmt;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use hmac::Mac;
 use hubbub_actors::session::SessionTokens;
+use hubbub_base::store::record;
 use hubbub_protocol::ids::{SessionId, UserId};
 use hubbub_storage::{Store, StoreError};
 
@@ -37,8 +38,7 @@ impl ResumeTokens {
     /// # Errors
     /// [`StoreError::Read`], [`StoreError::Write`].
     pub async fn load(store: &dyn Store) -> Result<Self, StoreError> {
-        let fresh: [u8; 32] = rand::random();
-        Ok(Self::new(&store.secret_or(KEY, &fresh).await?))
+        Ok(Self::new(&record::key_or(store, KEY, rand::random(), "clients then reload their rooms once").await?))
     }
 
     #[must_use]

@@ -2,7 +2,7 @@
 //! in the store, where all nodes and backups have it.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hubbub_base::jwt;
+use hubbub_base::{jwt, store::record};
 use hubbub_protocol::time::Timestamp;
 use hubbub_storage::{Store, StoreError};
 use ring::{
@@ -21,11 +21,16 @@ const NO_CONTACT: &str = "mailto:push@example.org";
 pub(super) struct Vapid(EcdsaKeyPair);
 
 impl Vapid {
-    /// The installation's key, created if there is none; `None` if the stored one is damaged.
+    /// The installation's key, created if there is none; `None` if the system provides no randomness.
     pub(super) async fn load(store: &dyn Store) -> Result<Option<Self>, StoreError> {
         let Ok(fresh) = EcdsaKeyPair::generate_pkcs8(&ES256, &SystemRandom::new()) else { return Ok(None) };
         let stored = store.secret_or(SECRET, fresh.as_ref()).await?;
-        Ok(EcdsaKeyPair::from_pkcs8(&ES256, &stored, &SystemRandom::new()).ok().map(Self))
+        match EcdsaKeyPair::from_pkcs8(&ES256, &stored, &SystemRandom::new()) {
+            Ok(key) => Ok(Some(Self(key))),
+            Err(error) => {
+                Err(record::damaged(SECRET, &error, "members must then turn push notifications on again"))
+            }
+        }
     }
 
     pub(super) fn public_key(&self) -> String {

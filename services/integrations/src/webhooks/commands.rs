@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use hubbub_base::store::record;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, EntryId, MessageKey, RoomId, UserId},
@@ -44,8 +45,11 @@ pub struct Invocation {
 
 impl Webhooks {
     async fn response_url_key(&self) -> Result<hmac::Key, Refusal> {
-        let read =
-            || async { self.hub.store().secret_or(KEY_NAME, &rand::random::<[u8; 32]>()).await.or_unavailable() };
+        let read = || async {
+            let key =
+                record::key_or(&**self.hub.store(), KEY_NAME, rand::random(), "response URLs then expire").await;
+            key.map(Vec::from).or_unavailable()
+        };
         Ok(hmac::Key::new(hmac::HMAC_SHA256, self.response_url_key.get_or_try_init(read).await?))
     }
 

@@ -154,13 +154,18 @@ impl Webhooks {
             .events(delivery.room, Seq(delivery.seq.0.saturating_sub(1)), 1)
             .await
             .or_unavailable()?
-            .pop();
+            .pop()
+            .filter(|event| event.seq == delivery.seq);
         let (Some(event), true) = (event, self.may_send(webhook, delivery.room).await?) else {
             (delivery.due_at, delivery.error) =
                 (None, Some("the webhook's creator can no longer read this event".to_owned()));
             return Ok(());
         };
-        let push: Value = serde_json::from_slice(&event.push).unwrap_or_default();
+        let Ok(push) = serde_json::from_slice::<Value>(&event.push) else {
+            let why = "the stored event is damaged: ask the operator to run `hubbub store check`";
+            (delivery.due_at, delivery.error) = (None, Some(why.to_owned()));
+            return Ok(());
+        };
         let body =
             json!({"type": delivery.event, "timestamp": event.ts, "community": webhook.community, "data": push});
         let stamp = (delivery.id.to_string(), self.hub.now());

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use hubbub_base::store::record;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     time::Timestamp,
@@ -27,7 +28,8 @@ impl Signer {
 
     async fn key(&self) -> Result<&hmac::Key, Refusal> {
         let load = || async {
-            let bytes = self.store.secret_or(KEY, &rand::random::<[u8; 32]>()).await;
+            let bytes =
+                record::key_or(&*self.store, KEY, rand::random(), "signed links to files then expire").await;
             bytes.map(|bytes| hmac::Key::new(hmac::HMAC_SHA256, &bytes)).map_err(|error| store_refusal(&error))
         };
         self.key.get_or_try_init(load).await
