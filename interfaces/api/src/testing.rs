@@ -3,6 +3,7 @@
 mod described;
 pub mod logged;
 mod response;
+mod unique_keys;
 
 use std::{
     net::SocketAddr,
@@ -367,6 +368,9 @@ impl TestRequest<'_> {
         } else {
             serde_json::from_slice(&bytes).expect("every answer is JSON")
         };
+        if !body.is_null() {
+            unique_keys::assert_unique_keys(&path, &bytes);
+        }
         TestResponse { status: head.status, headers: head.headers, body, bytes: bytes.into() }
     }
 }

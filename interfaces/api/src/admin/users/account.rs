@@ -55,7 +55,8 @@ pub struct Account {
 impl From<&User> for Account {
     fn from(user: &User) -> Self {
         Self {
-            user: user_brief(user),
+            // A user omits `imported` if it is false, so the key appears once.
+            user: rest::User { imported: false, ..user_brief(user) },
             email: user.email.clone(),
             owner: user.owner,
             disabled: user.disabled,
