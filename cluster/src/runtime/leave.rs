@@ -24,6 +24,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const SUCCESSION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest wait for our map to show a drain that the leader has accepted.
 const MAP_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a stopping node waits for another to come up. A leader of an earlier release takes 10 s for that.
+const TAKER_TIMEOUT: Duration = Duration::from_secs(15);
+/// The same while its own store fails, and so presumably everyone's. That report may be 2.5 s old.
+const TAKER_TIMEOUT_WITHOUT_STORE: Duration = Duration::from_secs(4);
 
 /// Why an operator's request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -176,27 +180,45 @@ impl Core {
             return Ok(());
         }
         let deadline = Instant::now() + within;
-        if !self.others_are_up() {
+        if !self.others_stay() {
             return Ok(());
         }
         let drained = self.hand_over(deadline).await;
         let succession = deadline.saturating_duration_since(Instant::now()).min(SUCCESSION_TIMEOUT);
-        if self.others_are_up() && self.is_leader() && self.group().voters.len() > 1 {
+        if self.others_stay() && self.is_leader() && self.group().voters.len() > 1 {
             self.hand_over_leadership(Instant::now() + succession).await;
         }
         drained
     }
 
-    /// Whether another member can take this node's shards; false for the last node to stop.
+    /// Whether another member can take this node's shards now.
     fn others_are_up(&self) -> bool {
         let is_other = |(node, member): (&NodeId, &Member)| *node != self.me && member.state == MemberState::Up;
         self.shared_map.read(|map| map.members.iter().any(is_other))
     }
 
-    /// Hands over this node's shards, as long as another member is up to take them.
+    /// Whether another member is up, or is running and may come up; false for the last node to stop.
+    fn others_stay(&self) -> bool {
+        let may_come_up = |(node, member): (&NodeId, &Member)| {
+            *node != self.me
+                && !member.leaving
+                && member.state != MemberState::Down
+                && self.reachability.silence(*node).is_some_and(|silence| silence < self.timing.silent_early)
+        };
+        self.others_are_up() || self.shared_map.current().members.iter().any(may_come_up)
+    }
+
+    /// Whether a handover that began at `begun` has a taker, or should wait for one.
+    fn expects_taker(&self, begun: Instant) -> bool {
+        let timeout = if self.report.lock().storage_ok { TAKER_TIMEOUT } else { TAKER_TIMEOUT_WITHOUT_STORE };
+        self.others_are_up() || (self.others_stay() && begun.elapsed() < timeout)
+    }
+
+    /// Hands over this node's shards, as long as another member can be expected to take them.
     async fn hand_over(&self, deadline: Instant) -> Result<(), OperationError> {
         accepted(self.propose(Command::Leave { node: self.me, leaving: true }).await?)?;
-        let is_over = |core: &Self| core.owns_nothing(core.me) || !core.others_are_up();
+        let begun = Instant::now();
+        let is_over = |core: &Self| core.owns_nothing(core.me) || !core.expects_taker(begun);
         let over = self.until(deadline, is_over).await;
         if over { Ok(()) } else { Err(OperationError::StillGoing { what: "draining the node" }) }
     }

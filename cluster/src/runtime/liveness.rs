@@ -26,6 +26,9 @@ struct NodeHealth {
     heartbeat: Heartbeat,
     healthy_since: Option<Instant>,
     unhealthy_since: Option<Instant>,
+    /// Whether no member was up at some time during its drain, as in an outage of the database. Somebody must accept
+    /// shards then, so it returns as quickly as a node that joins.
+    is_needed: bool,
 }
 
 #[derive(Debug)]
@@ -64,9 +67,9 @@ impl Liveness {
     /// A heartbeat of `node` arrived.
     pub(super) fn record_heartbeat(&mut self, node: NodeId, heartbeat: Heartbeat, now: Instant) {
         let old = self.nodes.remove(&node).filter(|old| old.heartbeat.incarnation == heartbeat.incarnation);
-        let (healthy_since, unhealthy_since) =
-            old.map_or((None, None), |old| (old.healthy_since, old.unhealthy_since));
-        self.nodes.insert(node, NodeHealth { at: now, heartbeat, healthy_since, unhealthy_since });
+        let (healthy_since, unhealthy_since, is_needed) =
+            old.map_or((None, None, false), |old| (old.healthy_since, old.unhealthy_since, old.is_needed));
+        self.nodes.insert(node, NodeHealth { at: now, heartbeat, healthy_since, unhealthy_since, is_needed });
     }
 
     /// This process was suspended: silence until now does not count.
@@ -137,12 +140,14 @@ impl Liveness {
     pub(super) fn state_changes(&mut self, view: &View<'_>) -> Vec<StateChange> {
         self.nodes.retain(|node, _| view.map.members.contains_key(node));
         self.record_members(view);
+        let none_is_up = !view.map.members.values().any(Member::accepts_shards);
         let mut state_changes = Vec::new();
         for (node, member) in &view.map.members {
             let healthy = self.is_healthy(*node, member, view);
             if let Some(health) = self.nodes.get_mut(node) {
                 health.healthy_since = healthy.then(|| health.healthy_since.unwrap_or(view.now));
                 health.unhealthy_since = (!healthy).then(|| health.unhealthy_since.unwrap_or(view.now));
+                health.is_needed = member.state == MemberState::Draining && (health.is_needed || none_is_up);
             }
             let change = |state, why| StateChange { node: *node, incarnation: member.incarnation, state, why };
             state_changes.extend(self.state_of(*node, member, view).map(|(state, why)| change(state, why)));
@@ -177,11 +182,13 @@ impl Liveness {
         {
             return Some((MemberState::Down, why));
         }
+        let is_needed = health.is_some_and(|health| health.is_needed);
+        let probation = if is_needed { view.timing.settle } else { view.timing.stable };
         match member.state {
             MemberState::Joining if member.leaving => Some((MemberState::Draining, "it was asked to leave")),
             MemberState::Joining if healthy(view.timing.settle) => Some((MemberState::Up, "it serves")),
             MemberState::Up if unhealthy => Some((MemberState::Draining, "its storage or its links fail")),
-            MemberState::Draining if !member.leaving && healthy(view.timing.stable) => {
+            MemberState::Draining if !member.leaving && healthy(probation) => {
                 Some((MemberState::Up, "it is healthy again"))
             }
             MemberState::Joining | MemberState::Up | MemberState::Draining | MemberState::Down => None,

@@ -190,3 +190,20 @@ fn heartbeat_of_old_incarnation_is_ignored() {
     scene.liveness.record_heartbeat(node(3), old, scene.now);
     assert_eq!(scene.state_changes(), []);
 }
+
+/// Regression test: for 10 s after an outage of the database, no node accepted shards.
+#[test]
+fn nodes_that_all_drained_return_after_settling() {
+    let mut scene = Scene::of(2);
+    for member in [LEADER, node(2), node(3)] {
+        scene.control.members.get_mut(&member).expect("a member").state = MemberState::Draining;
+    }
+    scene.liveness.record_heartbeat(node(3), Heartbeat { storage_ok: false, ..heartbeat(&[]) }, scene.now);
+    for member in [node(2), node(3)] {
+        scene.heartbeats(member, &[]);
+        assert_eq!(scene.state_changes(), []);
+        scene.pass(scene.timing.settle);
+        assert_eq!(scene.state_changes(), [(member, MemberState::Up)]);
+        scene.set(member, MemberState::Up);
+    }
+}

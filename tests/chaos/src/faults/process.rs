@@ -78,18 +78,9 @@ async fn member(at: &Injection<'_>, node: usize) -> Result<Value> {
 }
 
 pub(crate) async fn rolling_restart(at: &Injection<'_>) -> Result<String> {
-    let is_cluster = at.site.setup != Setup::Single;
-    // After an outage of the database, nodes serve again some seconds before they accept shards.
-    for node in at.all().into_iter().filter(|_| is_cluster) {
-        within(RECOVERY_TIMEOUT_S, || async {
-            ensure!(member(at, node).await?["state"] == "up", "n{node} is not up");
-            Ok(())
-        })
-        .await?;
-    }
     for node in at.all() {
         stop(at, node).await;
-        if is_cluster {
+        if at.site.setup != Setup::Single {
             let shards = member(at, node).await?["shards"].as_u64().context("a number of shards")?;
             at.expect(shards == 0, format_args!("n{node} has stopped without handing over {shards} shards"));
         }
