@@ -113,7 +113,7 @@ impl Readiness {
                 let failing = app.hub.jobs().last_status().into_iter().filter(|kind| kind.error.is_some());
                 let warning = |kind: String| format!("the job `{kind}` is failing: `hubbub doctor` says why");
                 found.warnings.extend(failing.map(|status| warning(status.kind)));
-                let rollback = app.rollback.filter(|rollback| rollback.is_recent(app.now()));
+                let rollback = app.rollback.as_ref().filter(|rollback| rollback.is_recent(app.now()));
                 found.warnings.extend(rollback.map(|rollback| rollback.to_string()));
                 if let Some(status) = &status {
                     of_cluster(&mut found, status);

@@ -204,7 +204,7 @@ impl Node {
                 started: SystemClock.now(),
                 backups: Backups::of(config, data.path(), SystemClock.now()),
                 importing: Arc::default(),
-                rollback: continuity.rollback,
+                rollback: continuity.rollback.clone(),
                 region: Arc::default(),
                 proxies: startup.proxies.clone(),
                 member: member.map(Into::into).unwrap_or_default(),

@@ -1,4 +1,4 @@
-//! Notices when a store has lost events that this process knows were committed.
+//! Notices when a store has lost events, or entries of the security log, that this process knows were committed.
 //!
 //! A failover to a standby that was behind, a restore or a reverted disk shortens logs, and later events would reuse
 //! their seqs. The fence refuses the first append to a shortened shard, and its owner then activates it again. So a
@@ -19,8 +19,16 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::SetOnce;
 
+use crate::security_log::SecurityEntry;
+
 /// Maximum remote commits kept between checks. A store loses its newest commits first.
 const REMOTE_COMMITS_MAX: usize = 256;
+/// Maximum entries kept for [`Witness::take_logged`], which is called every second. The oldest are dropped.
+const LOGGED_MAX: usize = 1_000;
+
+/// The query for [`Position::security`], given [`Seen::security_seq`].
+pub(crate) const SECURITY: &str = "SELECT seq, hash FROM security_log WHERE seq = (SELECT max(seq) FROM security_log) \
+     UNION ALL SELECT seq, hash FROM security_log WHERE seq = $1";
 
 /// Identifies one unbroken history of a database. All zero for the embedded store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -42,6 +50,16 @@ pub struct Position {
     pub shards: BTreeMap<ShardId, ShardSeq>,
     /// The heads of the rooms that were asked for.
     pub rooms: BTreeMap<RoomId, Seq>,
+    /// The hashes of the security log's newest entry, and of the one that was asked for.
+    pub security: BTreeMap<u64, String>,
+}
+
+impl Position {
+    /// The number of the security log's newest entry.
+    #[must_use]
+    pub fn security_seq(&self) -> u64 {
+        self.security.last_key_value().map_or(0, |(seq, _)| *seq)
+    }
 }
 
 /// The commits that a process knows of.
@@ -50,6 +68,9 @@ pub struct Seen {
     shards: BTreeMap<ShardId, ShardSeq>,
     /// Commits of other nodes since `shards` was last read from the store, oldest first.
     heard: VecDeque<(ShardId, RoomId, Seq)>,
+    /// The number and hash of the security log's newest entry. The hash covers all entries before it.
+    #[serde(default)]
+    security: Option<(u64, String)>,
 }
 
 impl Seen {
@@ -78,6 +99,27 @@ impl Seen {
         lost.values().sum()
     }
 
+    /// The entry whose hash [`Seen::lost_entries`] needs.
+    pub(crate) fn security_seq(&self) -> u64 {
+        self.security.as_ref().map_or(0, |(seq, _)| *seq)
+    }
+
+    /// How many entries of the security log `stored` lacks, at least. One that was pruned is not lost.
+    #[must_use]
+    pub fn lost_entries(&self, stored: &Position) -> u64 {
+        let Some((seq, hash)) = &self.security else { return 0 };
+        match stored.security.get(seq) {
+            Some(found) => u64::from(found != hash),
+            None => seq.saturating_sub(stored.security_seq()),
+        }
+    }
+
+    fn raise_security(&mut self, seq: u64, hash: &str) {
+        if seq > self.security_seq() {
+            self.security = Some((seq, hash.to_owned()));
+        }
+    }
+
     fn raise(&mut self, shard: ShardId, head: ShardSeq) {
         self.shards.entry(shard).and_modify(|known| *known = head.max(*known)).or_insert(head);
     }
@@ -91,6 +133,7 @@ pub struct RolledBack;
 #[derive(Debug, Default)]
 pub struct Witness {
     seen: Mutex<Seen>,
+    logged: Mutex<Vec<SecurityEntry>>,
     /// The number of lost events, once there has been a rollback.
     lost: SetOnce<u64>,
 }
@@ -110,6 +153,23 @@ impl Witness {
         heard.push_back((shard, room, head));
     }
 
+    /// Records entries that this process has added to the security log.
+    pub fn logged(&self, entries: Vec<SecurityEntry>) {
+        if let Some(last) = entries.last() {
+            self.seen.lock().raise_security(last.seq, &last.hash);
+        }
+        let mut logged = self.logged.lock();
+        logged.extend(entries);
+        let excess = logged.len().saturating_sub(LOGGED_MAX);
+        logged.drain(..excess);
+    }
+
+    /// The entries recorded since the last call.
+    #[must_use]
+    pub fn take_logged(&self) -> Vec<SecurityEntry> {
+        std::mem::take(&mut *self.logged.lock())
+    }
+
     /// The commits seen so far.
     #[must_use]
     pub fn seen(&self) -> Seen {
@@ -122,12 +182,13 @@ impl Witness {
     /// [`RolledBack`], now or earlier.
     pub fn check(&self, seen: &Seen, stored: &Position) -> Result<(), RolledBack> {
         let lost = seen.lost(stored);
-        if lost > 0 {
+        if lost > 0 || seen.lost_entries(stored) > 0 {
             self.report_rollback(lost);
         }
         self.ensure_intact()?;
         let mut now = self.seen.lock();
         stored.shards.iter().for_each(|(shard, head)| now.raise(*shard, *head));
+        stored.security.iter().for_each(|(seq, hash)| now.raise_security(*seq, hash));
         now.heard.retain(|(_, room, seq)| stored.rooms.get(room).is_none_or(|head| head < seq));
         Ok(())
     }
@@ -184,6 +245,21 @@ mod tests {
         assert_eq!(seen.lost(&position(7, 20, 4)), 3 + 2);
         assert_eq!(seen.lost(&position(10, 19, 3)), 3);
         assert_eq!(seen.lost(&Position::default()), 10 + 20);
+    }
+
+    #[test]
+    fn security_log_may_grow_and_be_pruned_but_not_shrink_or_fork() {
+        let with = |entries: &[(u64, &str)]| Position {
+            security: entries.iter().map(|(seq, hash)| (*seq, (*hash).to_owned())).collect(),
+            ..Position::default()
+        };
+        let witness = Witness::default();
+        witness.logged(vec![SecurityEntry { seq: 5, body: String::new(), hash: "e".to_owned() }]);
+        let seen = witness.seen();
+        assert_eq!(seen.lost_entries(&with(&[(5, "e"), (9, "i")])), 0);
+        assert_eq!(seen.lost_entries(&with(&[(9, "i")])), 0);
+        assert_eq!(seen.lost_entries(&with(&[(2, "b")])), 3);
+        assert_eq!(witness.check(&seen, &with(&[(5, "other"), (9, "i")])), Err(RolledBack));
     }
 
     #[test]

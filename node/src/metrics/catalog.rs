@@ -153,6 +153,7 @@ catalog! {
     "Failover and regions" {
         ROLLBACK_AT: Gauge "hubbub_store_rollback_timestamp_seconds", "when the store was last found to have gone back in time, in Unix time; 0 if never; see [failover](postgresql.md#failover)";
         ROLLBACK_LOST: Gauge "hubbub_store_rollback_lost_events", "acknowledged events that are known to have been lost then";
+        ROLLBACK_UNDONE: Gauge "hubbub_store_rollback_lost_security_entries", "entries of the security log that are known to have been lost then";
         REGION_STANDBY: Gauge "hubbub_region_standby_up", "1 when the other region's database answers as a standby; shown only with [two regions](regions.md)";
         REGION_EVENTS: Gauge "hubbub_region_unreplicated_events", "events that a disaster would lose now; absent until the standby has answered once";
         REGION_LAG: Gauge "hubbub_region_lag_seconds", "how far the standby is behind";

@@ -133,9 +133,10 @@ fn continuity(page: &mut Page, app: &App) {
     page.count(
         name::ROLLBACK_AT,
         &[],
-        app.rollback.map_or(0, |rollback| rollback.at.ms_since(Timestamp(0)) / 1_000),
+        app.rollback.as_ref().map_or(0, |rollback| rollback.at.ms_since(Timestamp(0)) / 1_000),
     );
-    page.count(name::ROLLBACK_LOST, &[], app.rollback.map_or(0, |rollback| rollback.lost));
+    page.count(name::ROLLBACK_LOST, &[], app.rollback.as_ref().map_or(0, |rollback| rollback.lost));
+    page.count(name::ROLLBACK_UNDONE, &[], app.rollback.as_ref().map_or(0, |rollback| rollback.undone.entries));
     if let Some(lag) = app.region.lag() {
         page.count(name::REGION_STANDBY, &[], u64::from(lag.is_standby));
         lag.events.into_iter().for_each(|events| page.count(name::REGION_EVENTS, &[], events));

@@ -52,6 +52,18 @@ fn body_of(entry: &SecurityEntry) -> Option<Body> {
     serde_json::from_str(&entry.body).ok()
 }
 
+/// The event in `entry`, if it is a change that somebody would have to repeat if the store lost it.
+#[must_use]
+pub fn change_in(entry: &SecurityEntry) -> Option<SecurityEvent> {
+    body_of(entry).map(|body| body.event).filter(|event| match event.action.as_str() {
+        // These create an account, or end a session.
+        "sign_in.registered" | "sign_in.set_up" => !event.refused,
+        "session.token_reused" => true,
+        "password.confirmed" | "drill.started" => false,
+        action => !(event.refused || action.starts_with("sign_in.") || action.starts_with("log.")),
+    })
+}
+
 fn hash(body: &str) -> String {
     HEXLOWER.encode(&Sha256::digest(body))
 }
@@ -168,6 +180,9 @@ impl SecurityLog {
                 Err(StoreError::Taken { .. }) if tries < 20 => tries += 1,
                 Err(error) => return Err(error),
                 Ok(()) => {
+                    if let Some(witness) = self.0.store.witness() {
+                        witness.logged(entries);
+                    }
                     self.keep_head(format!("{seq}:{previous}\n")).await;
                     return Ok(());
                 }

@@ -6,15 +6,19 @@
 //!
 //! # Invariants
 //!
-//! * A rollback is marked once, however many nodes notice it.
+//! * A rollback is marked once, however many nodes notice it. Each adds the undone changes that it knows of.
 //! * Where a node cannot know whether events were lost, it assumes so. That costs clients one reload.
 
+mod changes;
 mod saved;
 mod verdict;
 
 use std::{
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
     time::Duration,
 };
 
@@ -25,12 +29,14 @@ use hubbub_base::{
 use hubbub_protocol::{ports::Clock as _, time::Timestamp};
 use hubbub_storage::{
     Store, StoreError,
-    witness::{Lineage, Witness},
+    witness::{Lineage, Seen, Witness},
 };
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+pub use self::changes::{Change, Undone};
 use self::{
+    changes::{CHANGES_MAX, Recent},
     saved::Saved,
     verdict::{Evidence, Verdict},
 };
@@ -50,7 +56,7 @@ const LINEAGE: Record<Lineage> =
 const ROLLBACK: Record<Rollback> = Record::new(records::ROLLBACK, "only the report of the last rollback is lost");
 
 /// A rollback that was marked.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rollback {
     /// When it was detected.
     pub at: Timestamp,
@@ -58,9 +64,20 @@ pub struct Rollback {
     pub lost: u64,
     /// When the store was last known to be complete.
     pub whole_at: Option<Timestamp>,
+    /// What the security log has lost.
+    #[serde(default)]
+    pub undone: Undone,
 }
 
 impl Rollback {
+    /// The last rollback of `store`.
+    ///
+    /// # Errors
+    /// [`StoreError`].
+    pub async fn read(store: &dyn Store) -> Result<Option<Self>, StoreError> {
+        ROLLBACK.read(store).await
+    }
+
     /// Whether it is still reported to operators at `now`.
     #[must_use]
     pub fn is_recent(&self, now: Timestamp) -> bool {
@@ -70,16 +87,17 @@ impl Rollback {
 
 impl std::fmt::Display for Rollback {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { at, lost, whole_at } = self;
-        match lost {
-            0 => write!(
-                f,
-                "the store may have gone back in time (noticed at {at}), and no node knows what was lost"
-            )?,
-            _ => write!(
-                f,
-                "the store has gone back in time (noticed at {at}): at least {lost} acknowledged events were lost"
-            )?,
+        // `/readyz` shows this to anybody, so it names no change.
+        let Self { at, lost, whole_at, undone } = self;
+        let losses: Vec<String> = [(*lost, "acknowledged events"), (undone.entries, "entries of the security log")]
+            .into_iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| format!("at least {count} {what} were lost"))
+            .collect();
+        if losses.is_empty() {
+            write!(f, "the store may have gone back in time (noticed at {at}), and no node knows what was lost")?;
+        } else {
+            write!(f, "the store has gone back in time (noticed at {at}): {}", losses.join(", and "))?;
         }
         whole_at.map_or(Ok(()), |whole_at| write!(f, "; it was last seen whole at {whole_at}"))
     }
@@ -95,17 +113,46 @@ pub async fn mark_rollback(
     lost: u64,
     whole_at: Option<Timestamp>,
 ) -> Result<(), StoreError> {
+    mark(store, before, lost, whole_at, &Undone::default()).await
+}
+
+/// As [`mark_rollback`]. If the rollback is marked already, `undone` is added to its report.
+async fn mark(
+    store: &dyn Store,
+    before: Option<Timestamp>,
+    lost: u64,
+    whole_at: Option<Timestamp>,
+    undone: &Undone,
+) -> Result<(), StoreError> {
     while !store.try_lock(LOCK, SystemClock.now(), SystemClock.now().plus_ms(LOCK_MS)).await? {
         tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
     }
-    if restored_at(store).await? <= before {
+    let marked = restored_at(store).await?;
+    if marked <= before {
         let at = SystemClock.now().max(before.map_or(Timestamp(0), |before| before.plus_ms(1)));
-        let rollback = Rollback { at, lost, whole_at };
+        let rollback = Rollback { at, lost, whole_at, undone: undone.clone() };
         ROLLBACK.write(store, &rollback).await?;
         restored::apply(store, &restored::for_clients(at)).await?;
         tracing::error!(lost, "{rollback}. Clients are told as after a restore: see docs/backups.md");
+    } else if let Some(mut rollback) = last_report(store).await?.filter(|rollback| Some(rollback.at) == marked) {
+        rollback.undone.merge(undone);
+        ROLLBACK.write(store, &rollback).await?;
+    }
+    for change in &undone.changes {
+        tracing::warn!("a security change was undone, and must be repeated: {change}");
     }
     store.unlock(LOCK).await
+}
+
+async fn last_report(store: &dyn Store) -> Result<Option<Rollback>, StoreError> {
+    match Rollback::read(store).await {
+        // No decision depends on this record, so the node can start.
+        Err(StoreError::Damaged(damage)) => {
+            tracing::error!("{damage}");
+            Ok(None)
+        }
+        read => read,
+    }
 }
 
 /// Records that the store's present lineage is accounted for.
@@ -113,7 +160,7 @@ pub async fn mark_rollback(
 /// # Errors
 /// [`StoreError`].
 pub async fn accept_lineage(store: &dyn Store) -> Result<(), StoreError> {
-    let lineage = store.position(&[]).await?.lineage;
+    let lineage = store.position(&Seen::default()).await?.lineage;
     LINEAGE.write(store, &lineage).await
 }
 
@@ -123,6 +170,9 @@ pub struct Continuity {
     store: Arc<dyn Store>,
     data_dir: PathBuf,
     saved: Mutex<Saved>,
+    recent: Mutex<Recent>,
+    /// The entry of the security log up to which `recent` has the changes of other nodes.
+    followed_to: AtomicU64,
     /// The last rollback, as of this node's start.
     pub rollback: Option<Rollback>,
 }
@@ -137,16 +187,25 @@ impl Continuity {
         let before = Saved::read(data_dir);
         let mut marked = restored_at(&*store).await?;
         let recorded = LINEAGE.read(&*store).await?;
-        let rooms = before.as_ref().map(|saved| saved.seen.rooms()).unwrap_or_default();
-        let position = store.position(&rooms).await?;
+        let known = before.as_ref().map(|saved| saved.seen.clone()).unwrap_or_default();
+        let position = store.position(&known).await?;
         let evidence =
             Evidence { saved: before.as_ref(), restored_at: marked, recorded, position: &position, is_alone };
         let verdict = evidence.verdict();
-        if let Verdict::RolledBack { lost } = verdict {
-            let latest = marked.max(before.as_ref().and_then(|saved| saved.restored_at));
-            mark_rollback(&*store, latest, lost, before.as_ref().map(|saved| saved.whole_at)).await?;
-            marked = restored_at(&*store).await?;
+        let marked_before = before.as_ref().and_then(|saved| saved.restored_at);
+        let mut recent = Recent::read(data_dir);
+        let mut undone = Undone { entries: known.lost_entries(&position), ..Undone::default() };
+        if undone.entries > 0 || verdict != Verdict::Whole || marked != marked_before {
+            undone.merge(&Undone { entries: 0, changes: recent.take_lost(&*store).await? });
         }
+        if let Verdict::RolledBack { lost } = verdict {
+            let whole_at = before.as_ref().map(|saved| saved.whole_at);
+            mark(&*store, marked.max(marked_before), lost, whole_at, &undone).await?;
+            marked = restored_at(&*store).await?;
+        } else if marked > marked_before && undone.entries > 0 {
+            mark(&*store, marked_before, 0, None, &undone).await?;
+        }
+        recent.save_if_changed(data_dir);
         let position = store.check_continuity().await?;
         let seen = store.witness().map(Witness::seen).unwrap_or_default();
         let saved = Saved::new(seen, &position, marked, SystemClock.now());
@@ -154,15 +213,10 @@ impl Continuity {
         if verdict != Verdict::Unknown && recorded != Some(position.lineage) {
             LINEAGE.write(&*store, &position.lineage).await?;
         }
-        let rollback = match ROLLBACK.read(&*store).await {
-            // No decision depends on this record, so the node can start.
-            Err(StoreError::Damaged(damage)) => {
-                tracing::error!("{damage}");
-                None
-            }
-            read => read?,
-        };
-        Ok(Self { store, data_dir: data_dir.to_owned(), saved: Mutex::new(saved), rollback })
+        let rollback = last_report(&*store).await?;
+        let followed_to = AtomicU64::new(position.security_seq().saturating_sub(CHANGES_MAX as u64));
+        let (saved, recent) = (Mutex::new(saved), Mutex::new(recent));
+        Ok(Self { store, data_dir: data_dir.to_owned(), saved, recent, followed_to, rollback })
     }
 
     /// Returns once a rollback is detected.
@@ -195,6 +249,7 @@ impl Continuity {
                 "the database has failed over or was replaced, and has all events that this node knows of"
             );
         }
+        self.follow_security_log(position.security_seq()).await?;
         let mut saved = self.saved.lock();
         saved.is_written &= (saved.lineage, saved.is_synchronous) == (position.lineage, position.is_synchronous);
         (saved.lineage, saved.is_synchronous) = (position.lineage, position.is_synchronous);
@@ -202,10 +257,27 @@ impl Continuity {
         Ok(())
     }
 
+    async fn follow_security_log(&self, head: u64) -> Result<(), StoreError> {
+        let after = self.followed_to.load(Ordering::Relaxed);
+        if after < head {
+            let entries = self.store.security_entries(after, CHANGES_MAX).await?;
+            self.followed_to.store(entries.last().map_or(after, |entry| entry.seq), Ordering::Relaxed);
+            self.recent.lock().add(entries);
+        }
+        Ok(())
+    }
+
+    fn save_changes(&self) {
+        let mut recent = self.recent.lock();
+        recent.add(self.store.witness().map(Witness::take_logged).unwrap_or_default());
+        recent.save_if_changed(&self.data_dir);
+    }
+
     async fn save_if_changed(self: &Arc<Self>, witness: &Witness) {
         let seen = witness.seen();
         let this = self.clone();
         let write = move || {
+            this.save_changes();
             let mut saved = this.saved.lock();
             if !saved.is_complete && (!saved.is_written || saved.seen != seen) {
                 (saved.seen, saved.is_written) = (seen, true);
@@ -219,6 +291,7 @@ impl Continuity {
     /// Saves the witness's final state. Call it after the last append.
     pub fn end(&self) {
         let Some(witness) = self.store.witness() else { return };
+        self.save_changes();
         let mut saved = self.saved.lock();
         (saved.seen, saved.lost, saved.is_complete) = (witness.seen(), witness.lost().unwrap_or(0), true);
         saved.write(&self.data_dir, true);

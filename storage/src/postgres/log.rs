@@ -35,7 +35,7 @@ use crate::{
         statement::Statement,
         tally,
     },
-    witness::{Position, Witness},
+    witness::{Position, Seen, Witness},
 };
 
 fn append_failed(failure: WorkError) -> StoreError {
@@ -46,7 +46,7 @@ fn append_failed(failure: WorkError) -> StoreError {
     StoreError::Append(cause)
 }
 
-struct ReadPosition(Vec<RoomId>);
+struct ReadPosition(Seen);
 
 impl Work<Position> for ReadPosition {
     async fn run(self, connection: &mut PgConnection) -> Result<Position, WorkError> {
@@ -88,8 +88,8 @@ impl LogStore for PostgresStore {
         Some(&self.witness)
     }
 
-    async fn position(&self, rooms: &[RoomId]) -> Result<Position, StoreError> {
-        read_with(&self.readers, || ReadPosition(rooms.to_vec())).await.map_err(read_failed("fences"))
+    async fn position(&self, seen: &Seen) -> Result<Position, StoreError> {
+        read_with(&self.readers, || ReadPosition(seen.clone())).await.map_err(read_failed("fences"))
     }
 
     async fn close(&self) {

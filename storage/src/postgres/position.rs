@@ -1,13 +1,13 @@
 //! Reads the position of the logs, for the [`Witness`].
 
 use hubbub_protocol::{
-    ids::{RoomId, Seq, ShardSeq},
+    ids::{Seq, ShardSeq},
     shard::ShardId,
 };
 use sqlx::{PgConnection, Row as _};
 
 use super::{failure::WorkError, hosts::timeline};
-use crate::witness::{Lineage, Position, Witness};
+use crate::witness::{Lineage, Position, SECURITY, Seen, Witness};
 
 const SERVER: &str = "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> '', \
      (SELECT oid::bigint FROM pg_database WHERE datname = current_database()), 'shard_fence'::regclass::oid::bigint";
@@ -15,8 +15,8 @@ const SHARDS: &str = "SELECT shard_id, head FROM shard_fence";
 pub(super) const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
                      FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
 
-/// The position of a primary, with the heads of `rooms`; `None` on a standby.
-pub(super) async fn read(connection: &mut PgConnection, rooms: &[RoomId]) -> Result<Option<Position>, sqlx::Error> {
+/// The position of a primary, for comparison with `seen`; `None` on a standby.
+pub(super) async fn read(connection: &mut PgConnection, seen: &Seen) -> Result<Option<Position>, sqlx::Error> {
     // First, since a server does not become a standby while a connection lasts.
     let server = sqlx::query(SERVER).fetch_one(&mut *connection).await?;
     if server.get(0) {
@@ -30,6 +30,9 @@ pub(super) async fn read(connection: &mut PgConnection, rooms: &[RoomId]) -> Res
         .map(|row| (ShardId(row.get::<i32, _>(0).cast_unsigned()), ShardSeq::from_sql(row.get(1))))
         .collect();
     let mut position = Position { lineage, is_synchronous: server.get(1), shards, ..Position::default() };
+    let entries = sqlx::query(SECURITY).bind(seen.security_seq().cast_signed()).fetch_all(&mut *connection).await?;
+    position.security = entries.iter().map(|row| (row.get::<i64, _>(0).cast_unsigned(), row.get(1))).collect();
+    let rooms = seen.rooms();
     if !rooms.is_empty() {
         let ids: Vec<i64> = rooms.iter().map(|room| room.to_sql()).collect();
         let heads = sqlx::query(HEADS).bind(ids).fetch_all(connection).await?;
@@ -45,7 +48,7 @@ pub(super) async fn check(connection: &mut PgConnection, witness: &Witness) -> R
     if seen == Default::default() {
         return Ok(());
     }
-    match read(connection, &seen.rooms()).await? {
+    match read(connection, &seen).await? {
         Some(position) => Ok(witness.check(&seen, &position)?),
         // On a standby the write will fail, which discards the connection.
         None => Ok(()),

@@ -24,7 +24,7 @@ use crate::{
         events::{body_of, refused, resolved},
         newest, redaction, tally,
     },
-    witness::{Position, Witness},
+    witness::{Position, SECURITY, Seen, Witness},
 };
 
 /// Rows per insert, largest first, so that only four statements are prepared whatever the batch size.
@@ -193,14 +193,17 @@ impl LogStore for SqliteStore {
         Some(&self.witness)
     }
 
-    async fn position(&self, _rooms: &[RoomId]) -> Result<Position, StoreError> {
+    async fn position(&self, seen: &Seen) -> Result<Position, StoreError> {
         let failed = read_failed("fences");
         let mut connection = self.reader().await.map_err(&failed)?;
         let rows = sqlx::query("SELECT shard_id, head FROM shard_fence").fetch_all(&mut *connection).await;
         let rows = rows.map_err(&failed)?;
         let shards = rows.iter().map(|row| (ShardId(row.get(0)), ShardSeq::from_sql(row.get(1)))).collect();
+        let entries = sqlx::query(SECURITY).bind(seen.security_seq().cast_signed());
+        let entries = entries.fetch_all(&mut *connection).await.map_err(&failed)?;
+        let security = entries.iter().map(|row| (row.get::<i64, _>(0).cast_unsigned(), row.get(1))).collect();
         // No other node appends, so no room is ever asked for.
-        Ok(Position { shards, ..Position::default() })
+        Ok(Position { shards, security, ..Position::default() })
     }
 
     async fn close(&self) {

@@ -102,8 +102,8 @@ groups:
         expr: time() - max by (job) (hubbub_store_rollback_timestamp_seconds) < 3600
         labels: {severity: page}
         annotations:
-          summary: "the store has gone back in time, and acknowledged messages may be lost"
-          remedy: "`hubbub doctor` says how many; repeat bans and erasures of that time"
+          summary: "the store has gone back in time, and messages or security changes may be lost"
+          remedy: "`hubbub doctor` says how many, and lists the changes to repeat"
       - alert: HubbubRegionBehind
         expr: max by (job) (hubbub_region_lag_seconds) > 60
         for: 2m

@@ -24,7 +24,8 @@ const AUTHENTICATIONS: [(&str, &str); 10] = [
     ("POST /v1/auth/confirm", "password.confirmed"),
 ];
 
-/// Changes, logged when they succeed.
+/// Changes, logged when they succeed. Whatever takes access away belongs here: the log is how a node notices that a
+/// failover has undone it.
 const CHANGES: &[(&str, &str)] = &[
     ("POST /v1/auth/logout", "sign_out"),
     ("DELETE /v1/auth/sessions", "sign_out.others"),
@@ -72,7 +73,42 @@ const CHANGES: &[(&str, &str)] = &[
     ("DELETE /v1/communities/{c}/categories/{name}/overwrites/{subject}", "overwrite.changed"),
     ("POST /v1/communities/{c}/bots", "token.created"),
     ("POST /v1/communities/{c}/bots/{u}/token", "token.created"),
+    ("DELETE /v1/communities/{c}/bots/{u}", "bot.removed"),
+    ("DELETE /v1/communities/{c}/invites/{code}", "invite.revoked"),
+    ("POST /v1/communities/{c}/webhooks", "webhook.created"),
+    ("PATCH /v1/communities/{c}/webhooks/{id}", "webhook.changed"),
+    ("DELETE /v1/communities/{c}/webhooks/{id}", "webhook.deleted"),
+    ("PUT /v1/communities/{c}/commands/{name}", "command.changed"),
+    ("DELETE /v1/communities/{c}/commands/{name}", "command.deleted"),
+    ("PATCH /v1/communities/{c}", "community.changed"),
+    ("DELETE /v1/communities/{c}", "community.deleted"),
+    ("PUT /v1/communities/{c}/file-rules", "community.changed"),
+    ("PUT /v1/communities/{c}/welcome", "community.changed"),
+    ("PATCH /v1/rooms/{r}", "room.changed"),
+    ("DELETE /v1/rooms/{r}", "room.deleted"),
+    ("DELETE /v1/rooms/{r}/members/{user}", "member.removed"),
+    ("DELETE /v1/communities/{c}/members/{user}", "member.removed"),
+    ("POST /v1/communities/{c}/member-actions", "members.moderated"),
+    ("PUT /v1/communities/{c}/timeouts/{user}", "timeout.set"),
+    ("DELETE /v1/communities/{c}/timeouts/{user}", "timeout.ended"),
+    ("PUT /v1/communities/{c}/raid-mode", "raid_mode.set"),
+    ("DELETE /v1/communities/{c}/raid-mode", "raid_mode.ended"),
+    ("POST /v1/communities/{c}/automod", "automod.changed"),
+    ("PUT /v1/communities/{c}/automod/{id}", "automod.changed"),
+    ("DELETE /v1/communities/{c}/automod/{id}", "automod.changed"),
+    ("POST /v1/claims", "person.claimed"),
+    ("PUT /v1/communities/{c}/people/{u}/claim", "person.claimed"),
+    ("DELETE /v1/communities/{c}/people/{u}/claim", "person.unclaimed"),
+    ("POST /v1/communities/{c}/people/{u}/remove", "person.removed"),
+    ("POST /v1/admin/communities/{c}/people/{u}/claim", "person.claimed"),
+    ("POST /v1/admin/communities/{c}/people/{u}/unclaim", "person.unclaimed"),
+    ("POST /v1/admin/communities/{c}/people/{u}/remove", "person.removed"),
+    ("POST /v1/admin/files/{id}/remove", "file.removed"),
+    ("PUT /v1/users/@me/blocks/{user}", "block.added"),
 ];
+
+/// Actions whose path ends in something secret or private, which is left out.
+const WITHHELD: [&str; 2] = ["invite.revoked", "block.added"];
 
 /// All audited routes.
 #[cfg(feature = "testing")]
@@ -145,7 +181,11 @@ impl Audit {
             status.as_u16() < 400
         };
         if let Some(action) = notes.action.or(self.listed.map(|(action, _)| action)).filter(|_| is_logged) {
-            let event = app.auth.log().event(action, notes.user, &format!("{} {}", self.method, self.uri.path()));
+            let path = match self.uri.path().rsplit_once('/') {
+                Some((start, _)) if WITHHELD.contains(&action) => start,
+                _ => self.uri.path(),
+            };
+            let event = app.auth.log().event(action, notes.user, &format!("{} {path}", self.method));
             let address = self.address.map(|address| address.to_canonical().to_string());
             Box::pin(app.auth.log().record(SecurityEvent { refused, address, ..event })).await;
         }

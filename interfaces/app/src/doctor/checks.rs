@@ -26,7 +26,7 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
         findings.push(proxies::check(facts.shared_address));
     }
     findings.extend(store::check(&facts.store, facts.running && facts.waits_for.is_none()));
-    findings.extend(facts.rollback.and_then(|rollback| continuity::rollback(rollback, facts.now)));
+    findings.extend(facts.rollback.as_ref().and_then(|rollback| continuity::rollback(rollback, facts.now)));
     findings.extend(facts.region.map(continuity::region));
     findings.extend(facts.cache.iter().map(cache::check));
     findings.extend(facts.backups.iter().map(backup::check));

@@ -20,7 +20,9 @@ use hubbub_base::{
     store::{check_restored, location},
 };
 use hubbub_cluster::{identity::validity, transport::limits::SOCKET_BUFFER_BYTES};
-use hubbub_operations::{cache, membership, membership::Membership, startup::Startup, store_cluster};
+use hubbub_operations::{
+    cache, continuity::Rollback, membership, membership::Membership, startup::Startup, store_cluster,
+};
 use hubbub_protocol::{ids::RoomId, ports::Clock, time::Timestamp};
 use hubbub_storage::{ErrorChain, HintCache, PostgresStore, PostgresUrl, SqliteStore, Store};
 use rustix::process::{Resource, getrlimit};
@@ -57,7 +59,7 @@ pub async fn running(app: &AppState) -> Facts {
     let member = app.member.get();
     let cluster = async {
         match member {
-            Some(member) => Some(members::collect_facts(member).await),
+            Some(member) => Some(members::collect_facts(member, app.store()).await),
             None => None,
         }
     };
@@ -74,6 +76,14 @@ pub async fn running(app: &AppState) -> Facts {
         cluster,
         data_fault
     );
+    let mut rollback = app.rollback.clone();
+    // Nodes that restarted later may have added to the report.
+    if rollback.is_some()
+        && matches!(store, StoreFacts::Reached(_))
+        && let Ok((Some(newer), _)) = timed(Rollback::read(app.store())).await
+    {
+        rollback = Some(newer);
+    }
     if let Some(cluster) = &mut cluster {
         // Query the clocks first and on their own, so that nothing else delays the responses.
         let clocks = clocks::of_members(&app.hub, &*app.clock).await;
@@ -93,7 +103,7 @@ pub async fn running(app: &AppState) -> Facts {
         shared_address: app.proxies.shared_address(),
         store,
         cache,
-        rollback: app.rollback,
+        rollback,
         region: app.region.lag(),
         backups: Some(app.backups.status(app.now())),
         search: Some(app.search.status()),

@@ -11,7 +11,7 @@ use super::saved::Saved;
 pub(super) enum Verdict {
     /// Nothing is lost, or the loss is already marked.
     Whole,
-    /// At least `lost` events are lost; with 0, some may be.
+    /// At least `lost` events are lost; with 0, some may be, or entries of the security log are.
     RolledBack { lost: u64 },
     /// This node is new, and leaves the decision to existing nodes.
     Unknown,
@@ -53,9 +53,10 @@ impl Evidence<'_> {
         } else {
             saved.lineage != now && !saved.is_complete && !has_standby_all
         };
+        let has_all = lost == 0 && saved.seen.lost_entries(self.position) == 0;
         match self.restored_at.cmp(&saved.restored_at) {
             Ordering::Greater => Verdict::Whole,
-            Ordering::Equal if lost == 0 && !is_doubtful => Verdict::Whole,
+            Ordering::Equal if has_all && !is_doubtful => Verdict::Whole,
             Ordering::Equal | Ordering::Less => Verdict::RolledBack { lost },
         }
     }

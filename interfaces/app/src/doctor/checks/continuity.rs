@@ -8,9 +8,22 @@ use crate::doctor::finding::Finding;
 /// A standby that is further behind is not following.
 const LAG_S_MAX: u64 = 30;
 
-pub(super) fn rollback(rollback: Rollback, now: Timestamp) -> Option<Finding> {
-    let remedy = "clients have been told; repeat the bans, erasures and sign-outs that were lost, and use a synchronous \
-                  standby. This warning ends after a day";
+/// How many undone changes a finding lists.
+const LISTED_MAX: usize = 100;
+
+pub(super) fn rollback(rollback: &Rollback, now: Timestamp) -> Option<Finding> {
+    let changes = &rollback.undone.changes;
+    let mut remedy =
+        "clients have been told; repeat the bans, erasures, revocations and other security changes that \
+                      were lost, and use a synchronous standby. This warning ends after a day"
+            .to_owned();
+    if !changes.is_empty() {
+        remedy.push_str(". Known to be undone:");
+        remedy.extend(changes.iter().take(LISTED_MAX).map(|change| format!("\n    {change}")));
+    }
+    if changes.len() > LISTED_MAX {
+        remedy.push_str(&format!("\n    and {} more, which are in the nodes' logs", changes.len() - LISTED_MAX));
+    }
     rollback.is_recent(now).then(|| Finding::warning("rollback", rollback.to_string(), remedy))
 }
 
@@ -36,9 +49,9 @@ mod tests {
 
     #[test]
     fn rollback_and_its_loss_are_reported_for_one_day() {
-        let noticed = Rollback { at: Timestamp(0), lost: 3, whole_at: None };
-        assert!(rollback(noticed, Timestamp(1_000)).is_some_and(|finding| finding.found.contains("at least 3")));
-        assert_eq!(rollback(noticed, Timestamp(25 * 3_600_000)), None);
+        let noticed = Rollback { at: Timestamp(0), lost: 3, whole_at: None, undone: Default::default() };
+        assert!(rollback(&noticed, Timestamp(1_000)).is_some_and(|finding| finding.found.contains("at least 3")));
+        assert_eq!(rollback(&noticed, Timestamp(25 * 3_600_000)), None);
     }
 
     #[test]
