@@ -20,6 +20,10 @@ const PLACEHOLDER: char = '\0';
 /// Converts the content of angle brackets: a link, a mention or a command.
 fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
     let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
+    // The bracket before it is then part of the text, as in `<<https://ci.example|job>>`.
+    if target.contains('<') {
+        return None;
+    }
     let (target, label) = (unescaped(target), unescaped(label));
     match target.split_at_checked(1)? {
         (sign @ ("@" | "#"), id) => Some(
@@ -31,6 +35,10 @@ fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
         ("!", "here") => mention("!here").or_else(|| Some("@here".to_owned())),
         ("!", _) => Some(label),
         _ if target.starts_with("http") || target.starts_with("mailto:") => Some(link(&label, &target)),
+        // Markdown links no other scheme.
+        _ if target.contains("://") && !target.contains(' ') && !label.is_empty() && label != target => {
+            Some(format!("{label} ({target})"))
+        }
         _ if target.contains(':') && !target.contains(' ') => Some(if label.is_empty() { target } else { label }),
         _ => None,
     }
@@ -159,7 +167,9 @@ fn attachment(one: &Value, mention: &mut Mention<'_>) -> String {
         text(one.text("text"), mention),
     ];
     parts.extend(one.list("fields").iter().map(|field| {
-        format!("{} {}", bold(field.text("title")), text(&field.id("value"), mention)).trim().to_owned()
+        format!("{} {}", bold(&text(field.text("title"), mention)), text(&field.id("value"), mention))
+            .trim()
+            .to_owned()
     }));
     parts.extend(one.list("blocks").iter().map(|one| block(one, mention)));
     parts.extend([one.text("image_url").to_owned(), text(one.text("footer"), mention)]);

@@ -219,9 +219,14 @@ pub fn link(words: &str, address: &str) -> String {
     } else if address.starts_with("http") && (words.is_empty() || words == address || words == bare) {
         address.to_owned()
     } else {
-        let words = if words.is_empty() { bare } else { words }.replace('[', "\\[").replace(']', "\\]");
-        format!("[{words}]({})", address.replace('(', "%28").replace(')', "%29").replace(' ', "%20"))
+        labelled(if words.is_empty() { bare } else { words }, address)
     }
+}
+
+/// A link that shows `words`.
+pub fn labelled(words: &str, address: &str) -> String {
+    let words = words.replace('[', "\\[").replace(']', "\\]");
+    format!("[{words}]({})", address.replace('(', "%28").replace(')', "%29").replace(' ', "%20"))
 }
 
 /// Joins the non-empty parts with line breaks.

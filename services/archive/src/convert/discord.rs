@@ -114,7 +114,8 @@ fn attach_files(out: &mut Output<'_>, place: &Place, line: &mut Line, message: &
     let stickers = message.list("stickers").iter().map(|sticker| sticker.text("sourceUrl"));
     for path in embeds(message).map(|embed| embed["image"].text("url")).chain(stickers) {
         let file = media(&place.folder, path);
-        if out.files.size(&file).is_some() {
+        // No browser shows a sticker in Lottie's format, and the text has its name.
+        if out.files.size(&file).is_some() && !file.ends_with(".json") {
             out.attach(line, Some(&file), split_name(&file).1, "");
         }
     }
@@ -160,7 +161,12 @@ fn message(
     }
     attach_files(out, place, &mut line, message);
     attach_files(out, place, &mut line, forwarded);
-    out.message(line)
+    let mut changes = Vec::new();
+    if matches!(kind.as_str(), "RecipientAdd" | "RecipientRemove") {
+        let whom = message.list("mentions").first().unwrap_or(&message["author"]);
+        changes.push((person(out, &place.folder, whom), kind == "RecipientAdd"));
+    }
+    out.message_with_members(line, &changes)
 }
 
 /// `closed` collects the parents of threads that are made private for lack of a category, if that is wanted.

@@ -50,18 +50,23 @@ impl Scanner {
     }
 }
 
-/// Parses a value, tolerating legacy code pages and the lone surrogates of truncated text.
+/// Parses a value, tolerating legacy code pages, the lone surrogates of truncated text, and escapes such as `\x0C`.
 fn parse(raw: &[u8]) -> Value {
-    let mended = || serde_json::from_str(&without_lone_surrogates(&decoded(raw)));
+    let mended = || serde_json::from_str(&with_valid_escapes(&decoded(raw)));
     serde_json::from_slice(raw).or_else(|_| mended()).unwrap_or_default()
 }
 
-fn without_lone_surrogates(json: &str) -> String {
+fn with_valid_escapes(json: &str) -> String {
     let unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
     let (mut out, mut rest) = (String::new(), json);
     while let Some(at) = rest.find('\\') {
         out.push_str(&rest[..at]);
         rest = &rest[at..];
+        if let Some(digits) = rest.strip_prefix("\\x") {
+            out.push_str("\\u00");
+            rest = digits;
+            continue;
+        }
         let (length, is_lone) = match (unit(rest), rest.get(6..).and_then(unit)) {
             (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => (12, false),
             (Some(0xd800..=0xdfff), _) => (6, true),

@@ -206,9 +206,13 @@ impl Room {
             if name == content.text("body") {
                 line.text.clear();
             }
-            out.attach(&mut line, attachment(out.files, folder, name, content["info"]["size"].as_u64()), name, "");
+            let file = attachment(out.files, folder, name, content["info"]["size"].as_u64());
+            let ms = ["info", "org.matrix.msc1767.audio"].iter().find_map(|part| content[*part].count("duration"));
+            let voice_ms = ms.filter(|_| content["org.matrix.msc3245.voice"].is_object());
+            out.attach_voice(&mut line, file, name, "", voice_ms);
         }
-        out.message(line)
+        let left = (self.members.get(sender) == Some(&false)).then(|| (line.user.clone(), false));
+        out.message_with_members(line, left.as_slice())
     }
 }
 

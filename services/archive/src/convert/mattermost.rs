@@ -142,7 +142,17 @@ impl Server {
         let mut first = self.line(out, &place, team, post);
         let thread = Some(first.id.clone()).filter(|_| !post.list("replies").is_empty());
         first.thread.clone_from(&thread);
-        out.message(first)?;
+        let named = |field: &str| {
+            let id = self.people.get(&post["props"].text(field).to_lowercase())?;
+            out.person_name(id).map(str::to_owned)
+        };
+        let change = match post.text("type") {
+            "system_leave_channel" => Some((first.user.clone(), false)),
+            "system_remove_from_channel" => named("removedUsername").map(|person| (person, false)),
+            "system_add_to_channel" => named("addedUsername").map(|person| (person, true)),
+            _ => None,
+        };
+        out.message_with_members(first, change.as_slice())?;
         for reply in post.list("replies") {
             // The first message of a thread is the earliest, so no reply may be dated before it.
             let ts = time_of(reply["create_at"].as_i64().max(post["create_at"].as_i64()));

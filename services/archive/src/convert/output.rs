@@ -3,6 +3,7 @@
 //! People, rooms and emoji are kept in memory. Messages go to a [`Spool`] with a key by which they sort, so that a
 //! converter may find them in any order.
 
+mod authors;
 mod messages;
 
 use std::{
@@ -16,6 +17,7 @@ use hubbub_protocol::{
     room::RoomKind,
 };
 
+use self::authors::Authors;
 use super::{
     input::{ConvertError, ExportFiles},
     preview::{Counter, Preview},
@@ -62,8 +64,8 @@ pub(super) struct Output<'a> {
     displays: HashMap<String, String>,
     rooms: BTreeMap<String, RoomLine>,
     room_names: HashMap<String, String>,
-    /// The members of the rooms whose authors count as members.
-    authors: HashMap<String, BTreeSet<String>>,
+    /// For the rooms whose authors count as members.
+    authors: HashMap<String, Authors>,
     conversations: HashSet<String>,
     /// Open rooms for which the export has no access information.
     unstated: BTreeSet<String>,
@@ -168,7 +170,7 @@ impl<'a> Output<'a> {
     }
 
     /// Adds a room unless `id` is known, and returns its name in the archive. The authors in a private room without
-    /// members become its members.
+    /// members become its members, unless they have left it.
     pub(super) fn room(&mut self, id: &str, mut line: RoomLine) -> String {
         if let Some(known) = self.room_names.get(id) {
             return known.clone();
@@ -191,7 +193,7 @@ impl<'a> Output<'a> {
         if !line.private {
             line.members.clear();
         } else if line.members.is_empty() {
-            self.authors.insert(line.room.clone(), BTreeSet::new());
+            self.authors.insert(line.room.clone(), Authors::default());
         }
         self.room_names.insert(id.to_owned(), line.room.clone());
         self.rooms.entry(line.room.clone()).or_insert(line).room.clone()
@@ -252,10 +254,15 @@ impl<'a> Output<'a> {
             self.put("1", &Entry::Person(Box::new(person)))?;
         }
         for room in rooms.values_mut() {
-            room.members.extend(self.authors.remove(&room.room).unwrap_or_default());
+            let (present, former) = self.authors.remove(&room.room).unwrap_or_default().finish();
+            for person in &former {
+                let why = "access to private rooms for those who had left or were removed";
+                self.preview.leave_out(why, &format!("{person} in {}", room.room));
+            }
+            room.members.extend(present);
             room.members.sort();
             room.members.dedup();
-            if room.is_conversation() && room.members.len() == 2 {
+            if room.is_conversation() && room.members.len() == 2 && former.is_empty() {
                 room.kind = Some(RoomKind::Dm);
             }
             self.put("2", &Entry::Room(Box::new(room.clone())))?;

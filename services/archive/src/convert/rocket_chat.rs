@@ -167,7 +167,14 @@ impl Server<'_> {
         {
             out.attach(&mut line, self.files.get(file.text("_id")).copied(), file.text("name"), "");
         }
-        out.message(line)
+        let named = self.people.get(message.text("msg")).and_then(|id| out.person_name(id)).map(str::to_owned);
+        let change = match message.text("t") {
+            "ul" | "ult" => Some((line.user.clone(), false)),
+            "ru" | "removed-user-from-team" => named.map(|person| (person, false)),
+            "au" | "added-user-to-team" => named.map(|person| (person, true)),
+            _ => None,
+        };
+        out.message_with_members(line, change.as_slice())
     }
 }
 

@@ -177,14 +177,16 @@ fn message(
             continue;
         }
         // `url_private` has a token of the workspace in it, so it is never kept.
-        out.attach(
+        out.attach_voice(
             &mut line,
             uploads.get(file.text("id")).copied(),
             file.any_text(&["name", "title", "id"]),
             file.text("permalink"),
+            file.count("duration_ms").filter(|_| file.text("subtype") == "slack_audio"),
         );
     }
-    out.message(line)
+    let left = matches!(subtype, "channel_leave" | "group_leave").then(|| (line.user.clone(), false));
+    out.message_with_members(line, left.as_slice())
 }
 
 /// Downloaded files by their ids: `__uploads/F123/name` or `attachments/F123-name`.

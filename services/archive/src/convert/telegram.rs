@@ -3,7 +3,9 @@
 //! Only public groups and channels are open. A topic becomes a thread. Pins and people may come after the messages that
 //! need them, so the file is read twice.
 
+mod files;
 mod markup;
+mod rich;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -120,12 +122,12 @@ fn notice(message: &Value) -> (&'static str, String) {
 
 /// The text of a message, with its poll, tasks, place or contact.
 fn content(out: &Output<'_>, message: &Value, mentioned: &mut Mentioned) -> String {
-    let mut text = |text: &Value| {
-        markup::text(text, &mut |id| Some(mentioned.person(out.person_name(&format!("telegram:user{id}"))?)))
-    };
+    let mut mention = |id: &str| Some(mentioned.person(out.person_name(&format!("telegram:user{id}"))?));
+    let blocks = rich::text(&message["rich_message"], &mut mention);
+    let mut text = |text: &Value| markup::text(text, &mut mention);
     let (vote, tasks) = (&message["poll"], &message["todo_list"]);
     let (place, contact) = (&message["location_information"], &message["contact_information"]);
-    let mut parts = vec![text(&message["text"]), bold(&text(&tasks["title"]))];
+    let mut parts = vec![text(&message["text"]), blocks, bold(&text(&tasks["title"]))];
     parts.extend(tasks.list("answers").iter().map(|task| format!("- {}", text(&task["text"]))));
     if vote.is_object() {
         let question = text(&vote["question"]);
@@ -151,24 +153,6 @@ fn content(out: &Output<'_>, message: &Value, mentioned: &mut Mentioned) -> Stri
             quoted(&stacked(parts)),
         ]),
         None => stacked(parts),
-    }
-}
-
-fn attach_files(out: &mut Output<'_>, folder: &str, line: &mut Line, message: &Value) {
-    for field in ["photo", "file", "contact_vcard"].into_iter().filter(|field| message[*field].is_string()) {
-        // In place of a file that was not downloaded, the export has a sentence.
-        let (file, name) = (format!("{folder}{}", message.text(field)), message.text("file_name"));
-        if out.files.size(&file).is_some() {
-            out.attach(line, Some(&file), if name.is_empty() { split_name(&file).1 } else { name }, "");
-        } else {
-            let what = match message.text("media_type") {
-                "sticker" => format!("sticker {}", message.text("sticker_emoji")),
-                _ if !name.is_empty() => literal(name),
-                "" => field.replace('_', " "),
-                kind => kind.replace('_', " "),
-            };
-            out.note_missing(line, what.trim());
-        }
     }
 }
 
@@ -201,6 +185,12 @@ struct Chat {
     pins: HashSet<String>,
     /// The topic of each message that is in one.
     topics: HashMap<i64, i64>,
+    /// If it has topics, the messages that are known to be in none.
+    general: Option<HashSet<i64>>,
+    /// The ids of its authors, by the names that they have had.
+    named: HashMap<String, BTreeSet<String>>,
+    /// The last message that could be read.
+    last: i64,
 }
 
 impl Chat {
@@ -209,7 +199,27 @@ impl Chat {
         if !id.is_empty() && !self.authors.contains_key(&id) {
             self.authors.insert(id.clone(), serde_json::json!({"from": message[role], "from_id": id}));
         }
+        if !id.is_empty() {
+            self.named.entry(message.text(role).to_owned()).or_default().insert(id);
+        }
+        if message.text("action") == "topic_created" {
+            self.general.get_or_insert_default();
+        }
         self.pins.extend((message.text("action") == "pin_message").then(|| message.id("message_id")));
+    }
+
+    /// The authors whom a message adds (`true`) or removes. The export gives only their names, so a name that several
+    /// have removes them all, and adds none.
+    fn member_changes(&self, out: &Output<'_>, message: &Value) -> Vec<(String, bool)> {
+        let is_in = match message.text("action") {
+            "invite_members" => true,
+            "remove_members" => false,
+            _ => return Vec::new(),
+        };
+        let ids =
+            message.list("members").iter().filter_map(|name| self.named.get(name.as_str().unwrap_or_default()));
+        let ids = ids.filter(|ids| !is_in || ids.len() == 1).flatten();
+        ids.filter_map(|id| Some((out.person_name(&format!("telegram:{id}"))?.to_owned(), is_in))).collect()
     }
 
     /// Adds the chat's room and people. `owner` is the id of the exported account, if the export says it.
@@ -250,9 +260,12 @@ impl Chat {
         let Some(number) =
             message["id"].as_i64().filter(|_| message["date"].is_string() || !message["date_unixtime"].is_null())
         else {
-            out.preview.leave_out(UNREADABLE, &format!("{} in {room}", message.id("id")));
+            let which =
+                if message["id"].is_null() { format!("the one after {}", self.last) } else { message.id("id") };
+            out.preview.leave_out(UNREADABLE, &format!("{which} in {room}"));
             return Ok(());
         };
+        self.last = number;
         // A message in a topic replies to the topic's first message, or to another one in it.
         let target = message["reply_to_message_id"].as_i64().filter(|_| message["reply_to_peer_id"].is_null());
         let mut topic = target.and_then(|target| self.topics.get(&target).copied());
@@ -261,6 +274,14 @@ impl Chat {
             out.title(&room, &id_of(number), message.text("title"))?;
         }
         self.topics.extend(topic.map(|topic| (number, topic)));
+        if let Some(general) = self.general.as_mut().filter(|_| topic.is_none()) {
+            if target.is_none_or(|target| general.contains(&target)) {
+                general.insert(number);
+            } else {
+                let why = "the topics of replies to deleted messages; they are in the room itself";
+                out.preview.leave_out(why, &id_of(number));
+            }
+        }
         let (mut mentioned, seconds) = (Mentioned::default(), message.id("date_unixtime").parse::<i64>().ok());
         if seconds.is_none() {
             out.preview.warn("this export has times without a zone, which are read as UTC");
@@ -293,8 +314,11 @@ impl Chat {
             ..Line::default()
         };
         add_reactions(out, folder, &mut line, message)?;
-        attach_files(out, folder, &mut line, message);
-        out.message(line)
+        for part in std::iter::once(message).chain(rich::objects(&message["rich_message"])) {
+            files::attach(out, folder, &mut line, part);
+        }
+        let changes = self.member_changes(out, message);
+        out.message_with_members(line, &changes)
     }
 }
 

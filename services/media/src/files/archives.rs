@@ -74,7 +74,7 @@ impl Files {
         match file.state() {
             FileState::Rejected => Ok(None),
             FileState::Checking => Err(hubbub_actors::room::files::not_ready(&file)),
-            _ => Ok(Some(file.attachment)),
+            _ => Ok(Some(file.attachment.with_voice_only_if_audio())),
         }
     }
 }

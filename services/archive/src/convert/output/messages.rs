@@ -1,7 +1,7 @@
 //! Adds messages to an [`Output`], with their files and custom emoji.
 
 use hubbub_markup::text::{link, outside_code, replace_after, stacked, until};
-use hubbub_protocol::{emoji::by_name, limits::FILES_MAX};
+use hubbub_protocol::{attachment::Voice, emoji::by_name, limits::FILES_MAX};
 
 use super::{Output, UNREADABLE};
 use crate::{
@@ -97,6 +97,24 @@ impl Output<'_> {
         }
     }
 
+    /// Like [`Self::attach`], as a voice message if it has a length in `voice_ms`.
+    pub(in crate::convert) fn attach_voice(
+        &mut self,
+        line: &mut Line,
+        file: Option<&str>,
+        name: &str,
+        address: &str,
+        voice_ms: Option<u64>,
+    ) {
+        let at = line.files.len();
+        self.attach(line, file, name, address);
+        if let Some((file, ms)) = line.files.get_mut(at).zip(voice_ms) {
+            // Exports round a short one down to no length at all.
+            let duration_ms = if ms == 0 { 1_000 } else { u32::try_from(ms).unwrap_or(u32::MAX) };
+            file.voice = Voice { duration_ms, waveform: Vec::new() }.checked().ok();
+        }
+    }
+
     fn with_custom_emoji(&mut self, line: &mut Line) {
         for reaction in &mut line.reactions {
             match self.emoji.get(&reaction.emoji) {
@@ -118,7 +136,16 @@ impl Output<'_> {
     }
 
     /// Adds a message. The first of a thread has its own id as `thread`, unless the thread has a title.
-    pub(in crate::convert) fn message(&mut self, mut line: Line) -> Result<(), ConvertError> {
+    pub(in crate::convert) fn message(&mut self, line: Line) -> Result<(), ConvertError> {
+        self.message_with_members(line, &[])
+    }
+
+    /// Adds a message that may announce people as added to its room (`true`), or as gone from it.
+    pub(in crate::convert) fn message_with_members(
+        &mut self,
+        mut line: Line,
+        changes: &[(String, bool)],
+    ) -> Result<(), ConvertError> {
         (line.id, line.text) = (line.id.replace('\0', ""), line.text.replace('\0', ""));
         if line.text.trim().is_empty() && line.files.is_empty() && !line.is_deleted() {
             (line.text, line.kind) = (stand_ins::NO_TEXT.to_owned(), Some("system".to_owned()));
@@ -144,8 +171,8 @@ impl Output<'_> {
         for file in &mut line.files {
             self.file(&std::mem::take(&mut file.media_type), "", &place);
         }
-        if let Some(authors) = self.authors.get_mut(&line.room).filter(|authors| !authors.contains(&line.user)) {
-            authors.insert(line.user.clone());
+        if let Some(authors) = self.authors.get_mut(&line.room) {
+            authors.add(&place, &line.user, changes);
         }
         if !self.has_titles && line.thread.as_ref() == Some(&line.id) && !line.mentions.is_empty() {
             // A title is plain text, and takes the names as they are now.

@@ -2,16 +2,34 @@
 
 use hubbub_markup::{
     fields::Fields as _,
-    text::{code_block, code_span, escaped, link, marked, push_block, quoted, signs_to_escape},
+    text::{code_block, code_span, escaped, labelled, link, marked, push_block, quoted, signs_to_escape},
 };
 use hubbub_protocol::markdown::plain_text;
 use serde_json::Value;
 
 /// Gives the text that mentions the user with this id, if they are known.
-type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
+pub(super) type Mention<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
 fn words_of(part: &Value) -> &str {
     part.as_str().unwrap_or_else(|| part.text("text"))
+}
+
+/// An entity with an address, unless its words alone will do. Telegram also links addresses without a scheme.
+fn linked(part: &Value, raw: &str, signs: &str) -> Option<String> {
+    let (kind, address) = (part.text("type"), part.any_text(&["href", "email", "text"]).trim());
+    let words = escaped(raw.trim(), &signs.replace('[', "")).replace('\n', " ");
+    let begins = |starts: [&str; 3]| starts.iter().any(|start| address.to_lowercase().starts_with(start));
+    let has_host = address.split([':', '/']).next().is_some_and(|host| host.contains('.'));
+    let linked = match kind {
+        "email" => labelled(&words, &format!("mailto:{address}")),
+        "link" if begins(["http://", "https://", "www."]) => return None,
+        _ if begins(["http://", "https://", "mailto:"]) => link(&words, address),
+        _ if has_host => labelled(&words, &format!("https://{address}")),
+        // Markdown links no other scheme.
+        "text_link" if address.contains("://") => format!("{words} ({address})"),
+        _ => return None,
+    };
+    Some(raw.replacen(raw.trim(), &linked, 1))
 }
 
 fn render(parts: &[Value], signs: &str, has_emphasis: bool, mention: &mut Mention<'_>) -> String {
@@ -29,11 +47,7 @@ fn render(parts: &[Value], signs: &str, has_emphasis: bool, mention: &mut Mentio
             "bold" if has_emphasis => text.push_str(&marked(&words, "**")),
             "italic" if has_emphasis => text.push_str(&marked(&words, "*")),
             "strikethrough" if has_emphasis => text.push_str(&marked(&words, "~~")),
-            "text_link" if ["http", "mailto:"].iter().any(|scheme| part.text("href").starts_with(scheme)) => {
-                let linked =
-                    link(&escaped(raw.trim(), &signs.replace('[', "")).replace('\n', " "), part.text("href"));
-                text.push_str(&raw.replacen(raw.trim(), &linked, 1));
-            }
+            "text_link" | "link" | "email" => text.push_str(&linked(part, raw, signs).unwrap_or(words)),
             "mention_name" => text.push_str(&mention(&part.id("user_id")).unwrap_or(words)),
             _ => text.push_str(&words),
         }

@@ -82,6 +82,11 @@ fn entities_become_markdown() {
             json!(["see", entity("pre", "x"), "\n", entity("blockquote", "a\nb"), "c"]),
             "see\n```rust\nx\n```\n> a\n> b\nc",
         ),
+        (json!([{"type": "link", "text": "a.example:81/b"}]), "[a.example:81/b](https://a.example:81/b)"),
+        (json!([{"type": "link", "text": "http://a.example"}]), "http://a.example"),
+        (json!([{"type": "email", "text": "a@b.example"}]), "[a@b.example](mailto:a@b.example)"),
+        (json!([{"type": "text_link", "text": "map", "href": "a.example"}]), "[map](https://a.example)"),
+        (json!([{"type": "text_link", "text": "map", "href": "ftp://a.example"}]), "map (ftp://a.example)"),
         (json!("*a*"), "\\*a\\*"),
     ] {
         assert_eq!(markdown(&text), expected);
@@ -99,4 +104,13 @@ fn emphasis_never_changes_the_words() {
         let typed: String = parts.iter().filter_map(|part| part["text"].as_str()).collect();
         assert_eq!(plain_text(&markdown(&json!(parts)), |_| None), typed.trim_end(), "{parts:?}");
     }
+}
+
+#[test]
+fn replies_that_lose_their_topic_are_counted() {
+    let reply = |number, to: u32| message(number, json!({"text": "hi", "reply_to_message_id": to}));
+    let topic = message(2, json!({"type": "service", "action": "topic_created", "title": "Plans"}));
+    let messages = [topic, reply(4, 3), reply(5, 4), reply(6, 2), message(7, json!({"text": "hi"})), reply(8, 7)];
+    assert_eq!(export(&chat(1, "public_supergroup", &messages)).left_out(), [(2, "telegram:1:4")]);
+    assert!(export(&chat(1, "public_supergroup", &messages[1..])).left_out().is_empty());
 }
