@@ -107,7 +107,7 @@ impl Attachment {
         self.width.is_some() && self.media_type.starts_with("image/")
     }
 
-    /// The same without `voice`, unless its content is audio. Browsers record in containers that count as video.
+    /// The same without `voice`, unless its content is audio. Earlier releases took recordings for video.
     #[must_use]
     pub fn with_voice_only_if_audio(self) -> Self {
         let is_audio =

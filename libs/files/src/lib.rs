@@ -8,5 +8,6 @@ pub mod media_type;
 mod pictures;
 pub mod scanner;
 pub mod storage;
+mod tracks;
 mod unpacking;
 pub mod worker;

@@ -15,12 +15,13 @@ pub const TEXT: &str = "text/plain";
 const PICTURES: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 
 /// Sound and video that browsers play.
-const PLAYED: [&str; 9] = [
+const PLAYED: [&str; 10] = [
     "video/mp4",
     "video/webm",
     "video/quicktime",
     "audio/mpeg",
     "audio/mp4",
+    "audio/webm",
     "audio/ogg",
     "audio/flac",
     "audio/wav",
@@ -108,7 +109,12 @@ pub fn text_of(head: &[u8], is_cut: bool) -> Option<String> {
 /// # Errors
 /// `bad_request`.
 pub fn check_rules(rules: &FileRules) -> Result<(), Refusal> {
-    let own = || PLAYED.into_iter().chain([TEXT, "image/svg+xml", "image/jls"]).chain(file_types::named());
+    let own = || {
+        PLAYED
+            .into_iter()
+            .chain([TEXT, "image/svg+xml", "image/jls", "audio/x-matroska"])
+            .chain(file_types::named())
+    };
     let is_known = |rule: &&String| match rule.strip_suffix('*') {
         Some(family) => own().any(|known| known.starts_with(family)),
         None => rule.starts_with('.') || infer::is_mime_supported(rule) || own().any(|known| known == *rule),

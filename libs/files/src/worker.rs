@@ -12,7 +12,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setpriority_process, setrlimi
 use crate::{
     archives,
     job::{Findings, Job, JobError},
-    media_type, pictures, unpacking,
+    media_type, pictures, tracks, unpacking,
 };
 
 /// The first argument of a program that is to be the decoding process. The second is the [`Job`] as JSON.
@@ -64,7 +64,7 @@ pub(crate) fn run(job: Job, input: &File, mut output: &File) -> Result<Findings,
     }
     let mut bytes = Vec::new();
     input.take(media_type::HEAD_BYTES as u64).read_to_end(&mut bytes)?;
-    let media_type = media_type::of(&bytes);
+    let media_type = tracks::media_type(media_type::of(&bytes), &bytes, input);
     let mut findings = Findings { media_type: media_type.to_owned(), ..Findings::default() };
     if !media_type::is_picture(media_type) {
         return archives::check(&bytes, input).map(|()| findings);

@@ -82,7 +82,10 @@ impl Attribute {
             Self::Reply => message.reply_to.is_some(),
             Self::File => !message.files.is_empty(),
             Self::Image => message.files.iter().any(|file| file.media_type.starts_with("image/")),
-            Self::Video => message.files.iter().any(|file| file.media_type.starts_with("video/")),
+            // Earlier releases gave voice messages the type of a video.
+            Self::Video => {
+                message.files.iter().any(|file| file.media_type.starts_with("video/") && file.voice.is_none())
+            }
         }
     }
 }

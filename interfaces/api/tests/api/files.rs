@@ -1,6 +1,7 @@
 //! Files in a node's own folder, with the shorthands that their tests share.
 
 mod reading;
+mod recordings;
 mod uploading;
 mod using;
 

@@ -6,7 +6,7 @@ export const kindOf = ({ type, width, voice }: Attachment): string | undefined =
         ? "voice"
         : width
           ? "picture"
-          : /^(text|video(?=.(mp4|webm|quick))|audio(?=.(mp|ogg|flac|wav|aac)))/.exec(type)?.[0];
+          : /^(text|video(?=.(mp4|webm|quick))|audio(?=.(mp|webm|ogg|flac|wav|aac)))/.exec(type)?.[0];
 
 /** What stands for a message in an excerpt: its text, or else the name of its first file. */
 export const wordsOf = (message?: { text: string; files?: readonly Attachment[] } | null): string =>

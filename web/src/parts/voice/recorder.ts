@@ -10,7 +10,7 @@ const BITS_PER_SECOND = 32_000;
 /** 4,096 samples at 48 kHz cover the time between two levels. */
 const LEVEL_INTERVAL_MS = 80;
 const LEVEL_SAMPLES = 4_096;
-/** The first that the browser can record is used. Older Safari has only MP4. */
+/** The first that the browser can record is used. */
 const FORMATS = [
     { type: "audio/webm", extension: "webm" },
     { type: "audio/ogg", extension: "ogg" },
@@ -33,7 +33,9 @@ interface RecordOptions {
 
 /** Resolves when the recording has ended; with null if nothing was recorded. `problemOf` explains a rejection. */
 export async function record({ name, stop, onProgress }: RecordOptions): Promise<Recording | null> {
-    const format = FORMATS.find(({ type }) => globalThis.MediaRecorder?.isTypeSupported(type));
+    // Safari offers WebM too, but does not always play what it has recorded in it.
+    const formats = navigator.vendor?.startsWith("Apple") ? [...FORMATS].reverse() : FORMATS;
+    const format = formats.find(({ type }) => globalThis.MediaRecorder?.isTypeSupported(type));
     if (!format || !navigator.mediaDevices) throw new DOMException("", "NotSupportedError");
     const stream = await navigator.mediaDevices.getUserMedia({ audio: { channelCount: 1 } });
     let context: AudioContext | undefined;
