@@ -59,6 +59,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     let node = match started {
         Ok(node) => node,
         Err(Ending::Stopped) => {
+            upkeep.sign_off(&startup).await;
             tracing::info!("stopped during startup");
             return Ok(None);
         }
@@ -81,6 +82,9 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     listeners.report_stopping(outcome.as_ref().err());
     if !restarts {
         node.leave_cluster().await;
+    }
+    if matches!(outcome, Ok(None)) {
+        upkeep.sign_off(&startup).await;
     }
     tracing::info!("stopping: asking clients to reconnect");
     stopping.cancel();

@@ -48,6 +48,14 @@ impl Upkeep {
         Ending::Restart(why)
     }
 
+    /// Ends it, and records that the node was told to stop, so that nobody misses it.
+    pub(super) async fn sign_off(&mut self, startup: &Startup) {
+        let (Some(task), Some(member)) = (self.0.take(), startup.member()) else { return };
+        task.abort();
+        drop(task.await);
+        formation::roster::sign_off(member, &startup.config.store).await;
+    }
+
     /// Handles a failed start. A node with the secret that was removed while offline rejoins.
     pub(super) fn after_failed_start(&self, startup: &Startup, failure: Failure) -> Ending {
         match failure {

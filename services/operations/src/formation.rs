@@ -6,7 +6,7 @@
 //!
 //! A membership is disposable, since all data is in the database and the fence keeps appends safe. A node whose membership
 //! has ended deletes it and joins anew. When no leader has renewed the directory for [`ABANDONED_AFTER`], the nodes that
-//! are left found a new cluster.
+//! are left found a new cluster. The [`roster`] remembers who is missing.
 //!
 //! # Invariants
 //!
@@ -18,6 +18,7 @@
 
 pub(crate) mod directory;
 mod entering;
+pub mod roster;
 mod upkeep;
 
 pub use entering::{check_secret, enter};

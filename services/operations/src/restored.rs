@@ -21,7 +21,8 @@ use crate::{cache, records, store_cluster};
 pub fn changes(now: Timestamp, cluster: Option<u128>) -> Vec<SecretChange> {
     let cluster = cluster.map(|cluster| cluster.to_be_bytes().to_vec()).unwrap_or_default();
     let mut changes = vec![SecretChange::RemoveUnless(store_cluster::NAME, cluster)];
-    changes.extend([records::DIRECTORY, records::LINEAGE, records::REGION].map(SecretChange::Remove));
+    changes
+        .extend([records::DIRECTORY, records::ROSTER, records::LINEAGE, records::REGION].map(SecretChange::Remove));
     changes.extend(for_clients(now));
     changes
 }

@@ -127,6 +127,7 @@ pub async fn claim(
         && Some(&cluster_id(now)) == instead_of
     {
         store.delete_secret(records::DIRECTORY).await?;
+        store.delete_secret(records::ROSTER).await?;
         store.delete_secret(NAME).await?;
     }
     let stored = store.secret_or(NAME, &cluster.to_be_bytes()).await?;

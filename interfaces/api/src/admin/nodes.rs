@@ -12,6 +12,7 @@ use hubbub_cluster::{
     runtime::{ClusterStatus, MemberStatus, OperationError},
 };
 use hubbub_operations::{
+    formation::roster,
     member::{
         Member,
         quorum::{missing_voters, problem},
@@ -22,6 +23,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::NodeId,
     shard::ShardId,
+    time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
@@ -34,9 +36,11 @@ use crate::{
 
 /// How long one request waits for an operation: less than the timeout of any proxy between the caller and the node.
 const TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the view waits for the store, since it must also work during an outage.
+const STORE_TIMEOUT: Duration = Duration::from_millis(500);
 
 pub(super) fn routes() -> Routes {
-    routes![cluster, drain, undrain, remove, move_shard, finalize]
+    routes![cluster, drain, undrain, remove, dismiss, move_shard, finalize]
 }
 
 /// The cluster as seen by the responding node.
@@ -70,6 +74,23 @@ pub struct ClusterView {
     pub version_possible: u32,
     /// The members by number.
     pub members: Vec<MemberView>,
+    /// Former members that were not stopped, replaced or dismissed; null if the store does not say in time.
+    #[serde(default)]
+    pub vanished: Option<Vec<VanishedNode>>,
+}
+
+/// A node whose membership has ended because it was absent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct VanishedNode {
+    /// The number that it had.
+    pub node: NodeId,
+    /// Its name.
+    pub name: String,
+    /// Where other nodes reached it.
+    pub address: String,
+    /// When it was first missed.
+    pub since: Option<Timestamp>,
 }
 
 /// A member.
@@ -196,6 +217,7 @@ impl ClusterView {
             version,
             version_possible: spoken.min().unwrap_or(FORMATS.max),
             members: status.members.iter().map(|member| MemberView::of(member, status)).collect(),
+            vanished: None,
         }
     }
 }
@@ -231,7 +253,16 @@ fn wish_view(wish: Result<(), OperationError>) -> ApiResult<Json<WishView>> {
     )
 )]
 async fn cluster(State(app): State<App>, _: Operator) -> ApiResult<Json<ClusterView>> {
-    Ok(Json(ClusterView::of(member(&app)?)))
+    let member = member(&app)?;
+    let read = tokio::time::timeout(STORE_TIMEOUT, roster::vanished(app.store(), member)).await;
+    let view = |roster::Entry { node, name, address, absent_since: since, .. }| VanishedNode {
+        node,
+        name,
+        address,
+        since,
+    };
+    let vanished = read.ok().and_then(Result::ok).map(|entries| entries.into_iter().map(view).collect());
+    Ok(Json(ClusterView { vanished, ..ClusterView::of(member) }))
 }
 
 /// Makes a node hand over everything it orders and take on nothing new.
@@ -273,7 +304,24 @@ async fn undrain(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<Nod
     )
 )]
 async fn remove(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
-    wish_view(member_with_quorum(&app)?.cluster.remove(node, TIMEOUT).await)
+    let member = member_with_quorum(&app)?;
+    let removal = wish_view(member.cluster.remove(node, TIMEOUT).await)?;
+    roster::forget(app.store(), member, node).await;
+    Ok(removal)
+}
+
+/// Stops reporting a node that has vanished.
+#[route(
+    post, path = "/v1/admin/cluster/nodes/{n}/dismiss", tag = "admin", params(("n" = NodeId, Path)),
+    responses(
+        (status = 200, description = "Done", body = WishView),
+        (status = 404, description = "`not_found`: no such node has vanished"),
+        (status = 409, description = "`conflict`: the node is not part of a cluster"),
+    )
+)]
+async fn dismiss(State(app): State<App>, _: Operator, ApiPath(node): ApiPath<NodeId>) -> ApiResult<Json<WishView>> {
+    let found = roster::dismiss(app.store(), member(&app)?, node).await?;
+    if found { wish_view(Ok(())) } else { Err(Refusal::not_found("vanished node").into()) }
 }
 
 /// If a member in `state` cannot take shards, the reason and the remedy.

@@ -56,6 +56,7 @@ const CHANGES: &[(&str, &str)] = &[
     ("POST /v1/admin/join-tokens", "join_token.created"),
     ("POST /v1/admin/join-tokens/{id}/drop", "join_token.revoked"),
     ("POST /v1/admin/cluster/nodes/{n}/remove", "node.removed"),
+    ("POST /v1/admin/cluster/nodes/{n}/dismiss", "node.dismissed"),
     ("PUT /v1/admin/communities/{c}/owner", "owner.changed"),
     ("PUT /v1/communities/{c}/owner", "owner.changed"),
     ("POST /v1/communities/{c}/roles", "role.created"),

@@ -161,6 +161,8 @@ pub struct ClusterFacts {
     pub active_version: u32,
     /// The members, this one among them.
     pub members: Vec<MemberFacts>,
+    /// The number and description of each former member that has vanished, or why they are not known.
+    pub vanished: Result<Vec<(NodeId, String)>, String>,
     /// How many shards there are.
     pub shards: usize,
     /// How many have an owner that is down, still joining, or not a member.

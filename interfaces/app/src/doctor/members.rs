@@ -9,11 +9,15 @@ use hubbub_cluster::{
     control::{MemberState, Role, ShardPlacement, ShardState},
     runtime::Map,
 };
-use hubbub_operations::member::{Member, quorum::problem};
+use hubbub_operations::{
+    formation::roster,
+    member::{Member, quorum::problem},
+};
 use hubbub_protocol::{
     ids::{Epoch, NodeId},
     shard::ShardId,
 };
+use hubbub_storage::{ErrorChain, Store};
 
 use super::facts::{ClusterFacts, MemberFacts};
 
@@ -24,9 +28,15 @@ const MOVES_TIMEOUT: Duration = Duration::from_secs(7);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Collects the state of the cluster, for up to [`MOVES_TIMEOUT`] while shards move.
-pub(super) async fn collect_facts(member: &Member) -> ClusterFacts {
+pub(super) async fn collect_facts(member: &Member, store: &dyn Store) -> ClusterFacts {
     let hanging = hanging(member).await;
-    ClusterFacts { hanging, ..cluster_facts(member) }
+    // In this order, so that a node which is just being removed is in at least one of the lists.
+    let facts = cluster_facts(member);
+    let vanished = match roster::vanished(store, member).await {
+        Ok(nodes) => Ok(nodes.iter().map(|entry| (entry.node, entry.to_string())).collect()),
+        Err(error) => Err(ErrorChain(&error).to_string()),
+    };
+    ClusterFacts { hanging, vanished, ..facts }
 }
 
 fn moving(map: &Map) -> BTreeSet<(ShardId, Epoch)> {
@@ -46,7 +56,7 @@ async fn hanging(member: &Member) -> usize {
     still.len()
 }
 
-/// The current state of the cluster, without hanging moves, which take longer to find.
+/// The current state of the cluster, without hanging moves and vanished nodes, which take longer to find.
 pub(super) fn cluster_facts(member: &Member) -> ClusterFacts {
     let (status, map) = (member.cluster.status(), member.cluster.map());
     let serves = |place: &ShardPlacement| {
@@ -89,6 +99,7 @@ pub(super) fn cluster_facts(member: &Member) -> ClusterFacts {
         voters_changing: status.voters_changing || status.voting_members().count() < status.voters.len(),
         active_version: map.info.active_version,
         members: members.collect(),
+        vanished: Err("this node is still starting".to_owned()),
         shards: map.shards.len(),
         orphans: map.shards.iter().filter(|place| !serves(place)).count(),
         unreached,

@@ -6,6 +6,7 @@ use hubbub_cluster::{
     control::{MemberState, Refusal as Rule},
     runtime::{Cluster, OperationError},
 };
+use hubbub_operations::formation::roster;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{NodeId, RoomId},
@@ -29,19 +30,36 @@ fn unavailable(error: &OperationError) -> Refusal {
     Refusal::new(ErrorCode::Unavailable, error.to_string())
 }
 
-pub(super) async fn nodes(app: &App) -> Vec<DrillNode> {
+pub(super) async fn nodes(app: &App) -> Result<Vec<DrillNode>, Refusal> {
     let (statuses, this) = (app.hub.node_statuses().await, app.placement.this_node());
     let describe = |node: NodeId, name, host| {
         let status = statuses.iter().find(|(of, _)| *of == node).and_then(|(_, status)| status.as_deref());
         let status = status.and_then(|json| serde_json::from_slice::<Published>(json).ok());
-        DrillNode { node, name, this: node == this, host, listener: status.map(|status| status.listener) }
+        DrillNode {
+            node,
+            name,
+            this: node == this,
+            host,
+            listener: status.map(|status| status.listener),
+            vanished: None,
+        }
     };
-    let Ok(map) = of(app).map(Cluster::map) else { return vec![describe(this, None, None)] };
+    let Some(own) = app.member.get() else { return Ok(vec![describe(this, None, None)]) };
+    let map = own.cluster.map();
+    let vanished = roster::vanished(app.store(), own).await?;
+    let vanished = vanished.into_iter().map(|entry| DrillNode {
+        vanished: Some(entry.to_string()),
+        node: entry.node,
+        name: Some(entry.name),
+        this: false,
+        host: None,
+        listener: None,
+    });
     let members = map.members.iter().map(|(node, member)| {
         let host = member.about.addresses.first().and_then(|address| address.rsplit_once(':'));
         describe(*node, Some(member.about.name.clone()), host.map(|(host, _)| host.to_owned()))
     });
-    members.collect()
+    Ok(members.chain(vanished).collect())
 }
 
 pub(super) fn view(app: &App) -> DrillCluster {

@@ -45,6 +45,8 @@ pub enum NodeCommand {
     Undrain(OfNode),
     /// Drain a node and remove it permanently; its certificate is no longer accepted.
     Remove(OfNode),
+    /// Stop reporting a node that has vanished and will not be replaced.
+    Dismiss(OfNode),
 }
 
 /// A member, and how long to wait.
@@ -139,8 +141,16 @@ impl At<NodeCommand> {
             NodeCommand::Drain(options) => (options, "drain", "the drain"),
             NodeCommand::Undrain(options) => (options, "undrain", "cancelling the drain"),
             NodeCommand::Remove(options) => (options, "remove", "the removal"),
+            NodeCommand::Dismiss(options) => (options, "dismiss", "the dismissal"),
         };
-        let named = named::member(&view(&link).await?, &options.node)?;
+        let view = view(&link).await?;
+        let (named, verb) = match (verb, named::member(&view, &options.node), named::vanished(&view, &options.node))
+        {
+            ("dismiss", _, vanished) => (vanished?, verb),
+            // The cluster has removed it already.
+            ("remove", Err(Failure::NotFound(_)), Ok(vanished)) => (vanished, "dismiss"),
+            (_, member, _) => (member?, verb),
+        };
         let path = format!("/v1/admin/cluster/nodes/{}/{verb}", named.node);
         request_change(&link, &path, &serde_json::json!({}), &options.wait, &format!("{what} of {named}")).await
     }

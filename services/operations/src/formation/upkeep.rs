@@ -17,7 +17,10 @@ use hubbub_protocol::{ids::NodeId, ports::Clock as _};
 use hubbub_storage::Store;
 use tokio::time::{Instant, sleep};
 
-use super::directory::{Directory, Entry, RENEW_INTERVAL, Renewals, Stored, TOKEN_TTL};
+use super::{
+    directory::{Directory, Entry, RENEW_INTERVAL, Renewals, Stored, TOKEN_TTL},
+    roster,
+};
 use crate::{last_error::LastError, member::Member, store_cluster};
 
 /// How long a member may be down before it is removed. One that comes back later joins anew, which takes a few seconds.
@@ -38,8 +41,14 @@ pub async fn keep_up(member: &Member, config: &ClusterSettings, database: &Store
         }
         sleep(RENEW_INTERVAL / 10).await;
     };
-    let mut upkeep =
-        Upkeep { member, config, store: &*store, renewals: Renewals::default(), down: BTreeMap::new() };
+    let mut upkeep = Upkeep {
+        member,
+        config,
+        store: &*store,
+        renewals: Renewals::default(),
+        down: BTreeMap::new(),
+        roster_error: LastError::default(),
+    };
     loop {
         let step = upkeep.step().await;
         if let Some(error) = last_error.changed(&step) {
@@ -65,6 +74,7 @@ struct Upkeep<'a> {
     renewals: Renewals,
     /// When this leader first saw each member down.
     down: BTreeMap<NodeId, Instant>,
+    roster_error: LastError,
 }
 
 impl Upkeep<'_> {
@@ -80,6 +90,14 @@ impl Upkeep<'_> {
         let status = self.member.cluster.status();
         let has_leader = status.leader.is_some() && !status.coasting;
         let leads = has_leader && status.leader == Some(me);
+        if has_leader {
+            let departed = stored.directory.as_ref().map(|directory| directory.departed.as_slice());
+            let kept = roster::keep_up(self.store, self.member, departed.unwrap_or_default()).await;
+            // The cluster does not depend on the roster.
+            if let Some(error) = self.roster_error.changed(&kept) {
+                tracing::warn!(%error, "cannot record which nodes are running; retrying");
+            }
+        }
         let first = || self.first_directory().filter(|_| leads);
         let Some(mut next) = stored.directory.clone().or_else(first) else { return Ok(None) };
         self.renewals.observe(&next);

@@ -171,6 +171,26 @@ fn voters(cluster: &ClusterFacts) -> Finding {
 }
 
 fn members(cluster: &ClusterFacts) -> Finding {
+    let current = current_members(cluster);
+    match cluster.vanished.as_deref() {
+        Ok(vanished @ [(first, _), ..]) => {
+            let mut found: Vec<&str> = vanished.iter().map(|(_, sentence)| sentence.as_str()).collect();
+            found.extend(current.remedy.is_some().then_some(current.found.as_str()));
+            let remedy = format!(
+                "start each one, or another node in its place; to do without one, run `hubbub node dismiss {first}`"
+            );
+            Finding::fault("members", found.join("; "), remedy)
+        }
+        Err(why) if current.remedy.is_none() => Finding::warning(
+            "members",
+            format!("it is not known whether a node has vanished: {why}"),
+            "check again once that is resolved",
+        ),
+        _ => current,
+    }
+}
+
+fn current_members(cluster: &ClusterFacts) -> Finding {
     let away = |member: &&MemberFacts| matches!(member.state, MemberState::Down | MemberState::Joining);
     let away: Vec<&MemberFacts> = cluster.others().filter(away).collect();
     if away.is_empty() {

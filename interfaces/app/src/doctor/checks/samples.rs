@@ -106,6 +106,7 @@ pub(super) fn cluster() -> ClusterFacts {
         starting: false,
         removed: false,
         superseded: false,
+        vanished: Ok(Vec::new()),
         problem: None,
         leader: Some(NodeId(2)),
         coasting: false,

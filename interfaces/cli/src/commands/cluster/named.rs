@@ -63,6 +63,22 @@ pub(super) fn member(view: &ClusterView, text: &str) -> Result<MemberName, Failu
     }
 }
 
+/// Finds a vanished node by number or name.
+///
+/// # Errors
+/// [`Failure::NotFound`]; [`Failure::Failed`] if the node has not listed them.
+pub(super) fn vanished(view: &ClusterView, text: &str) -> Result<MemberName, Failure> {
+    let unknown = || Failure::Failed("the node cannot list vanished nodes now: see `hubbub doctor`".to_owned());
+    let (nodes, text) = (view.vanished.as_ref().ok_or_else(unknown)?, text.trim());
+    let by_number = nodes.iter().find(|gone| gone.node.to_string() == text);
+    let found = by_number.or_else(|| nodes.iter().find(|gone| gone.name.eq_ignore_ascii_case(text)));
+    found.map(|gone| MemberName { node: gone.node, name: gone.name.clone() }).ok_or_else(|| {
+        Failure::NotFound(format!(
+            "`hubbub node list` shows no vanished node `{text}`; for a member, use `hubbub node remove`"
+        ))
+    })
+}
+
 fn describe_members(view: &ClusterView) -> String {
     let mut names: Vec<String> = view.members.iter().map(|member| MemberName::from(member).to_string()).collect();
     let more = names.len().saturating_sub(NAMED_MAX);

@@ -39,6 +39,12 @@ pub(super) fn row(member: &MemberView, leader: Option<NodeId>) -> Vec<String> {
 const HEADS: [&str; 8] = ["NODE", "NAME", "STATE", "ROLE", "SHARDS", "ZONE", "ADDRESS", "PROBLEM"];
 
 pub(super) fn table(view: &ClusterView) -> String {
-    let rows: Vec<_> = view.members.iter().map(|member| row(member, view.leader)).collect();
+    let mut rows: Vec<_> = view.members.iter().map(|member| row(member, view.leader)).collect();
+    for gone in view.vanished.iter().flatten() {
+        let number = gone.node.to_string();
+        let cells: [&str; 8] =
+            [&number, &gone.name, "vanished", "", "0", "", &gone.address, "start, replace or dismiss it"];
+        rows.push(cells.map(str::to_owned).to_vec());
+    }
     output::table(&HEADS, &rows)
 }

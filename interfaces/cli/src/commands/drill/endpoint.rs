@@ -53,9 +53,10 @@ pub(super) async fn reach_all(
         findings.fail(Check::Nodes, format!("--node names `{name}`, which `hubbub node list` does not show"));
         return Vec::new();
     }
+    let is_alone = nodes.iter().filter(|node| node.vanished.is_none()).count() == 1;
     let reached = join_all(nodes.iter().map(|node| {
         let given = given.iter().find(|(name, _)| is_named(node, name)).map(|(_, url)| url.as_str());
-        Endpoint::reach(node, given.or(remote.filter(|_| nodes.len() == 1)), node.this && remote.is_none())
+        Endpoint::reach(node, given.or(remote.filter(|_| is_alone)), node.this && remote.is_none())
     }));
     reached.await.into_iter().filter_map(|node| node.map_err(|why| findings.fail(Check::Nodes, why)).ok()).collect()
 }
@@ -76,6 +77,9 @@ fn direct_url(node: &DrillNode, is_local: bool) -> Option<String> {
 impl Endpoint {
     async fn reach(node: &DrillNode, given: Option<&str>, is_local: bool) -> Result<Self, String> {
         let id = node.node;
+        if let Some(vanished) = &node.vanished {
+            return Err(format!("{vanished}: start or replace it, or run `hubbub node dismiss {id}`"));
+        }
         let label = node.name.as_ref().map_or_else(|| "the node".to_owned(), |name| format!("node {id} `{name}`"));
         let url = given.map(|url| url.trim_end_matches('/').to_owned()).or_else(|| direct_url(node, is_local));
         let url = url.ok_or_else(|| format!("{label} does not answer its peers, or its release has no drills"))?;

@@ -238,6 +238,7 @@ pub(super) mod tests {
                 moving: 4,
                 version: 1,
                 version_possible: 1,
+                vanished: None,
                 members,
             }),
             hot,
