@@ -3,13 +3,11 @@
 //! # Failure
 //!
 //! A dedicated thread exports spans from a bounded queue. While the collector is unreachable, spans are dropped and one
-//! warning is logged.
+//! warning is logged for each cause.
 
-use std::{
-    env,
-    sync::atomic::{AtomicBool, Ordering},
-    time::Duration,
-};
+mod client;
+
+use std::{env, time::Duration};
 
 use hubbub_base::config::NodeConfig;
 use opentelemetry::{
@@ -17,7 +15,7 @@ use opentelemetry::{
     global::{self, BoxedTracer},
     trace::TracerProvider as _,
 };
-use opentelemetry_otlp::SpanExporter;
+use opentelemetry_otlp::{SpanExporter, WithHttpConfig as _};
 use opentelemetry_sdk::{
     Resource,
     error::OTelSdkResult,
@@ -25,6 +23,7 @@ use opentelemetry_sdk::{
     resource::EnvResourceDetector,
     trace::{self, SdkTracerProvider, SpanData},
 };
+use parking_lot::Mutex;
 
 /// How long a stopping node waits for the collector to take its last spans.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -74,15 +73,17 @@ impl Traces {
     /// Starts the exporter if it is enabled. Invalid variables are logged, and do not stop the node.
     #[must_use]
     pub fn start(config: &NodeConfig) -> Self {
-        let exporter = is_enabled(|name| env::var(name).ok()).and_then(|is_enabled| {
-            is_enabled
-                .then(|| SpanExporter::builder().with_http().build())
-                .transpose()
+        let build = || -> Result<SpanExporter, String> {
+            SpanExporter::builder()
+                .with_http()
+                .with_http_client(client::build()?)
+                .build()
                 .map_err(|error| error.to_string())
-        });
+        };
+        let exporter = is_enabled(|name| env::var(name).ok()).and_then(|is_on| is_on.then(build).transpose());
         let exporter = exporter.inspect_err(|why| tracing::error!("traces are off: {why}")).ok().flatten();
         Self(exporter.map(|exporter| {
-            let exporter = Reporting { exporter, is_failing: AtomicBool::new(false) };
+            let exporter = Reporting { exporter, problem: Mutex::default() };
             let provider =
                 SdkTracerProvider::builder().with_resource(resource(config)).with_batch_exporter(exporter).build();
             global::set_text_map_propagator(TraceContextPropagator::new());
@@ -101,25 +102,44 @@ impl Traces {
     }
 }
 
+/// The cause and remedy of a failed export. Takes only the status from `error`, which may quote an endpoint with a key.
+fn problem_of(error: &str) -> String {
+    let status = error.split_once("status code: ").and_then(|(_, rest)| rest.get(..3)?.parse::<u16>().ok());
+    let Some(status) = status else {
+        return "start the collector, or correct OTEL_EXPORTER_OTLP_ENDPOINT; if its certificate is from a private \
+                authority, name that in OTEL_EXPORTER_OTLP_CERTIFICATE".to_owned();
+    };
+    let remedy = match status {
+        401 | 403 => "correct the credentials in OTEL_EXPORTER_OTLP_HEADERS",
+        404 | 405 | 415 => "correct OTEL_EXPORTER_OTLP_ENDPOINT",
+        413 => "lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE",
+        429 => "sample fewer with OTEL_TRACES_SAMPLER",
+        _ => "see its log",
+    };
+    format!("the collector answers {status}: {remedy}")
+}
+
 /// Logs when exports start failing and when they recover.
 #[derive(Debug)]
 struct Reporting {
     exporter: SpanExporter,
-    is_failing: AtomicBool,
+    problem: Mutex<Option<String>>,
 }
 
 impl trace::SpanExporter for Reporting {
     async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
         let exported = self.exporter.export(batch).await;
-        // Without the error's text, which may quote an endpoint with a key in it.
-        match (self.is_failing.swap(exported.is_err(), Ordering::Relaxed), exported.is_err()) {
-            (false, true) => {
-                tracing::warn!("spans are dropped: start the collector, or correct OTEL_EXPORTER_OTLP_ENDPOINT")
+        let problem = exported.err().map(|error| problem_of(&error.to_string()));
+        let mut logged = self.problem.lock();
+        if *logged != problem {
+            match &problem {
+                Some(problem) => tracing::warn!("spans are dropped: {problem}"),
+                None => tracing::info!("span export has recovered"),
             }
-            (true, false) => tracing::info!("span export has recovered"),
-            _ => {}
+            *logged = problem;
         }
-        exported
+        // The library would only log the error again, for every batch.
+        Ok(())
     }
 
     fn set_resource(&mut self, resource: &Resource) {

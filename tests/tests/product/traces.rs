@@ -2,12 +2,18 @@
 
 use hubbub_protocol::op::Mode;
 use hubbub_tests::{
+    authority::Authority,
     collector::{Collected, Collector},
     free_port,
     postgres::Server,
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use tokio::{
+    io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    net::TcpListener,
+};
+use tokio_rustls::TlsAcceptor;
 
 use crate::{
     erasure::call,
@@ -81,4 +87,51 @@ async fn log_has_trace_id_of_unsampled_request() {
     let id = refused["error"]["trace_id"].as_str().expect("an id");
     node.log_with(&[&format!("trace_id={id}")]).await;
     assert_eq!(node.stop(), Some(0));
+}
+
+/// Reads one request, gives its head to `seen`, and answers with `status`.
+pub(crate) async fn refuse(
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
+    status: &str,
+    seen: impl FnOnce(String),
+) {
+    let mut head = String::new();
+    while !head.ends_with("\r\n\r\n") {
+        let Ok(byte) = stream.read_u8().await else { return };
+        head.push(char::from(byte));
+    }
+    let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse::<usize>().ok());
+    seen(head);
+    // The client may have gone.
+    drop(stream.read_exact(&mut vec![0; length.unwrap_or(0)]).await);
+    drop(
+        stream
+            .write_all(format!("HTTP/1.1 {status}\r\ncontent-length: 0\r\nconnection: close\r\n\r\n").as_bytes())
+            .await,
+    );
+    drop(stream.shutdown().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn collector_with_private_authority_is_reached_and_its_refusal_logged() {
+    let (authority, listener) = (Authority::new(), TcpListener::bind("127.0.0.1:0").await.expect("a port"));
+    authority.sign(1);
+    let variables = [
+        ("OTEL_EXPORTER_OTLP_ENDPOINT", format!("https://{}", listener.local_addr().expect("an address"))),
+        ("OTEL_EXPORTER_OTLP_CERTIFICATE", authority.file("ca.pem").display().to_string()),
+        ("OTEL_BSP_SCHEDULE_DELAY", "100".to_owned()),
+    ];
+    let tls = TlsAcceptor::from(authority.server());
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            if let Ok(stream) = tls.accept(stream).await {
+                refuse(stream, "401 Unauthorized", drop).await;
+            }
+        }
+    });
+    let node = hubbub_tests::Node::launched(&authority.file("data"), free_port(), &variables);
+    node.ready().await;
+    node.person("ada").await;
+    let log = node.log_with(&["spans are dropped"]).await;
+    assert!(log.contains("answers 401") && log.contains("OTEL_EXPORTER_OTLP_HEADERS"), "{log}");
 }

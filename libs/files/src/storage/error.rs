@@ -6,6 +6,8 @@ const MISSING: &str = "the file storage does not have this file: ask the operato
 const FULL: &str = "the file storage is full: ask the operator to free up space";
 const KEYS: &str = "the file storage refuses the server's keys: ask the operator to check `files.access_key`, \
                     `files.secret_key` and `files.region`";
+const REGION: &str =
+    "the bucket is not in the region that `files.region` or AWS_REGION names: ask the operator to correct that";
 const ROLE: &str =
     "the server gets no keys for the file storage from its AWS role: ask the operator to run `hubbub doctor`";
 const CLOCK: &str = "the clocks of the server and the file storage differ: ask the operator to set them right";
@@ -14,10 +16,14 @@ const NO_BUCKET: &str =
 const READ_ONLY: &str = "the server may not write to the folder for files: ask the operator to allow it";
 const UNREACHABLE: &str = "the file storage does not answer: try again, or ask the operator to run `hubbub doctor`";
 
-/// Maps S3 errors to our messages. Clock skew comes first, because it also matches a refusal.
-const CAUSES: [(&str, &[&str]); 4] = [
+/// Maps S3 errors to our messages. The keys come last, because other causes also match a refusal.
+const CAUSES: [(&str, &[&str]); 5] = [
     (CLOCK, &["RequestTimeTooSkewed", "RequestExpired", "Request has expired", "not yet valid", "not valid yet"]),
     (FULL, &["507 Insufficient", "QuotaExceeded", "StorageFull", "cap exceeded", "no space left"]),
+    (
+        REGION,
+        &["redirect without LOCATION", "PermanentRedirect", "IllegalLocationConstraint", "is wrong; expecting"],
+    ),
     (NO_BUCKET, &["NoSuchBucket"]),
     (
         KEYS,

@@ -26,6 +26,12 @@ fn credentials(settings: &FileSettings) -> Result<Credentials, Failure> {
     found.ok_or_else(|| Failure::Usage(message.to_owned()))
 }
 
+fn region(settings: &FileSettings) -> String {
+    let variables = ["AWS_REGION", "AWS_DEFAULT_REGION"].into_iter().filter_map(|name| std::env::var(name).ok());
+    let mut given = std::iter::once(settings.region.clone()).chain(variables);
+    given.find(|region| !region.is_empty()).unwrap_or_else(|| "us-east-1".to_owned())
+}
+
 /// The storage that `files.url` names.
 ///
 /// # Errors
@@ -35,7 +41,7 @@ pub fn storage(data_dir: &Path, settings: &FileSettings) -> Result<Arc<Storage>,
     let opened = match bucket_of(&settings.url) {
         None => Storage::in_folder(if settings.url.is_empty() { &own } else { Path::new(&settings.url) }),
         Some((name, prefix)) => {
-            let FileSettings { endpoint, region, .. } = settings.clone();
+            let (endpoint, region) = (settings.endpoint.clone(), region(settings));
             let (name, prefix) = (name.to_owned(), prefix.to_owned());
             let bucket = BucketSettings { name, prefix, endpoint, region, credentials: credentials(settings)? };
             Storage::in_bucket(&bucket, own.join("tmp"))
