@@ -25,7 +25,7 @@ pub(super) async fn prepare(data: &DataDir, startup: &Startup) -> Result<(), Fai
         return store_upgrade::before_serving(data, &config.store).await;
     }
     membership::needs_database(data.path(), &config.store, "form a cluster by `cluster.secret`")?;
-    location::check(data.path(), &config.store).await?;
+    location::check_not_left(data.path(), &config.store).await?;
     for _ in 1..TRIES_MAX {
         match Box::pin(form(data, startup)).await {
             // The database may have gone away in between: the next try waits for it.
@@ -41,6 +41,7 @@ async fn form(data: &DataDir, startup: &Startup) -> Result<(), Failure> {
     let config = &startup.config;
     let on_wait = |what: Option<String>| startup.wait_for(what);
     regions::wait_until_usable(&startup.data_dir, &config.cluster, &config.store, &on_wait).await?;
+    location::check(data.path(), &config.store).await?;
     formation::check_secret(data, &config.cluster, &config.store).await?;
     store_upgrade::database(&config.store, Schemas::of(data.path(), &config.store).await?).await?;
     formation::enter(data, &config.cluster, &config.store, &on_wait).await

@@ -240,8 +240,13 @@ pub fn needs_database(data: &Path, config: &StoreConfig, what: &str) -> Result<(
         let theirs = if is_member { " to that of the other members" } else { "" };
         format!("set `store.url`{theirs}, or type `export {}={url}` before the command", variable("store.url"))
     };
+    let way_back = if is_member && data.join("hubbub.sqlite").exists() {
+        "; to leave the cluster and go back to the embedded store, run `hubbub store reuse`"
+    } else {
+        ""
+    };
     Err(Failure::Refused(format!(
-        "a node with the embedded store cannot {what}, since nodes share one PostgreSQL database: {remedy}"
+        "a node with the embedded store cannot {what}, since nodes share one PostgreSQL database: {remedy}{way_back}"
     )))
 }
 
@@ -303,6 +308,38 @@ pub fn forget(data: &DataDir) -> Result<(), Failure> {
         }
     }
     Ok(())
+}
+
+/// Where the membership of a node is kept while it is back on its embedded store.
+const SET_ASIDE: &str = "cluster-left";
+
+/// Makes the node of `data` a standalone one, and keeps its membership. Returns whether it had one.
+///
+/// # Errors
+/// The folder cannot be moved.
+pub fn set_aside(data: &DataDir) -> Result<bool, Failure> {
+    move_membership(&directory(data.path()), &data.path().join(SET_ASIDE))
+}
+
+/// Undoes [`set_aside`], unless the node has become a member since.
+///
+/// # Errors
+/// The folder cannot be moved.
+pub fn take_back(data: &DataDir) -> Result<(), Failure> {
+    let directory = directory(data.path());
+    if !directory.join(NODE).exists() {
+        move_membership(&data.path().join(SET_ASIDE), &directory)?;
+    }
+    Ok(())
+}
+
+fn move_membership(from: &Path, to: &Path) -> Result<bool, Failure> {
+    if !from.join(NODE).exists() {
+        return Ok(false);
+    }
+    let cleared = if to.exists() { std::fs::remove_dir_all(to) } else { Ok(()) };
+    cleared.and_then(|()| hubbub_disk::rename(from, to)).map_err(|error| files::write_failure(to, &error))?;
+    Ok(true)
 }
 
 impl Membership {

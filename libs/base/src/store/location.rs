@@ -1,4 +1,4 @@
-//! Keeps a node from using a store that it has moved away from.
+//! Keeps a node from using a store that it has moved away from, or one that its data has not moved to.
 //!
 //! A move is recorded twice: in the embedded store, so that copies of its file carry the record, and in the data
 //! directory's `store-location` file, which outlives the embedded store. Neither holds a password.
@@ -7,14 +7,16 @@
 //! |---|---|---|
 //! | a database | the embedded store | refused: most likely the setting was forgotten |
 //! | the embedded store, after leaving a database | that database | refused |
+//! | an embedded store with accounts | a database without any | refused: the migration was forgotten |
 //! | anything else | another store | served, with a warning: a database may have a new address |
 //!
-//! `hubbub store reuse` lifts a refusal.
+//! `hubbub store reuse` lifts the first two refusals.
 
 use std::{fs, path::Path, str::FromStr};
 
+use futures_util::future::BoxFuture;
 use hubbub_disk as disk;
-use hubbub_storage::{PostgresUrl, SqliteStore};
+use hubbub_storage::{PostgresStore, PostgresUrl, SqliteStore};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -74,11 +76,51 @@ pub async fn successor(data_dir: &Path, url: &str) -> Result<Option<String>, Fai
     if file.is_file() { Ok(SqliteStore::moved_to(&file).await?) } else { Ok(None) }
 }
 
-/// Refuses a store that the node has moved away from.
+/// Refuses a store that does not have the node's data. Writes nothing, so the earlier settings still work afterwards.
+///
+/// # Errors
+/// [`Failure::Conflict`], which says where the data is; or a store cannot be read.
+pub fn check<'a>(data_dir: &'a Path, config: &'a StoreConfig) -> BoxFuture<'a, Result<(), Failure>> {
+    Box::pin(async move {
+        check_not_left(data_dir, config).await?;
+        check_migrated(data_dir, config).await
+    })
+}
+
+/// Refuses an empty database beside a used embedded store: members would find an empty installation.
+async fn check_migrated(data_dir: &Path, config: &StoreConfig) -> Result<(), Failure> {
+    let file = embedded_file(data_dir);
+    if config.url == EMBEDDED || !file.is_file() {
+        return Ok(());
+    }
+    // The database first: a damaged file that was left behind must not stop a node that has moved.
+    let url = database_url(config)?;
+    if Box::pin(PostgresStore::has_accounts(&url)).await? || !Box::pin(SqliteStore::has_accounts(&file)).await? {
+        return Ok(());
+    }
+    let migrate = format!("`hubbub --data-dir {} store migrate --from sqlite`", data_dir.display());
+    let remedy = match SqliteStore::moved_to(&file).await? {
+        Some(moved_to) => format!(
+            "its data has moved to {moved_to}, so correct `store.url` or restore a backup; {migrate} would copy only \
+             what it had before that move"
+        ),
+        None => format!(
+            "move the data with {migrate}, with the same `store.url` or with --to URL; or go back by removing \
+             `store.url` and `cluster.secret`"
+        ),
+    };
+    Err(Failure::Conflict(format!(
+        "the database {url} is empty, and this node's embedded store has accounts: {remedy}; to begin anew instead, \
+         move {} away",
+        file.display()
+    )))
+}
+
+/// Refuses a store that the node has moved away from. Needs no database.
 ///
 /// # Errors
 /// [`Failure::Conflict`], which says where the data is; or the embedded store cannot be read.
-pub async fn check(data_dir: &Path, config: &StoreConfig) -> Result<(), Failure> {
+pub async fn check_not_left(data_dir: &Path, config: &StoreConfig) -> Result<(), Failure> {
     let Some(successor) = successor(data_dir, &config.url).await? else { return Ok(()) };
     let place = data_dir.display();
     Err(Failure::Conflict(if config.url == EMBEDDED {

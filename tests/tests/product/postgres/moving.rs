@@ -16,6 +16,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::node_on;
+use crate::formation::Place;
 
 const SERVE: [&str; 5] = ["serve", "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"];
 
@@ -93,9 +94,46 @@ fn heavy_reusing_sqlite_retires_the_database() {
     run(6, data, &url, &["user", "list"]);
 }
 
-#[test]
-fn store_change_without_migration_warns() {
+/// Regression test: the node served an empty installation, after which it could neither migrate nor go back.
+#[tokio::test(flavor = "multi_thread")]
+async fn used_node_refuses_empty_database_until_migrated() {
     let (folder, url) = (TempDir::new().expect("a temporary folder"), fresh_database());
+    let place = Place::new(folder.path(), &url);
+    let data = place.folder.as_path();
+    run(0, data, "sqlite", &["user", "create", "ada"]);
+    let commands: [(i32, &[&str]); 4] =
+        [(6, &["user", "create", "bob"]), (6, &SERVE), (6, &["init"]), (8, &["doctor"])];
+    for (code, command) in commands {
+        let output = run(code, data, &url, command);
+        assert!(output.contains("store migrate --from sqlite"), "{output}");
+        assert_names_without_password(&output, &url);
+    }
+    let mut with_secret = place.start();
+    assert_eq!(with_secret.ended().await, Some(6));
+    with_secret.log_with(&["store migrate --from sqlite"]).await;
+
+    assert!(run(0, data, "sqlite", &["user", "list"]).contains("ada"));
+    run(0, data, &url, &["store", "migrate", "--from", "sqlite"]);
+    assert!(run(0, data, &url, &["user", "list"]).contains("ada"));
+}
+
+/// Regression test: after `store reuse`, the membership kept the node from starting.
+#[test]
+fn member_goes_back_to_embedded_store_and_returns() {
+    let (folder, url) = moved();
+    let data = folder.path();
+    run(0, data, &url, &["init", "--advertise", &format!("127.0.0.1:{}", free_port())]);
+    assert!(run(4, data, "sqlite", &SERVE).contains("hubbub store reuse"));
+    run(0, data, "sqlite", &["store", "reuse"]);
+    assert_eq!(Node::over(data, free_port(), &[]).stop(), Some(0));
+    run(0, data, &url, &["store", "reuse"]);
+    assert_eq!(node_on(&url, data).stop(), Some(0));
+}
+
+#[test]
+fn change_to_used_database_without_migration_warns() {
+    let (_other, url) = moved();
+    let folder = TempDir::new().expect("a temporary folder");
     run(0, folder.path(), "sqlite", &["user", "create", "ada"]);
     let mut node = node_on(&url, folder.path());
     assert!(
