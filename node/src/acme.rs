@@ -33,8 +33,6 @@ use serde::{Deserialize, Serialize};
 const RECHECK_DELAY: Duration = Duration::from_secs(2);
 /// How long an order may take.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(120);
-/// How often the authority is asked whether to renew early.
-const ADVICE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 const POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// The initial backoff. Doubling puts the sixth attempt after an hour: Let's Encrypt allows five failures per hour.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(150);
@@ -151,9 +149,9 @@ impl Renewal {
 
     async fn order_if_due(self: Arc<Self>) -> Result<Option<Duration>, JobError> {
         if let Some(left) = self.time_left().await?
-            && !Box::pin(self.acme.is_asked_to_renew(&self.credentials, self.clock.now())).await
+            && let Some(wait) = Box::pin(self.acme.advised_wait(&self.credentials, self.clock.now())).await
         {
-            return Ok(Some(left.min(ADVICE_INTERVAL)));
+            return Ok(Some(left.min(wait)));
         }
         let problem = Box::pin(self.order()).await.err();
         let problem = problem.map(|why| format!("there is no new certificate for {}: {why}", self.acme.domain));

@@ -5,9 +5,10 @@ use hubbub_communities::secrets;
 use hubbub_identity::credentials::{Credentials, Kind};
 use hubbub_storage::ErrorChain;
 use instant_acme::{
-    Account, AccountCredentials, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder,
-    OrderStatus, Problem, RetryPolicy,
+    Account, AccountCredentials, AuthorizationStatus, CertificateIdentifier, ChallengeType, Error, Identifier,
+    NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
 };
+use rustls::pki_types::{CertificateDer, pem::PemObject};
 use serde::{Deserialize, Serialize};
 
 use super::{Acme, Challenge, Issued, ORDER_TIMEOUT};
@@ -72,9 +73,22 @@ impl Acme {
         Ok(account)
     }
 
+    /// A renewal names the certificate that it replaces, for which an authority may waive its rate limits.
+    async fn new_order(&self, account: &Account) -> Result<Order, Error> {
+        let names = [Identifier::Dns(self.domain.clone())];
+        let shown = CertificateDer::from_pem_slice(self.shown.lock().as_bytes()).ok();
+        // It fails without ARI, from another account, and if an earlier attempt has named the certificate.
+        if let Some(id) = shown.as_ref().and_then(|shown| CertificateIdentifier::try_from(shown).ok())
+            && let Ok(order) = account.new_order(&NewOrder::new(&names).replaces(id)).await
+        {
+            return Ok(order);
+        }
+        account.new_order(&NewOrder::new(&names)).await
+    }
+
     pub(super) async fn order(&self, credentials: &Credentials) -> Result<Issued, String> {
-        let (failed, names) = (|error| self.failed(&error), [Identifier::Dns(self.domain.clone())]);
-        let ordered = self.account(credentials).await?.new_order(&NewOrder::new(&names)).await;
+        let failed = |error| self.failed(&error);
+        let ordered = self.new_order(&self.account(credentials).await?).await;
         if let Err(Error::Api(problem)) = &ordered
             && problem.r#type.as_deref().is_some_and(|kind| kind.ends_with("accountDoesNotExist"))
         {
