@@ -8,6 +8,7 @@ use hubbub_tests::{
     Node, Person, free_port,
     postgres::{Server, database_of, sql},
 };
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::{
@@ -92,11 +93,56 @@ async fn heavy_lossy_failover_rewinds_all_clients() {
         assert!(doctor(node).contains("at least 3 acknowledged events were lost"), "{}", doctor(node));
     }
     let found = async |words: &str| {
-        let answer = ada.rest.get::<serde_json::Value>(&format!("/v1/search?q={words}")).await.ok()?;
+        let answer = ada.rest.get::<Value>(&format!("/v1/search?q={words}")).await.ok()?;
         answer["items"].as_array().map(Vec::len)
     };
     eventually("the new messages in the index", async || found("new").await.filter(|hits| *hits == 4)).await;
     assert_eq!(found("lost").await, Some(0));
+}
+
+/// Regression test: without a lost event, nothing said that a disabled account or a revoked invite worked again.
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_failover_that_undoes_security_changes_lists_them() {
+    let (folder, primary) = (TempDir::new().expect("a temporary folder"), Server::start());
+    let standby = primary.standby();
+    let nodes = start_all(&[0, 1].map(|_| Place::new(folder.path(), &both(&primary, &standby)))).await;
+    let (ada, bob) = (nodes[0].person("ada").await, nodes[0].person("bob").await);
+    let community = ada.rest.create_community("Lab", false).await.expect("allowed for any user");
+    let invites = format!("/v1/communities/{}/invites", community.id);
+    let invite: Value = ada.rest.post(&invites, &json!({})).await.expect("allowed for the owner");
+    let code = invite["code"].as_str().expect("a code");
+    standby.fall_behind(&primary);
+    ada.rest.delete(&format!("{invites}/{code}")).await.expect("allowed for the owner");
+    assert!(hubbub(nodes[1].folder(), &["user", "disable", "bob"]).status.success());
+    ada.rest.logout().await.expect("its own session");
+    primary.crash();
+    standby.sql("SELECT pg_promote()");
+
+    for node in &nodes {
+        eventually("the list in the log", async || node.log().contains("must be repeated").then_some(())).await;
+    }
+    for node in &nodes {
+        node.ready().await;
+        let (report, bob) = (doctor(node), bob.signed.user.id.to_string());
+        for expected in ["at least 3 entries", "invite.revoked", "account.disabled", "sign_out", bob.as_str()] {
+            assert!(report.contains(expected), "{expected}: {report}");
+        }
+        assert!(!report.contains(code) && !report.contains("sign_in.registered"), "{report}");
+        assert_eq!(node.log().matches("the node restarts: ").count(), 1, "{}", node.log());
+    }
+}
+
+#[test]
+fn older_embedded_store_without_security_change_is_rollback() {
+    let folder = TempDir::new().expect("a temporary folder");
+    let (data, copy) = (folder.path().join("data"), folder.path().join("copy"));
+    assert!(hubbub(&data, &["user", "create", "bob"]).status.success());
+    fs::copy(data.join("hubbub.sqlite"), &copy).expect("a writable folder");
+    assert!(hubbub(&data, &["user", "disable", "bob"]).status.success());
+    fs::copy(&copy, data.join("hubbub.sqlite")).expect("a writable folder");
+    let report = doctor(&Node::over(&data, free_port(), &[]));
+    assert!(report.contains("has gone back in time") && report.contains("account.disabled"), "{report}");
+    assert!(!report.contains("account.created"), "{report}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

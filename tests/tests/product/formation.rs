@@ -87,6 +87,66 @@ fn members(node: &Node) -> (Vec<u64>, usize) {
     (listed.iter().filter_map(|member| member["node"].as_u64()).collect(), voters)
 }
 
+/// The names of the nodes that have vanished, sorted.
+fn vanished(node: &Node) -> Vec<String> {
+    let status = json(node.folder(), &["status", "--json"]);
+    let nodes = status["vanished"].as_array().expect("a list");
+    let mut names: Vec<String> = nodes.iter().filter_map(|gone| gone["name"].as_str().map(str::to_owned)).collect();
+    names.sort();
+    names
+}
+
+/// Regression test: once a dead node was removed, the drill passed and `doctor` said that no member was down.
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_vanished_node_is_reported_until_replaced_or_dismissed() {
+    let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
+    let named = |name: &str| [Place::new(folder.path(), server.url()).with("HUBBUB__CLUSTER__NAME", name)];
+    let first = start_all(&named("first")).await.remove(0);
+    let removed = async || eventually("the removal", async || (members(&first).0.len() == 1).then_some(())).await;
+    let drill: &[&str] = &["drill", "--duration", "5s"];
+
+    start_all(&named("killed")).await[0].kill();
+    removed().await;
+    for command in [drill, &["doctor"]] {
+        let done = hubbub(first.folder(), command);
+        let report = String::from_utf8_lossy(&done.stdout);
+        assert!(
+            !done.status.success() && report.contains("`killed`") && report.contains("node dismiss"),
+            "{report}"
+        );
+    }
+
+    let mut replacement = start_all(&named("replacement")).await.remove(0);
+    assert!(vanished(&first).is_empty());
+    assert_eq!(replacement.stop(), Some(0));
+    removed().await;
+    assert!(vanished(&first).is_empty(), "a node that was stopped is not missed");
+
+    start_all(&named("last")).await[0].kill();
+    removed().await;
+    assert_eq!(vanished(&first), ["last"]);
+    assert_eq!(hubbub(first.folder(), &["node", "dismiss", "first"]).status.code(), Some(5));
+    json(first.folder(), &["node", "dismiss", "last", "--json"]);
+    assert!(hubbub(first.folder(), drill).status.success());
+}
+
+/// Regression test: all nodes were ready but draining, so one that stopped kept its shards.
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_node_stopped_right_after_database_outage_hands_over() {
+    let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
+    let first = start_all(&[Place::new(folder.path(), server.url())]).await.remove(0);
+    let mut second = start_all(&[Place::new(folder.path(), server.url())]).await.remove(0);
+    let listed = || json(first.folder(), &["node", "list", "--json"]);
+    eventually("an even spread", async || Some(listed()).filter(|now| now[0]["shards"] == now[1]["shards"])).await;
+    server.stop();
+    let all_drain = |now: &serde_json::Value| now[0]["state"] == "draining" && now[1]["state"] == "draining";
+    eventually("both draining", async || Some(listed()).filter(all_drain)).await;
+    server.start_again();
+    second.ready().await;
+    assert_eq!(second.stop(), Some(0));
+    assert_eq!(listed()[1]["shards"], 0);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn heavy_cluster_forms_and_survives_lost_disk_and_majority() {
     let (folder, server) = (TempDir::new().expect("a temporary folder"), Server::start());
@@ -117,11 +177,13 @@ async fn heavy_cluster_forms_and_survives_lost_disk_and_majority() {
     nodes[0].ready().await;
     assert_eq!(members(&nodes[0]).0.len(), 1);
     assert_eq!(say(&nodes[0], &ada, room, "alone").await, first + 2);
+    assert_eq!(vanished(&nodes[0]).len(), 2, "the successor misses the lost nodes");
 
     nodes[1] = places[1].start();
     nodes[1].ready().await;
     assert_eq!(members(&nodes[1]).0.len(), 2, "its old membership is given up");
     assert_eq!(say(&nodes[1], &ada, room, "again").await, first + 3);
+    assert_eq!(vanished(&nodes[0]).len(), 1);
     assert!(nodes.iter().all(|node| !node.log().contains("gone back in time")));
 }
 
