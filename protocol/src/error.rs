@@ -109,6 +109,8 @@ codes! {
     FileStorageFailed = "file_storage_failed", 503, true;
     /// The person or the community has no room for more files.
     QuotaExceeded = "quota_exceeded", 413, false;
+    /// The retention of the new room would remove some of the moved messages; repeat the move with `confirm`.
+    WouldExpire = "would_expire", 409, false;
 }
 
 impl fmt::Display for ErrorCode {

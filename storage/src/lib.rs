@@ -29,6 +29,7 @@ pub mod mem;
 pub mod members;
 pub mod metadata;
 pub mod moderation;
+pub mod moves;
 pub mod notes;
 pub mod notifications;
 pub mod placeholder_owner;

@@ -35,6 +35,7 @@ mod members;
 mod metadata;
 mod moderation;
 mod moderation_metadata;
+mod moves;
 mod notes;
 mod notifications;
 mod preferences;

@@ -28,6 +28,7 @@ mod member_list;
 mod members;
 mod moderation;
 mod moderation_effects;
+mod moves;
 pub(crate) mod newest;
 mod notes;
 mod notifications;

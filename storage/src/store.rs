@@ -5,8 +5,9 @@ use crate::{
     NoteStore, PreferenceStore, PushStore, SavedStore, ScheduledStore, SecurityLogStore, ThreadStore,
     accounts::AccountStore, blocks::BlockStore, communities::CommunityStore, effect::EffectStore, files::FileStore,
     imports::ImportStore, invites::InviteStore, log::LogStore, members::MemberStore, moderation::ModerationStore,
-    notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore, retention::RetentionStore,
-    rooms::RoomStore, secrets::SecretStore, sessions::SessionStore, transfer::backup::BackupSource,
+    moves::MoveStore, notifications::NotificationStore, read_state::ReadStateStore, resume::ResumeStore,
+    retention::RetentionStore, rooms::RoomStore, secrets::SecretStore, sessions::SessionStore,
+    transfer::backup::BackupSource,
 };
 
 /// A store that keeps both the log and the metadata, in one database.
@@ -31,6 +32,7 @@ pub trait Store:
     + MailStore
     + MemberStore
     + ModerationStore
+    + MoveStore
     + NoteStore
     + NotificationStore
     + PreferenceStore
@@ -68,6 +70,7 @@ impl<T> Store for T where
         + MailStore
         + MemberStore
         + ModerationStore
+        + MoveStore
         + NoteStore
         + NotificationStore
         + PreferenceStore

@@ -75,6 +75,15 @@ impl Roster {
         counts
     }
 
+    /// The grants of the members among `named`, and once each of the grants that any other member has.
+    pub fn samples(&self, named: &BTreeSet<UserId>) -> Vec<(UserId, Grants)> {
+        let mut seen = vec![false; self.classes.len()];
+        let members = self.members.iter();
+        let samples =
+            members.filter(|(user, class)| named.contains(user) || !std::mem::replace(&mut seen[*class], true));
+        samples.map(|(user, class)| (*user, self.classes[*class].clone())).collect()
+    }
+
     /// The members who have one of `roles`.
     pub fn holders(&self, roles: &[RoleId]) -> Vec<UserId> {
         let holds: Vec<bool> =

@@ -11,18 +11,21 @@ use hubbub_protocol::{
     event::{EventBody, MovedMessage},
     ids::{MessageKey, RoomId, Seq, UserId},
     limits::SELECTED_MESSAGES_MAX,
-    message::{Message, MessageState},
+    message::MessageState,
     permissions::Permissions,
     rest::Changed,
     time::Timestamp,
 };
-use hubbub_storage::metadata::Room;
+use hubbub_storage::{
+    metadata::Room,
+    moves::{place_of, start_of},
+};
 
 use super::{
     RoomRequest, Rooms,
     json::Json,
     keys::SKEW_MS,
-    moving::{Fingerprint, MessageCopy, ThreadCopy, missing_events},
+    moving::{Fingerprint, MergedTitle, MessageCopy, ThreadCopy, missing_events, stand_in, title_key},
 };
 use crate::{
     answer::{OrUnavailable as _, busy, unless_refused},
@@ -35,27 +38,39 @@ const ROUNDS_MAX: usize = 20;
 const ROUND_PAUSE: Duration = Duration::from_millis(50);
 /// Reactions and votes that are added to a copy at once; a small part of a room's queue.
 const EVENTS_AT_ONCE: usize = 64;
-/// Moves of one message that a reader follows.
-const MOVES_FOLLOWED_MAX: usize = 8;
 
 impl Rooms {
-    /// The messages `seqs` of a room, each once and in order.
-    pub async fn selected(&self, room: RoomId, seqs: &[Seq]) -> Result<Vec<MessageState>, Refusal> {
+    /// The messages `seqs` of a room, each once and in order, as [`Rooms::movable`] gives them.
+    pub async fn selected(&self, by: UserId, room: RoomId, seqs: &[Seq]) -> Result<Vec<MessageState>, Refusal> {
         if !(1..=SELECTED_MESSAGES_MAX).contains(&seqs.len()) {
             return Err(Refusal::field("seqs", format!("`seqs` names from 1 to {SELECTED_MESSAGES_MAX} messages")));
         }
         let mut messages = Vec::with_capacity(seqs.len());
         for seq in BTreeSet::from_iter(seqs) {
-            messages.push(self.stored(room, *seq).await?.ok_or_else(|| Refusal::not_found("message"))?);
+            messages.push(self.movable(by, room, *seq).await?.ok_or_else(|| Refusal::not_found("message"))?);
         }
         Ok(messages)
     }
 
-    async fn stored(&self, room: RoomId, seq: Seq) -> Result<Option<MessageState>, Refusal> {
-        self.store().message(room, seq).await.or_unavailable()
+    /// A message. One that has expired is given as deleted if it was moved, or if its thread lives on; `by` stands in
+    /// for an unknown author.
+    pub async fn movable(&self, by: UserId, room: RoomId, seq: Seq) -> Result<Option<MessageState>, Refusal> {
+        let (store, place) = (self.store(), MovedMessage { room, seq });
+        let stored = self.stored(room, seq).await?;
+        if stored.is_some() || seq == Seq(0) {
+            return Ok(stored);
+        }
+        let mut expired = stand_in(place, by, self.env().now(), String::new());
+        expired.moved_to = store.recorded_move(place).await.or_unavailable()?;
+        expired.thread = store.thread_at(place).await.or_unavailable()?.map(|thread| (thread, String::new()));
+        if let Some(thread) = self.thread_of(&expired).await? {
+            (expired.by, expired.ts) = (self.first_author(&thread).await?.unwrap_or(by), thread.created_at);
+        }
+        Ok((expired.moved_to.is_some() || expired.thread.is_some()).then_some(expired))
     }
 
-    /// Deletes several messages, or none if the caller may not delete them all. Deleted ones are skipped.
+    /// Deletes several messages, or none if the caller may not delete them all. Deleted ones are skipped, and
+    /// moved ones are deleted where they are now.
     ///
     /// # Errors
     /// `bad_request`, and the refusals of `delete`.
@@ -66,17 +81,24 @@ impl Rooms {
         seqs: &[Seq],
         reason: Option<String>,
     ) -> Result<(), Refusal> {
-        let permissions = self.metadata_cache().access(caller.user, room).await?.permissions;
-        let mut messages = self.selected(room, seqs).await?;
-        messages.retain(|message| !message.deleted);
-        for message in messages.iter().filter(|_| !permissions.has(Permissions::MANAGE_MESSAGES)) {
+        self.metadata_cache().access(caller.user, room).await?;
+        let mut messages = Vec::new();
+        for selected in self.selected(caller.user, room, seqs).await? {
+            let now = if selected.deleted { self.locate(room, selected.seq).await?.1 } else { Some(selected) };
+            messages.extend(now.filter(|message| !message.deleted));
+        }
+        for message in &messages {
+            let permissions = self.metadata_cache().access(caller.user, message.room).await?.permissions;
+            if permissions.has(Permissions::MANAGE_MESSAGES) {
+                continue;
+            }
             let claimant = self.metadata_cache().user(message.by).await?.and_then(|author| author.claimed_by);
             if claimant.unwrap_or(message.by) != caller.user {
                 return Err(Refusal::forbidden("delete messages of others"));
             }
         }
         for message in messages {
-            match self.delete(caller, room, message.seq, reason.clone()).await {
+            match self.delete(caller, message.room, message.seq, reason.clone()).await {
                 Err(refusal) if refusal.code != ErrorCode::NotFound => return Err(refusal),
                 _ => {}
             }
@@ -84,20 +106,8 @@ impl Rooms {
         Ok(())
     }
 
-    /// A message at its newest place, if it was moved.
-    ///
-    /// # Errors
-    /// Those of [`Rooms::message`], for any of its places.
-    pub async fn message_after_moves(&self, caller: Caller, room: RoomId, seq: Seq) -> Result<Message, Refusal> {
-        let mut message = self.message(caller, room, seq).await?;
-        for _ in 0..MOVES_FOLLOWED_MAX {
-            let Some(place) = message.moved_to else { break };
-            message = self.message(caller, place.room, place.seq).await?;
-        }
-        Ok(message)
-    }
-
     /// Moves one message, whose copy gets `key`. Returns its new place, or `None` if it was deleted instead.
+    /// A deleted message moves only for the sake of its thread.
     pub async fn move_message(
         &self,
         by: UserId,
@@ -105,12 +115,38 @@ impl Rooms {
         to: RoomId,
         key: MessageKey,
     ) -> Result<Option<MovedMessage>, Refusal> {
+        let place = Box::pin(self.copy_and_delete(by, (room, seq), to, key)).await?;
+        if let Some(place) = place {
+            self.record_move(MovedMessage { room, seq }, place).await?;
+        }
+        Ok(place)
+    }
+
+    async fn copy_and_delete(
+        &self,
+        by: UserId,
+        (room, seq): (RoomId, Seq),
+        to: RoomId,
+        key: MessageKey,
+    ) -> Result<Option<MovedMessage>, Refusal> {
         for _ in 0..ROUNDS_MAX {
-            let Some(original) = self.stored(room, seq).await? else { return Ok(None) };
-            if original.deleted {
+            let Some(original) = self.movable(by, room, seq).await? else { return Ok(None) };
+            let thread = self.thread_of(&original).await?;
+            if original.moved_to.is_some() || original.deleted && thread.is_none() {
                 return self.delete_unused_copy(by, &original, to, key).await.map(|()| original.moved_to);
             }
-            let place = self.copy(by, &original, to, key).await?;
+            let place = match thread {
+                Some(thread) => Box::pin(self.copy_first(by, original.clone(), thread, to, key)).await?,
+                None => Box::pin(self.copy(by, &original, None, to, key)).await?,
+            };
+            if original.deleted {
+                if self.stored(room, seq).await?.is_some() {
+                    let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: Some(place) };
+                    self.record(room, by, body, Vec::new()).await?;
+                }
+                return Ok(Some(place));
+            }
+            self.keep_tie(&original, place).await?;
             let request = RoomRequest::MoveOut { by, seq, to: place, copied: Fingerprint::of(&original) };
             if matches!(self.call(room, request, None).await?.changed()?, Changed::Event { .. }) {
                 return Ok(Some(place));
@@ -125,15 +161,15 @@ impl Rooms {
         &self,
         by: UserId,
         original: &MessageState,
+        thread: Option<ThreadCopy>,
         to: RoomId,
         key: MessageKey,
     ) -> Result<MovedMessage, Refusal> {
         let answered = match original.reply_to {
-            Some(seq) => self.stored(original.room, seq).await?.and_then(|answered| answered.moved_to),
+            Some(seq) => self.locate(original.room, seq).await?.1.as_ref().map(place_of),
             None => None,
         };
         let reply_to = answered.filter(|place| place.room == to).map(|place| place.seq);
-        let thread = self.thread_copy(original, to).await?;
         let copy = Json::Value(Box::new(MessageCopy::of(original, by, reply_to, thread)));
         let seq = self.call(to, RoomRequest::MoveIn { author: original.by, key, copy }, None).await?.sent()?.seq;
         let missing = self.stored(to, seq).await?.map(|copy| missing_events(original, &copy)).unwrap_or_default();
@@ -148,17 +184,36 @@ impl Rooms {
         Ok(MovedMessage { room: to, seq })
     }
 
-    /// The thread for the copy of `original`. A message in a thread cannot have one.
-    async fn thread_copy(&self, original: &MessageState, to: RoomId) -> Result<Option<ThreadCopy>, Refusal> {
-        let Some(old) = self.thread_of(original).await? else { return Ok(None) };
+    /// Copies the first message of the thread `old`: with a new thread, or into a thread with the words of the title.
+    async fn copy_first(
+        &self,
+        by: UserId,
+        mut first: MessageState,
+        old: Room,
+        to: RoomId,
+        key: MessageKey,
+    ) -> Result<MovedMessage, Refusal> {
+        let origin = self.origin_of(&old).await?;
+        let named_by = origin.named_by.unwrap_or(first.by);
         let Some(target) = self.metadata_cache().room(to).await?.filter(|room| room.parent.is_none()) else {
-            return Ok(None);
+            match MergedTitle::of(&old.name, named_by, &first) {
+                MergedTitle::Dropped => {}
+                MergedTitle::Joined(text) => first.text = text,
+                MergedTitle::Apart => {
+                    let title = stand_in(start_of(old.id), named_by, origin.named_at, old.name);
+                    Box::pin(self.copy(by, &title, None, to, title_key(key))).await?;
+                }
+            }
+            return Box::pin(self.copy(by, &first, None, to, key)).await;
         };
-        let named_by = self.renamed_by(old.id).await?.or(original.thread_by).unwrap_or(original.by);
         let Room { name, mut tags, locked, solved, archived, slow_mode_s, .. } = old;
         tags.retain(|tag| target.tags.contains(tag));
         let room = Room { tags, locked, solved, archived, slow_mode_s, ..self.new_thread(&target, Seq(0), name) };
-        Ok(Some(ThreadCopy { room, named_by }))
+        let place = Box::pin(self.copy(by, &first, Some(ThreadCopy { room, named_by }), to, key)).await?;
+        if let Some((new, _)) = self.stored(to, place.seq).await?.and_then(|copy| copy.thread) {
+            self.store().put_thread_origin(new, origin).await.or_unavailable()?;
+        }
+        Ok(place)
     }
 
     /// Deletes the copy of an original that was deleted during its move.

@@ -3,13 +3,12 @@
 use hubbub_protocol::{
     attachment::Attachment,
     error::Refusal,
-    event::{EventBody, Forwarded},
+    event::Forwarded,
     ids::{MessageKey, RoomId, Seq, UserId},
     limits::POLL_ANSWERS_MAX,
     message::{Message, MessageState},
     permissions::Permissions,
     rest::{ForwardMessage, Thread},
-    text::Mentions,
 };
 use hubbub_storage::metadata;
 
@@ -18,10 +17,7 @@ use super::{
     json::Json,
     request::{NewThread, RoomRequest},
 };
-use crate::{answer::OrUnavailable, caller::Caller, metadata_cache::Access};
-
-/// How long before a reply its copy may be dated, by the clock of another node.
-const COPY_SKEW_MS: i64 = 120_000;
+use crate::{caller::Caller, metadata_cache::Access};
 
 impl Rooms {
     /// Checks a post's extras and looks its files up. Replying to a message request accepts it.
@@ -139,41 +135,17 @@ impl Rooms {
         self.call(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
     }
 
-    /// Makes the copy in `parent` agree with a reply that was also sent there. The copy has the reply's key, so it is
-    /// sent once however often this is called. `by` has caused the change; only a new reply creates a copy.
-    pub async fn mirror(
-        &self,
-        parent: RoomId,
-        reply: MessageState,
-        by: UserId,
-        is_new: bool,
-    ) -> Result<(), Refusal> {
-        let Some(key) = reply.key.filter(|_| reply.also_to_room) else { return Ok(()) };
-        if is_new && !reply.deleted {
-            let forwarded =
-                Some(Forwarded { room: reply.room, seq: reply.seq, by: reply.by, ts: reply.ts, from_thread: true });
-            let post = NewPost {
-                extras: PostExtras { forwarded, ..PostExtras::default() }.if_any(),
-                files: ids_of(&reply.files),
-                ..NewPost::of(key, reply.text)
-            };
-            return self.post(Caller::without_device(reply.by), parent, post).await.map(drop);
-        }
-        let found = self.store().find_key(parent, reply.by, key, reply.ts.plus_ms(-COPY_SKEW_MS)).await;
-        let Some(target) = found.or_unavailable()?.map(|found| found.seq) else { return Ok(()) };
-        let copy = self.store().message(parent, target).await.or_unavailable()?;
-        let is_outdated = |copy: MessageState| {
-            copy.forwarded.is_some_and(|from| from.from_thread) && (reply.deleted || copy.text != reply.text)
+    /// Sends the copy of a reply to `parent`. It has the reply's key, so it is sent once however often this is called.
+    pub async fn send_copy(&self, parent: RoomId, reply: MessageState) -> Result<(), Refusal> {
+        let Some(key) = reply.key else { return Ok(()) };
+        let forwarded =
+            Some(Forwarded { room: reply.room, seq: reply.seq, by: reply.by, ts: reply.ts, from_thread: true });
+        let post = NewPost {
+            extras: PostExtras { forwarded, ..PostExtras::default() }.if_any(),
+            files: ids_of(&reply.files),
+            ..NewPost::of(key, reply.text)
         };
-        if !copy.is_some_and(is_outdated) {
-            return Ok(());
-        }
-        let (by, body) = if reply.deleted {
-            (by, EventBody::MessageDeleted { target, reason: None, moved_to: None })
-        } else {
-            (reply.by, EventBody::MessageEdited { target, text: reply.text, mentions: Mentions::default() })
-        };
-        self.record(parent, by, body, Vec::new()).await.map(drop)
+        self.post(Caller::without_device(reply.by), parent, post).await.map(drop)
     }
 }
 

@@ -2,11 +2,15 @@
 
 use hubbub_protocol::{
     emoji::Emoji,
-    event::{EventBody, Forwarded, MessageContent, Moved},
+    event::{Event, EventBody, MessageContent, Moved},
     ids::{MessageKey, Seq, UserId},
     message::MessageState,
+    room::THREAD_NAME,
+    text::Text,
+    thread_title::is_beginning_of,
+    time::Timestamp,
 };
-use hubbub_storage::{Effect, metadata::Room};
+use hubbub_storage::{Effect, metadata::Room, moves::Place};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
@@ -44,7 +48,7 @@ impl MessageCopy {
             mentions: original.mentions.clone(),
             imported: original.imported.clone(),
             poll: original.poll.as_ref().map(|state| state.poll.clone()),
-            forwarded: original.forwarded.map(|from| Forwarded { from_thread: false, ..from }),
+            forwarded: original.forwarded,
             also_to_room: false,
             moved: Some(Moved { room, seq, ts: original.written_at(), by, edited_at }),
         };
@@ -72,6 +76,58 @@ pub fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
     MessageKey(uuid::Uuid::from_u128(first.0.as_u128() ^ u128::from(reply.0)))
 }
 
+/// The key of the message that keeps the title of a merged thread. No reply has such a seq.
+pub(super) fn title_key(first: MessageKey) -> MessageKey {
+    reply_key(first, Seq(1 << 60))
+}
+
+/// A message that no log has. Without a text, it is a deleted one.
+pub(super) fn stand_in(Place { room, seq }: Place, by: UserId, ts: Timestamp, text: String) -> MessageState {
+    let deleted = text.is_empty();
+    let body = EventBody::MessageCreated(Box::new(MessageContent { text, ..MessageContent::default() }));
+    let begun = MessageState::begin(&Event { room, seq, ts, by, key: None, body });
+    MessageState { deleted, ..begun.expect("the event creates a message") }
+}
+
+/// What becomes of the title of a thread that is merged into another.
+#[derive(Debug)]
+pub(super) enum MergedTitle {
+    /// The first message says the same.
+    Dropped,
+    /// The first message gets this text, which begins with the title.
+    Joined(String),
+    /// It is a message of its own: the words are somebody else's, or the first message cannot take them.
+    Apart,
+}
+
+impl MergedTitle {
+    pub(super) fn of(title: &str, named_by: UserId, first: &MessageState) -> Self {
+        if title == THREAD_NAME || is_beginning_of(title, &first.text) || first.text.contains(title) {
+            return Self::Dropped;
+        }
+        // A later import would put the archive's text back.
+        let is_fixed =
+            first.deleted || first.poll.is_some() || first.forwarded.is_some() || first.imported.is_some();
+        match Text::parse(format!("{title}\n\n{}", first.text).trim_end().to_owned()) {
+            Ok(text) if named_by == first.by && !is_fixed => Self::Joined(text.into_string()),
+            _ => Self::Apart,
+        }
+    }
+}
+
+/// Whether `other` is about the same emoji as the added reaction `body`, or both are votes.
+pub(super) fn is_same_subject(other: &EventBody, body: &EventBody) -> bool {
+    use EventBody::{PollVoted, ReactionAdded, ReactionRemoved};
+    match (other, body) {
+        (
+            ReactionAdded { emoji: other, .. } | ReactionRemoved { emoji: other, .. },
+            ReactionAdded { emoji, .. },
+        ) => other == emoji,
+        (PollVoted { .. }, PollVoted { .. }) => true,
+        _ => false,
+    }
+}
+
 /// A hash of a message's mutable parts. The original is deleted only if it still matches the copied state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fingerprint([u8; 32]);
@@ -89,6 +145,10 @@ pub(crate) fn missing_events(original: &MessageState, copy: &MessageState) -> Ve
     let (target, mut events) = (copy.seq, Vec::new());
     if copy.deleted {
         return events;
+    }
+    if original.deleted {
+        let by = copy.moved.map_or(copy.by, |moved| moved.by);
+        return vec![(by, EventBody::MessageDeleted { target, reason: None, moved_to: None })];
     }
     if original.text != copy.text && original.edited_at >= copy.edited_at {
         // The edit of the original has already notified newly mentioned users.

@@ -132,7 +132,7 @@ async fn message(
     SignedIn(caller): SignedIn,
     ApiPath((room, seq)): ApiPath<(RoomId, u64)>,
 ) -> ApiResult<Json<Message>> {
-    Ok(Json(app.hub.rooms().message(caller, room, Seq(seq)).await?))
+    Ok(Json(app.hub.rooms().linked_message(caller, room, Seq(seq)).await?))
 }
 
 /// Edits the text of the caller's message.

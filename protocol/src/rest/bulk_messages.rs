@@ -13,7 +13,7 @@ pub struct MoveMessages {
     pub seqs: Vec<Seq>,
     /// A room or thread of the same community.
     pub to: RoomId,
-    /// Moves them even if more people can read them there.
+    /// Moves them even if more people can read them there, or its retention removes them.
     #[serde(default)]
     pub confirm: bool,
 }

@@ -31,6 +31,7 @@ use crate::{
     mail::MailAddress,
     metadata::{Community, Invite, Member, Profile, ResumeState, Room, Session, User},
     moderation::ModerationEffect,
+    moves::{Place, ThreadOrigin},
     notifications::ChosenLevel,
     push::PushSubscription,
     read_state::UnreadMentions,
@@ -74,6 +75,9 @@ pub(super) struct Metadata {
     pub(super) push_subscriptions: BTreeMap<DeviceId, PushSubscription>,
     pub(super) room_preferences: BTreeMap<(UserId, RoomId), RoomPreference>,
     pub(super) follows: BTreeMap<(RoomId, UserId), Follow>,
+    pub(super) moves: BTreeMap<(RoomId, Seq), Place>,
+    pub(super) reply_copies: BTreeMap<(RoomId, Seq), Place>,
+    pub(super) thread_origins: BTreeMap<RoomId, ThreadOrigin>,
     pub(super) activity: BTreeMap<RoomId, Timestamp>,
     /// Each with the time of its pending reminder.
     pub(super) saved: BTreeMap<(UserId, RoomId, Seq), (Saved, Option<Timestamp>)>,

@@ -21,6 +21,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0012_jobs.sql"),
     include_str!("schema/0013_retention.sql"),
     include_str!("schema/0014_members.sql"),
+    include_str!("schema/0015_moves.sql"),
 ];
 
 /// The schema this program writes.

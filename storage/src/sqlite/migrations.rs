@@ -18,6 +18,7 @@ pub(super) const MIGRATIONS: &[&str] = &[
     include_str!("schema/0014_jobs.sql"),
     include_str!("schema/0015_retention.sql"),
     include_str!("schema/0016_members.sql"),
+    include_str!("schema/0017_moves.sql"),
 ];
 
 /// The schema this program writes.

@@ -375,6 +375,12 @@ pub(super) const TABLES: &[Table] = &[
             ("version", Number),
         ],
     ),
+    table("message_move", &[("room_id", Number), ("seq", Number), ("to_room", Number), ("to_seq", Number)]),
+    table("reply_copy", &[("room_id", Number), ("seq", Number), ("to_room", Number), ("to_seq", Number)]),
+    table(
+        "thread_origin",
+        &[("room_id", Number), ("first_by", Number), ("named_by", Number), ("named_at", Number)],
+    ),
     table("named_lock", &[("name", Text), ("expires_at", Number)]),
     table("rate_limit", &[("name", Text), ("empty_at", Number)]),
     table(

@@ -23,7 +23,15 @@ pub struct Replies {
 
 impl Rooms {
     /// The replies of a thread that ends at `head`, for a caller who has read it up to `read`.
-    pub async fn replies(&self, caller: Caller, thread: RoomId, read: Seq, head: Seq) -> Result<Replies, Refusal> {
+    /// Moved replies are unread only from the caller's `mark` on.
+    pub async fn replies(
+        &self,
+        caller: Caller,
+        thread: RoomId,
+        read: Seq,
+        head: Seq,
+        mark: Option<Seq>,
+    ) -> Result<Replies, Refusal> {
         if head == Seq(0) {
             return Ok(Replies::default());
         }
@@ -35,7 +43,8 @@ impl Rooms {
         }
         page.messages.retain(|message| !message.deleted);
         let is_new = |message: &MessageState| {
-            message.seq > read && message.by != caller.user && message.imported.is_none() && message.moved.is_none()
+            let counts = message.moved.is_none() || mark.is_some_and(|mark| mark <= message.seq);
+            message.seq > read && message.by != caller.user && message.imported.is_none() && counts
         };
         let new = page.messages.iter().map(|message| u32::from(is_new(message))).sum();
         let last = self.seen_by(caller.user, Vec::from_iter(page.messages.pop())).await?.pop();

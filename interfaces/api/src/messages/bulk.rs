@@ -23,7 +23,7 @@ pub(super) fn routes() -> Routes {
     responses(
         (status = 200, description = "Their new places", body = rest::Moves),
         (status = 403, description = "`not_member`, `forbidden`"),
-        (status = 409, description = "`wider_audience`, `archived`, `conflict`"),
+        (status = 409, description = "`wider_audience`, `would_expire`, `archived`, `conflict`"),
         (status = 422, description = "`blocked_by_automod`"),
     )
 )]

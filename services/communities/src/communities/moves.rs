@@ -3,6 +3,9 @@
 //! A room has at most one such job. A request that finds another one finishes that first, so a retry after a crash
 //! continues with the copies that exist.
 
+mod belongings;
+mod earlier;
+mod risks;
 mod threads;
 
 use std::{collections::HashMap, sync::Arc};
@@ -11,7 +14,6 @@ use hubbub_actors::{
     Caller,
     answer::{OrUnavailable as _, busy},
     metadata_cache::Access,
-    permissions::{is_open, is_published},
 };
 use hubbub_jobs::{JobError, Payload, Queue};
 use hubbub_protocol::{
@@ -27,7 +29,7 @@ use hubbub_storage::{ModerationEffect, jobs::Job, metadata::Room};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::{Members, shared::Shared};
+use super::shared::Shared;
 
 /// Moves of others that a request finishes before it reports `busy`.
 const TURNS_MAX: usize = 4;
@@ -64,8 +66,8 @@ impl MessageMoves {
     /// Moves messages out of the room `from`. Repeating the request gives the same result.
     ///
     /// # Errors
-    /// `bad_request`, `forbidden`, `not_found`, `archived`, `conflict`, `blocked_by_automod` or `wider_audience`, and
-    /// nothing is moved. After `busy` or `unavailable` the move may still be finished in the background.
+    /// `bad_request`, `forbidden`, `not_found`, `archived`, `conflict`, `blocked_by_automod`, `wider_audience` or
+    /// `would_expire`, and nothing is moved. After `busy` or `unavailable` the move may still be finished later.
     pub async fn move_messages(
         &self,
         caller: Caller,
@@ -79,10 +81,14 @@ impl MessageMoves {
             source.community.filter(|_| may_move).ok_or_else(|| Refusal::forbidden("move messages here"))?;
         let target = self.shared.metadata_cache.access(caller.user, to).await?;
         self.check_rooms(&source, &target).await?;
-        let messages = self.shared.rooms.selected(from, &seqs).await?;
+        let messages = self.shared.rooms.selected(caller.user, from, &seqs).await?;
         let mut threads = Vec::new();
         for message in &messages {
-            threads.extend(self.shared.rooms.thread_of(message).await?);
+            let thread = self.shared.rooms.thread_of(message).await?;
+            if message.deleted && message.moved_to.is_none() && thread.is_none() {
+                return Err(Refusal::not_found("message"));
+            }
+            threads.extend(thread);
         }
         if target.room.kind == RoomKind::Forum && messages.len() > threads.len().max(1) {
             let text =
@@ -90,11 +96,11 @@ impl MessageMoves {
             return Err(Refusal::field("to", text));
         }
         messages.iter().try_for_each(|message| check_message(message, &target))?;
-        self.check_threads(&threads, &target).await?;
-        if !confirm && self.is_wider(caller.user, community, &source, &target.room).await? {
-            let message =
-                "more people can read that room than this one: to move the messages anyway, set `confirm`";
-            return Err(Refusal::new(ErrorCode::WiderAudience, message));
+        let mut dates = self.check_threads(&threads, &target).await?;
+        dates.extend(messages.iter().filter(|message| !message.deleted).map(MessageState::written_at));
+        if !confirm {
+            let context = self.shared.context(caller.user, community).await?;
+            Box::pin(self.check_risks(&context, &source, &target.room, &dates)).await?;
         }
         let now = env.now().0.cast_unsigned();
         let key = || MessageKey(uuid::Builder::from_unix_timestamp_millis(now, &rand::random()).into_uuid());
@@ -122,32 +128,6 @@ impl MessageMoves {
         Ok(())
     }
 
-    /// Whether anyone can read `to` who cannot read `from`: a visitor from the web, a future member, or a member.
-    async fn is_wider(
-        &self,
-        user: UserId,
-        community: CommunityId,
-        from: &Arc<Room>,
-        to: &Arc<Room>,
-    ) -> Result<bool, Refusal> {
-        let (metadata_cache, community) = (&self.shared.metadata_cache, self.shared.metadata(community).await?);
-        let (from, to) = (metadata_cache.above(from).await?, metadata_cache.above(to).await?);
-        let is_readable = |room: &Room| is_open(room, &community, Permissions::HISTORY);
-        if is_published(&to, &community) && !is_published(&from, &community)
-            || is_readable(&to) && !is_readable(&from)
-        {
-            return Ok(true);
-        }
-        if from.id == to.id || is_readable(&from) && from.overwrites.is_empty() {
-            return Ok(false);
-        }
-        let members = Members::new(&self.shared);
-        let (_, mut before) = members.viewers(user, &from, 0..u64::MAX).await?;
-        let (_, after) = members.viewers(user, &to, 0..u64::MAX).await?;
-        before.sort_unstable();
-        Ok(after.iter().any(|viewer| before.binary_search(viewer).is_err()))
-    }
-
     /// Stores the move as its room's job, after finishing any that is there, and runs it.
     async fn run_in_turn(&self, request: Move) -> Result<Moves, Refusal> {
         let (jobs, store) = (&self.shared.env.jobs, &self.shared.env.store);
@@ -168,19 +148,22 @@ impl MessageMoves {
     pub(crate) async fn run(self, job: Move) -> Result<Moves, JobError> {
         let (Move { community, by, from, to, messages, answers, audit }, store) = (job, &self.shared.env.store);
         let (mut moved, mut audit) = (Vec::new(), Some(audit));
+        let selected: Vec<Seq> = messages.iter().map(|(seq, _)| *seq).collect();
         for (seq, key) in messages {
             if store.room(to).await?.is_none() {
                 break;
             }
+            let Some(original) = self.shared.rooms.movable(by, from, seq).await? else { continue };
             // A repeated request has nothing left to move, and adds no entry.
-            let is_pending = audit.is_some() && store.message(from, seq).await?.is_some_and(|found| !found.deleted);
+            let is_pending = original.moved_to.is_none() && (!original.deleted || original.thread.is_some());
             if let Some(entry) = audit.take_if(|_| is_pending) {
                 store.apply(&[ModerationEffect::AddAuditEntry(entry).of(community)]).await?;
             }
             let place = Box::pin(self.shared.rooms.move_message(by, (from, seq), to, key)).await?;
             let Some(place) = place else { continue };
             if place.room == to {
-                Box::pin(self.move_thread(by, (from, seq), place, key, &answers)).await?;
+                Box::pin(self.shared.rooms.withdraw_copy(by, &original, place, &[])).await?;
+                Box::pin(self.move_thread(by, (from, seq), place, key, &answers, &selected)).await?;
             }
             moved.push(MessageMove { from: seq, room: place.room, seq: place.seq });
         }
@@ -195,7 +178,7 @@ fn check_message(message: &MessageState, target: &Access) -> Result<(), Refusal>
             let text = format!("message {} is already in another room: move it from there", message.seq);
             return Err(Refusal::new(ErrorCode::Conflict, text));
         }
-        None if message.deleted => return Err(Refusal::not_found("message")),
+        None if message.deleted => return Ok(()),
         None => {}
     }
     if !message.files.is_empty() && !target.permissions.has(Permissions::ATTACH) {

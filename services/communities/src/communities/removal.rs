@@ -90,6 +90,7 @@ impl Removal {
                 scan.extend().await?;
             }
             self.rewrite().await?;
+            Box::pin(self.forget_recorded_names()).await?;
             for thread in std::mem::take(&mut self.threads) {
                 self.delete_if_unanswered(thread).await?;
             }
@@ -116,15 +117,25 @@ impl Removal {
             seqs.reverse();
             // One event deletes all of an author's messages between its ends, so forwards go one by one.
             for seqs in seqs.chunks(if author == self.user { seqs.len() } else { 1 }) {
-                let count = self.shared.purge_room(self.by, author, room, seqs.to_vec()).await?;
+                let count = self.shared.purge_room(self.by, author, room, seqs.to_vec(), self.since()).await?;
                 self.removed.messages += if author == self.user { count } else { 0 };
             }
         }
         for event in own {
             self.note_integration(&event);
+            if let Some(since) = self.since()
+                && self.shared.rooms.carried_from(&event).await?.is_some_and(|acted_at| acted_at < since)
+            {
+                continue;
+            }
             Box::pin(self.undo(event)).await?;
         }
         if self.rewritten.len() >= REWRITES_MAX { self.rewrite().await } else { Ok(()) }
+    }
+
+    /// The start of a purge's time.
+    fn since(&self) -> Option<Timestamp> {
+        if let Reach::Purge(_, time) = &self.reach { Some(*time.start()) } else { None }
     }
 
     async fn is_in_reach(&self, event: &Event) -> Result<bool, Refusal> {

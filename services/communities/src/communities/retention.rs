@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
 use self::expired::Expired;
-use super::shared::Shared;
+use super::{moves::MessageMoves, shared::Shared};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// The interval between passes over all communities, and the delay before the first.
@@ -100,6 +100,7 @@ impl Retention {
         runner.periodic(periodic, self, |this| async move { this.apply_to_all().await.map(|()| None) });
         runner.queue(self, |this, Apply { community }| async move {
             let Some(community) = this.shared.env.store.community(community).await? else { return Ok(()) };
+            MessageMoves::new(&this.shared).record_earlier().await?;
             Ok(this.apply(&community, false).await?)
         });
         runner.queue(self, |this, Remove { room, to }| async move {
@@ -175,6 +176,7 @@ impl Retention {
     }
 
     async fn apply_to_all(&self) -> Result<(), JobError> {
+        MessageMoves::new(&self.shared).record_earlier().await?;
         let (mut after, mut outcome) = (None, Ok(()));
         loop {
             let communities = self.shared.env.store.list_communities(None, after, COMMUNITIES_AT_ONCE).await?;
@@ -224,6 +226,10 @@ impl Retention {
             {
                 self.delete_thread(community, thread.id, head).await?;
                 continue;
+            }
+            if first_goes || due(&expired).is_some() {
+                let origin = self.shared.rooms.origin_of(thread).await?;
+                store.put_thread_origin(thread.id, origin).await.or_unavailable()?;
             }
             if let Some(to) = due(&expired) {
                 self.cut(community, thread.id, to, Vec::new()).await?;

@@ -79,6 +79,7 @@ pub(crate) fn rest_room_with(
         locked: room.locked,
         solved: room.solved,
         answer: room.answer,
+        first_by: None,
         auto_archive_s: room.auto_archive_s,
         retention_days: room.retention_days,
         request: false,
@@ -114,7 +115,9 @@ impl RoomManager {
     /// A room as REST returns it to a caller with these permissions.
     async fn rest_room(&self, room: &metadata::Room, permissions: Permissions) -> Result<Room, Refusal> {
         let head = self.shared.rooms.head(room.id).await?;
-        Ok(rest_room_with(room, head, self.shared.metadata_cache.is_archived(room).await?, Some(permissions)))
+        let archived = self.shared.metadata_cache.is_archived(room).await?;
+        let first_by = self.recorded_author(room, permissions).await?;
+        Ok(Room { first_by, ..rest_room_with(room, head, archived, Some(permissions)) })
     }
 
     /// A room that the caller has just created. A failed read must not turn that success into an error.
@@ -127,7 +130,8 @@ impl RoomManager {
     async fn rest_changed_room(&self, caller: Caller, room: &metadata::Room, before: &Room) -> Room {
         let head = self.shared.rooms.head(room.id).await.unwrap_or(before.head);
         let archived = self.shared.metadata_cache.is_archived(room).await.unwrap_or(room.archived);
-        rest_room_with(room, head, archived, self.permissions_in(caller, room.id).await.or(before.permissions))
+        let permissions = self.permissions_in(caller, room.id).await.or(before.permissions);
+        Room { first_by: before.first_by, ..rest_room_with(room, head, archived, permissions) }
     }
 
     async fn permissions_in(&self, caller: Caller, room: RoomId) -> Option<Permissions> {

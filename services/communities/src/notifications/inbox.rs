@@ -41,22 +41,24 @@ impl Notifications {
         let has_more = found.len() > limit;
         found.truncate(limit);
         let next = found.last().filter(|_| has_more).map(Notification::place);
-        let mut seen = HashSet::new();
-        found.retain(|one| {
-            one.by != user && joined_at.get(&one.recipient) <= Some(&one.ts) && seen.insert((one.room, one.seq))
-        });
+        found.retain(|one| one.by != user && joined_at.get(&one.recipient) <= Some(&one.ts));
 
         let markers = self.deps.notifier.read_markers(user).await?;
         let mut blocked = HashSet::new();
         for author in found.iter().map(|one| one.by).collect::<BTreeSet<_>>() {
             blocked.extend(store.blockers(&[user], author).await.or_unavailable()?.first().map(|_| author));
         }
-        let mut items = Vec::with_capacity(found.len());
+        let (mut items, mut seen) = (Vec::with_capacity(found.len()), HashSet::new());
         for one in found.iter().filter(|one| !blocked.contains(&one.by)) {
             let message = unless_refused(self.deps.rooms.message_after_moves(caller, one.room, one.seq).await)?;
-            let Some(message) = message.filter(|message| !message.deleted) else { continue };
+            let Some(message) =
+                message.filter(|message| !message.deleted && seen.insert((message.room, message.seq)))
+            else {
+                continue;
+            };
             let Some(room) = metadata_cache.room(message.room).await? else { continue };
-            let unread = message.room == one.room && markers.get(&one.room) < Some(&one.event_seq);
+            let read = markers.get(&one.room).copied().unwrap_or_default();
+            let unread = (message.room, message.seq) == (one.room, one.seq) && read < one.event_seq;
             items.push(InboxItem {
                 reason: one.cause,
                 ts: one.ts,

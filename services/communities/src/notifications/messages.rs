@@ -16,7 +16,9 @@ use hubbub_protocol::{
     text::Mentions,
     thread_title::is_beginning_of,
 };
-use hubbub_storage::{StoredEvent, effect::but_for, inbox::Notification, metadata::Room, threads::Follow};
+use hubbub_storage::{
+    StoredEvent, effect::but_for, inbox::Notification, metadata::Room, moves::Place, threads::Follow,
+};
 
 use super::{
     batch::{About, Batch, CHUNK},
@@ -79,9 +81,10 @@ impl Batch<'_> {
                     Box::pin(self.edited(&mut run, about, text, mentions)).await?
                 }
                 EventBody::MessageDeleted { moved_to, .. } => {
-                    // The inbox keeps a moved message, unless its notification also holds a badge of the old room.
-                    self.withdraw(&about, (seq, seq), |one| moved_to.is_none() || one.cause.adds_to_badge())
-                        .await?;
+                    if let Some(to) = moved_to {
+                        self.follow_move(&about, *to).await?;
+                    }
+                    self.withdraw(&about, (seq, seq), |_| true).await?;
                     self.mirror(&about, false).await?;
                 }
                 // Its notifications are deleted with its events.
@@ -208,7 +211,7 @@ impl Batch<'_> {
             Some(EventBody::MessageEdited { text, mentions, .. }) => (text, mentions),
             _ => return Ok(()),
         };
-        if message.also_to_room {
+        if message.also_to_room || message.moved.is_some() {
             self.mirror(&about, false).await?;
         }
         let is_large = has_large_audience(&about, mentions) || has_large_audience(&about, &mentions_before);
@@ -277,18 +280,32 @@ impl Batch<'_> {
         Ok(true)
     }
 
-    /// Brings the copy of a reply in its thread's room up to date.
-    async fn mirror(&self, about: &About, is_new: bool) -> Result<(), Refusal> {
-        let Some(parent) = about.room.parent else { return Ok(()) };
-        let Some(reply) = self.deps.env.store.message(about.room.id, about.seq).await.or_unavailable()? else {
+    /// Takes along the notifications of a moved message, since some may have been decided only after its move.
+    async fn follow_move(&mut self, about: &About, to: Place) -> Result<(), Refusal> {
+        let (room, seq) = (about.room.id, about.seq);
+        if self.decisions.added.iter().any(|added| added.room == room) {
+            self.store_part().await?;
+        }
+        if self.deps.env.store.notifications_about(room, seq, seq, 1).await.or_unavailable()?.is_empty() {
             return Ok(());
+        }
+        self.deps.rooms.record_move(Place { room, seq }, to).await
+    }
+
+    /// Sends the copy of a new reply to its thread's room, or brings a copy up to date.
+    async fn mirror(&self, about: &About, is_new: bool) -> Result<(), Refusal> {
+        let rooms = &self.deps.rooms;
+        let (_, Some(reply)) = rooms.locate(about.room.id, about.seq).await? else { return Ok(()) };
+        let outcome = match about.room.parent.filter(|_| is_new && reply.also_to_room && !reply.deleted) {
+            Some(parent) => Box::pin(rooms.send_copy(parent.room, reply)).await,
+            None => Box::pin(rooms.update_copy(reply, about.by)).await,
         };
-        match self.deps.rooms.mirror(parent.room, reply, about.by, is_new).await {
+        match outcome {
             Err(refusal) if refusal.code.retryable() && self.deps.env.now().ms_since(about.ts) < MIRROR_FOR_MS => {
                 return Err(refusal);
             }
             Err(refusal) => {
-                tracing::info!(room.id = %parent.room, %refusal, "could not mirror a reply to its parent room")
+                tracing::info!(room.id = %about.room.id, %refusal, "could not mirror a reply to its parent room")
             }
             Ok(()) => {}
         }

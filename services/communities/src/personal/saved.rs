@@ -10,6 +10,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{RoomId, Seq, UserId},
     limits::SAVED_MAX,
+    message::Message,
     notification::Cause,
     push::Push,
     rest::SavedMessage,
@@ -60,7 +61,8 @@ impl Personal {
         seq: Seq,
         remind_at: Option<Timestamp>,
     ) -> Result<(), Refusal> {
-        if self.rooms.message(caller, room, seq).await?.deleted {
+        let Message { room, seq, deleted, .. } = self.rooms.message_after_moves(caller, room, seq).await?;
+        if deleted {
             return Err(Refusal::not_found("message"));
         }
         remind_at.map(|at| self.check_is_ahead("remind_at", at)).transpose()?;
@@ -81,12 +83,16 @@ impl Personal {
         Ok(())
     }
 
-    /// Removes a saved message, if it is saved.
+    /// Removes a saved message, if it is saved. Any place that it has had names it.
     ///
     /// # Errors
     /// `unavailable`.
     pub async fn unsave(&self, user: UserId, room: RoomId, seq: Seq) -> Result<(), Refusal> {
         self.env.store.delete_saved(user, room, seq).await.or_unavailable()?;
+        let (now, _) = self.rooms.locate(room, seq).await?;
+        if (now.room, now.seq) != (room, seq) {
+            self.env.store.delete_saved(user, now.room, now.seq).await.or_unavailable()?;
+        }
         self.push_changed(user, "saved_changed");
         Ok(())
     }

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use hubbub_jobs::{Follower, Positions};
 use hubbub_protocol::{
     error::Refusal,
-    event::{Event, EventBody, Imported},
+    event::{Event, EventBody, MessageContent},
     ids::{CommunityId, EntryId},
     rest::WebhookFilter,
     shard::ShardId,
@@ -90,6 +90,12 @@ impl Webhooks {
         Ok(sending)
     }
 
+    /// Whether a move has only repeated a reaction, a vote or a thread in the new room.
+    async fn is_carried_over(&self, event: &StoredEvent) -> Result<bool, Refusal> {
+        let Ok(event) = Event::decode(&event.push) else { return Ok(false) };
+        Ok(self.hub.rooms().carried_from(&event).await?.is_some())
+    }
+
     async fn deliveries_for(&self, events: &[StoredEvent]) -> Result<Vec<Delivery>, Refusal> {
         let communities = self.hub.store().sending_communities().await.or_unavailable()?;
         // Another node may have advanced the stored positions while no webhook was active.
@@ -97,7 +103,7 @@ impl Webhooks {
             (self.hub.store().webhook_positions().await.or_unavailable()?, self.placement.shard_bits());
         let is_new = |event: &StoredEvent| stored.get(&bits.shard_of(event.room)) < Some(&event.shard_seq);
         let (mut webhooks, mut deliveries) = (HashMap::new(), Vec::new());
-        for event in events.iter().filter(|event| is_new(event) && !Imported::is_in(&event.push)) {
+        for event in events.iter().filter(|event| is_new(event) && !MessageContent::is_backdated_in(&event.push)) {
             let Some(room) = self.hub.metadata_cache().room(event.room).await? else { continue };
             let Some(community) = room.community.filter(|id| communities.contains(id)) else { continue };
             if let Entry::Vacant(unread) = webhooks.entry(community) {
@@ -106,6 +112,7 @@ impl Webhooks {
             for webhook in webhooks.get(&community).into_iter().flatten() {
                 if webhook.sending().is_some_and(|outgoing| passes(outgoing, event, &room, bits.shard_of(room.id)))
                     && self.may_send(webhook, room.id).await?
+                    && !self.is_carried_over(event).await?
                 {
                     deliveries.push(Delivery {
                         id: EntryId::from_raw(self.hub.next_id()),

@@ -112,6 +112,7 @@ mod tests {
             locked: false,
             solved: false,
             answer: None,
+            first_by: None,
             request: false,
             declined: false,
             auto_archive_s: None,

@@ -55,7 +55,8 @@ impl Moderation {
         // Messages go first: they are what members see, and the store knows the rooms that have any.
         let mut outcome = Ok(());
         for (room, head) in rooms.into_iter().zip(heads) {
-            let purged = self.shared.purge_room(by, user, room, self.sent_in(room, head, user, &time).await?).await;
+            let seqs = self.sent_in(room, head, user, &time).await?;
+            let purged = self.shared.purge_room(by, user, room, seqs, Some(since)).await;
             // A room may have been deleted, and an unresponsive one must not block the others.
             outcome = outcome.and(unless_refused(purged).map(drop));
         }

@@ -113,11 +113,19 @@ impl Moderation {
         let except = self.hidden_subject(caller.user, id).await?;
         let mut shown = Vec::new();
         for report in self.shared.env.store.reports(id, except, after, limit).await.or_unavailable()? {
+            let report = self.after_moves(report).await?;
             let text = self.reported_text(caller, &report).await?;
             let Report { id, reporter, user, room, seq, reason, created_at, .. } = report;
             shown.push(rest::ModerationReport { id, reporter, user, room, seq, reason, text, created_at });
         }
         Ok(shown)
+    }
+
+    /// A report with the place that its message has now.
+    async fn after_moves(&self, report: Report) -> Result<Report, Refusal> {
+        let Some((room, seq)) = report.room.zip(report.seq) else { return Ok(report) };
+        let (place, _) = self.shared.rooms.locate(room, seq).await?;
+        Ok(Report { room: Some(place.room), seq: Some(place.seq), ..report })
     }
 
     async fn reported_text(&self, caller: Caller, report: &Report) -> Result<Option<String>, Refusal> {
@@ -153,6 +161,7 @@ impl Moderation {
         for id in also.iter().copied().chain([id]).collect::<BTreeSet<_>>() {
             let report = store.report(community, id).await.or_unavailable()?;
             if let Some(report) = report.filter(|report| Some(report.user) != hidden) {
+                let report = self.after_moves(report).await?;
                 effects.extend(self.verdict(action, &report, outcome));
             }
         }

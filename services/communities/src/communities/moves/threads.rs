@@ -13,27 +13,29 @@ use hubbub_actors::{
 };
 use hubbub_protocol::{
     error::Refusal,
-    event::MovedMessage,
+    event::{Event, EventBody, EventKind, MovedMessage},
     ids::{MessageKey, RoomId, Seq, UserId},
     limits::MOVED_REPLIES_MAX,
     message::MessageState,
     permissions::Permissions,
     rest::UpdateRoom,
     room::THREAD_NAME,
+    time::Timestamp,
 };
-use hubbub_storage::{Window, inbox::Decisions, metadata::Room, threads::Follow};
+use hubbub_storage::{Window, metadata::Room, moves::start_of};
 
-use super::{MessageMoves, check_message, screen};
+use super::{MessageMoves, belongings::MovedReply, check_message, screen};
 use crate::communities::rooms::RoomManager;
 
-/// Replies that are read, and followers that are stored, at once.
+/// Replies or events that are read at once.
 const PAGE: usize = 200;
 
 impl MessageMoves {
-    /// Checks the threads of the messages that are to move to `target`.
-    pub(super) async fn check_threads(&self, threads: &[Room], target: &Access) -> Result<(), Refusal> {
+    /// Checks the threads of the messages that are to move to `target`. Returns when their replies were written.
+    pub(super) async fn check_threads(&self, threads: &[Room], target: &Access) -> Result<Vec<Timestamp>, Refusal> {
+        let mut dates = Vec::new();
         if threads.is_empty() {
-            return Ok(());
+            return Ok(dates);
         }
         let ids: Vec<RoomId> = threads.iter().map(|thread| thread.id).collect();
         if ids.contains(&target.room.id) {
@@ -53,10 +55,13 @@ impl MessageMoves {
             screen(&thread.name, target)?;
             let mut pages = self.replies(thread.id);
             while let Some(page) = pages.try_next().await? {
-                page.iter().filter(|reply| !reply.deleted).try_for_each(|reply| check_message(reply, target))?;
+                for reply in page.iter().filter(|reply| !reply.deleted) {
+                    check_message(reply, target)?;
+                    dates.push(reply.written_at());
+                }
             }
         }
-        Ok(())
+        Ok(dates)
     }
 
     /// Moves the replies of a message whose copy is at `copy` and has the key `key`. Every step is idempotent.
@@ -67,40 +72,83 @@ impl MessageMoves {
         copy: MovedMessage,
         key: MessageKey,
         answers: &HashMap<RoomId, Seq>,
+        selected: &[Seq],
     ) -> Result<(), Refusal> {
         let (metadata_cache, manager) = (&self.shared.metadata_cache, RoomManager::new(&self.shared));
-        let Some(old) = self.thread_at(original).await? else { return Ok(()) };
-        let is_merge = metadata_cache.room(copy.room).await?.is_some_and(|room| room.parent.is_some());
-        let new = if is_merge { Some(copy.room) } else { self.thread_at((copy.room, copy.seq)).await? };
-        // A thread that began after its message was copied stays, like that of a deleted message.
-        let Some(new) = new else { return Ok(()) };
-        unless_refused(manager.update_unlisted_room(by, old, &vacated()).await)?;
-        self.copy_follows(old, new, is_merge).await?;
+        let (store, rooms) = (&self.shared.env.store, &self.shared.rooms);
+        let Some(thread) = self.thread_at(by, original).await? else { return Ok(()) };
+        // A thread that began after its message was copied stays.
+        let Some(new) = self.thread_for(by, copy).await? else { return Ok(()) };
+        let (old, is_merge) = (thread.id, new == copy.room);
+        if store.recorded_move(start_of(old)).await.or_unavailable()?.is_some() {
+            return Ok(());
+        }
+        if !is_merge && !thread.topic.is_empty() {
+            // In its author's name, so that erasing them still removes it.
+            let author = rooms.last_set(old, "topic").await?.map_or(by, |(author, _)| author);
+            let topic = UpdateRoom { topic: Some(thread.topic.clone()), ..UpdateRoom::default() };
+            unless_refused(manager.update_unlisted_room(author, new, &topic).await)?;
+        }
+        // Before the thread closes, or a scheduled reply could fail.
+        self.move_belongings(old, new).await?;
+        Box::pin(self.vacate(by, old)).await?;
         // Without an upper bound, two threads merged into each other concurrently could pass replies back and forth.
         let end = self.shared.env.store.heads(&[old]).await.or_unavailable()?.pop().unwrap_or_default();
-        let mut pages = self.replies(old);
-        while let Some(page) = pages.try_next().await? {
-            for MessageState { seq, .. } in page {
-                if seq > end || metadata_cache.room(new).await?.is_none() {
+        let (mut pages, mut moved) = (self.replies(old), Vec::new());
+        'replies: while let Some(page) = pages.try_next().await? {
+            for reply in page {
+                let seq = reply.seq;
+                if metadata_cache.room(new).await?.is_none() {
                     return Ok(());
+                }
+                if seq > end {
+                    break 'replies;
                 }
                 let place =
                     Box::pin(self.shared.rooms.move_message(by, (old, seq), new, reply_key(key, seq))).await?;
-                let is_answer = !is_merge && answers.get(&old) == Some(&seq);
-                if let Some(place) = place.filter(|place| is_answer && place.room == new) {
+                let Some(place) = place.filter(|place| place.room == new) else { continue };
+                Box::pin(rooms.withdraw_copy(by, &reply, place, selected)).await?;
+                moved.extend(MovedReply::of(&reply, place.seq));
+                if !is_merge && answers.get(&old) == Some(&seq) {
                     let accepted = UpdateRoom { answer: Some(Some(place.seq)), ..UpdateRoom::default() };
                     unless_refused(manager.update_unlisted_room(by, new, &accepted).await)?;
                 }
             }
         }
-        Ok(())
+        Box::pin(self.move_followers(&thread, new, is_merge, &moved)).await?;
+        rooms.record_move(start_of(old), copy).await
     }
 
-    async fn thread_at(&self, (room, seq): (RoomId, Seq)) -> Result<Option<RoomId>, Refusal> {
-        let Some(message) = self.shared.env.store.message(room, seq).await.or_unavailable()? else {
-            return Ok(None);
-        };
-        Ok(self.shared.rooms.thread_of(&message).await?.map(|thread| thread.id))
+    pub(super) async fn thread_at(&self, by: UserId, (room, seq): (RoomId, Seq)) -> Result<Option<Room>, Refusal> {
+        let Some(message) = self.shared.rooms.movable(by, room, seq).await? else { return Ok(None) };
+        self.shared.rooms.thread_of(&message).await
+    }
+
+    /// The thread for the replies to a message that is now at `first`: the one that it is in, or else its own.
+    pub(super) async fn thread_for(&self, by: UserId, first: MovedMessage) -> Result<Option<RoomId>, Refusal> {
+        if self.shared.metadata_cache.room(first.room).await?.is_some_and(|room| room.parent.is_some()) {
+            return Ok(Some(first.room));
+        }
+        Ok(self.thread_at(by, (first.room, first.seq)).await?.map(|thread| thread.id))
+    }
+
+    /// Closes a thread, and clears the words in its settings and in its log, other than those of its messages.
+    pub(super) async fn vacate(&self, by: UserId, thread: RoomId) -> Result<(), Refusal> {
+        unless_refused(RoomManager::new(&self.shared).update_unlisted_room(by, thread, &vacated()).await)?;
+        let (store, mut after) = (&self.shared.env.store, Seq(0));
+        loop {
+            let page = store.events(thread, after, PAGE).await.or_unavailable()?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = last.seq;
+            let cleared: Vec<Event> = page
+                .iter()
+                .filter(|event| matches!(event.kind, EventKind::RoomUpdated | EventKind::MessageDeleted))
+                .filter_map(|event| without_words(&event.push))
+                .collect();
+            if !cleared.is_empty() {
+                store.rewrite_events(&cleared).await.or_unavailable()?;
+            }
+        }
     }
 
     /// All messages of a thread, page by page.
@@ -111,22 +159,17 @@ impl MessageMoves {
             Ok(last.map(|last| (page.messages, last)))
         }))
     }
+}
 
-    /// Followers follow the new thread, unless they have chosen otherwise there.
-    async fn copy_follows(&self, old: RoomId, new: RoomId, is_merge: bool) -> Result<(), Refusal> {
-        let store = &self.shared.env.store;
-        let copy = |&Follow { user, following, .. }: &Follow| match following {
-            true => Some(Follow::by_event(new, user, Seq(0))),
-            false => (!is_merge).then(|| Follow::by_choice(new, user, false, Seq(0))),
-        };
-        for some in store.follows(&[old], None).await.or_unavailable()?.chunks(PAGE) {
-            let follows = some.iter().filter_map(copy).collect();
-            store.record_decisions(&Decisions { follows, ..Decisions::default() }).await.or_unavailable()?;
-            let users: Vec<UserId> = some.iter().map(|follow| follow.user).collect();
-            self.shared.notifier.push_user_field(&users, "threads_changed", true.into());
-        }
-        Ok(())
+/// An event without its titles, tags and reasons; `None` if it has none.
+fn without_words(push: &[u8]) -> Option<Event> {
+    let event = Event::decode(push).ok()?;
+    let mut cleared = event.clone();
+    cleared.body.erase_own_words(true);
+    if let EventBody::RoomUpdated { changed } = &mut cleared.body {
+        changed.entry("tags").and_modify(|tags| *tags = serde_json::json!([]));
     }
+    (cleared != event).then_some(cleared)
 }
 
 /// Closes a thread and clears its title and marks, which may be moving to where fewer people can read.
@@ -134,6 +177,7 @@ fn vacated() -> UpdateRoom {
     UpdateRoom {
         archived: Some(true),
         name: Some(THREAD_NAME.to_owned()),
+        topic: Some(String::new()),
         tags: Some(Vec::new()),
         locked: Some(false),
         solved: Some(false),

@@ -15,15 +15,15 @@ use hubbub_protocol::{
 use hubbub_storage::{Effect, Window, metadata::Room};
 use serde_json::{Map, Value};
 
-use super::Removal;
+use super::{Reach, Removal};
 use crate::communities::rooms::RoomManager;
 
 /// Messages that are read at once.
 const PAGE: usize = 500;
 
 impl Removal {
-    /// Removes the name that the person gave a thread or group when starting it, unless it has another by now. Returns
-    /// false if `title` was taken from somebody else's `message`, and so is not the person's.
+    /// Removes the name that the person gave a thread or group when starting it, unless somebody else has renamed it.
+    /// Returns false if `title` was taken from somebody else's `message`, and so is not the person's.
     pub(super) async fn forget_first_name(
         &self,
         id: RoomId,
@@ -35,11 +35,32 @@ impl Removal {
         }
         let room = self.shared.env.store.room(id).await.or_unavailable()?;
         if let Some(room) = room.filter(|room| room.name != plain_name(room))
-            && self.shared.rooms.renamed_by(id).await?.is_none()
+            && self.shared.rooms.origin_of(&room).await?.named_by.is_none_or(|by| by == self.user)
         {
             self.forget_settings(id, &Map::from_iter([("name".to_owned(), room.name.into())])).await?;
         }
         Ok(true)
+    }
+
+    /// Removes the person's titles whose events may have expired.
+    pub(super) async fn forget_recorded_names(&mut self) -> Result<(), Refusal> {
+        let store = self.shared.env.store.clone();
+        for id in store.threads_named_by(self.user).await.or_unavailable()? {
+            let Some(thread) = store.room(id).await.or_unavailable()? else { continue };
+            let is_in_reach = match &self.reach {
+                Reach::Name => return Ok(()),
+                Reach::Everything => true,
+                Reach::Purge(community, time) => {
+                    thread.community == Some(*community)
+                        && time.contains(&self.shared.rooms.origin_of(&thread).await?.named_at)
+                }
+            };
+            let Some(parent) = thread.parent.filter(|_| is_in_reach) else { continue };
+            let first = store.message(parent.room, parent.seq).await.or_unavailable()?;
+            self.forget_first_name(id, &thread.name, first.as_ref()).await?;
+            self.threads.push(id);
+        }
+        Ok(())
     }
 
     /// Clears the texts of a thread or group that still have the values in `set`.

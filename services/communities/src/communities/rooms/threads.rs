@@ -7,11 +7,12 @@ use futures_util::future::try_join_all;
 use hubbub_actors::{
     Caller,
     answer::{OrUnavailable, unless_refused},
+    claims::Claims,
     room::NewPost,
 };
 use hubbub_protocol::{
     error::Refusal,
-    ids::{MessageKey, RoomId},
+    ids::{MessageKey, RoomId, Seq, UserId},
     names,
     permissions::Permissions,
     rest::{CreatePost, ListedThread, Thread},
@@ -20,6 +21,7 @@ use hubbub_protocol::{
 };
 use hubbub_storage::{
     metadata::Room,
+    moves::start_of,
     threads::{Follow, ThreadCursor, ThreadFilter},
 };
 
@@ -103,6 +105,12 @@ impl RoomManager {
         let mut threads = Vec::with_capacity(found.len());
         for ((room, active_at), (head, newest)) in found.iter().zip(ends) {
             let Some(access) = unless_refused(metadata_cache.access(caller.user, room.id).await)? else { continue };
+            if room.archived
+                && store.recorded_move(start_of(room.id)).await.or_unavailable()?.is_some()
+                && newest.seq == Seq(0)
+            {
+                continue;
+            }
             let read = markers.get(&room.id).copied().unwrap_or_default();
             threads.push(ListedThread {
                 room: rest_room_with(room, head, metadata_cache.is_archived(room).await?, Some(access.permissions)),
@@ -115,8 +123,12 @@ impl RoomManager {
                 new_replies: None,
             });
         }
+        let marks = store.unread_marks(caller.user, &ids).await.or_unavailable()?;
         for some in threads.chunks_mut(READS_AT_ONCE) {
-            let reads: Vec<_> = some.iter_mut().map(|thread| self.add_messages(caller, thread)).collect();
+            let reads: Vec<_> = some
+                .iter_mut()
+                .map(|thread| self.add_messages(caller, marks.get(&thread.room.id).copied(), thread))
+                .collect();
             try_join_all(reads).await?;
         }
         let has_moved = |thread: &ListedThread| {
@@ -127,16 +139,36 @@ impl RoomManager {
     }
 
     /// Adds the fields that need the `history` permission.
-    async fn add_messages(&self, caller: Caller, thread: &mut ListedThread) -> Result<(), Refusal> {
+    async fn add_messages(
+        &self,
+        caller: Caller,
+        mark: Option<Seq>,
+        thread: &mut ListedThread,
+    ) -> Result<(), Refusal> {
         let (rooms, room) = (&self.shared.rooms, &thread.room);
         let Some(parent) = room.parent else { return Ok(()) };
         thread.message = unless_refused(rooms.message(caller, parent.room, parent.seq).await)?;
-        let read = if thread.unread { thread.read } else { room.head };
-        if let Some(replies) = unless_refused(rooms.replies(caller, room.id, read, room.head).await)? {
+        let read = if thread.unread || mark.is_some() { thread.read } else { room.head };
+        if let Some(replies) = unless_refused(rooms.replies(caller, room.id, read, room.head, mark).await)? {
+            thread.unread |= replies.new > 0;
             thread.last_reply = replies.last;
             thread.new_replies = Some(replies.new).filter(|new| *new > 0);
         }
         Ok(())
+    }
+
+    /// The author of a thread's first message, once the thread has moved or retention has shortened it.
+    pub(super) async fn recorded_author(
+        &self,
+        room: &Room,
+        permissions: Permissions,
+    ) -> Result<Option<UserId>, Refusal> {
+        if room.parent.is_none() || !permissions.has(Permissions::HISTORY) {
+            return Ok(None);
+        }
+        let origin = self.shared.env.store.thread_origin(room.id).await.or_unavailable()?;
+        let Some(author) = origin.and_then(|origin| origin.first_by) else { return Ok(None) };
+        Ok(Some(Claims::of(&self.shared.metadata_cache, [author]).await.shown(author)))
     }
 
     async fn check_is_thread(&self, caller: Caller, thread: RoomId) -> Result<(), Refusal> {

@@ -39,12 +39,10 @@ impl RoomManager {
     ) -> Result<(), Refusal> {
         let may = match room.parent {
             Some(_) if permissions.has(Permissions::MANAGE_THREADS) => true,
-            Some(parent)
-                if permissions.has(Permissions::SEND) && sets_only(change, &["tags", "solved", "answer"]) =>
-            {
-                let first = self.shared.env.store.message(parent.room, parent.seq).await.or_unavailable()?;
-                let claims = Claims::in_messages(&self.shared.metadata_cache, first.as_slice()).await;
-                first.is_some_and(|first| claims.shown(first.by) == user)
+            Some(_) if permissions.has(Permissions::SEND) && sets_only(change, &["tags", "solved", "answer"]) => {
+                let author = self.shared.rooms.first_author(room).await?;
+                let claims = Claims::of(&self.shared.metadata_cache, author).await;
+                author.is_some_and(|author| claims.shown(author) == user)
             }
             Some(_) => false,
             None => {

@@ -7,6 +7,7 @@ use hubbub_protocol::{
     error::Refusal,
     event::{Event, EventBody},
     ids::{RoomId, Seq, UserId},
+    time::Timestamp,
 };
 use hubbub_storage::Effect;
 
@@ -26,12 +27,14 @@ struct Batch {
 
 impl Shared {
     /// Deletes the messages of `user` at `seqs`, which descend. Returns how many had not been deleted before.
+    /// Those that were written before `since`, and only moved later, are spared.
     pub(crate) async fn purge_room(
         &self,
         by: UserId,
         user: UserId,
         room: RoomId,
         seqs: Vec<Seq>,
+        since: Option<Timestamp>,
     ) -> Result<u64, Refusal> {
         if seqs.is_empty() {
             return Ok(0);
@@ -40,6 +43,11 @@ impl Shared {
         for seq in seqs {
             let found = self.env.store.message(room, seq).await.or_unavailable()?;
             let Some(message) = found.filter(|found| !found.deleted) else { continue };
+            if message.moved.is_some() && Some(message.written_at()) < since {
+                // An event deletes everything between its ends.
+                self.delete_batch(by, user, room, std::mem::take(&mut batch)).await?;
+                continue;
+            }
             let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: None };
             let deletion = Event { room, seq: head.next(), ts: message.ts, by, key: None, body };
             let side_effects =

@@ -1,0 +1,32 @@
+-- What must be known of moved messages and of threads after the events that said it have expired.
+
+-- Every former place of a message, with its present one. The seq 0 of a moved thread leads to its first message.
+CREATE TABLE message_move (
+    room_id bigint NOT NULL,
+    seq     bigint NOT NULL,
+    to_room bigint NOT NULL,
+    to_seq  bigint NOT NULL,
+    PRIMARY KEY (room_id, seq)
+);
+CREATE INDEX message_move_to ON message_move (to_room, to_seq);
+
+-- The copy of a reply that was also sent to the room, once either of them has moved.
+CREATE TABLE reply_copy (
+    room_id bigint NOT NULL,
+    seq     bigint NOT NULL,
+    to_room bigint NOT NULL,
+    to_seq  bigint NOT NULL,
+    PRIMARY KEY (room_id, seq)
+);
+
+-- Who wrote a thread's first message, and who chose its title.
+CREATE TABLE thread_origin (
+    room_id  bigint PRIMARY KEY,
+    first_by bigint,
+    named_by bigint,
+    named_at bigint NOT NULL
+);
+CREATE INDEX thread_origin_named ON thread_origin (named_by, room_id);
+
+CREATE INDEX saved_message_place ON saved_message (room_id, seq);
+CREATE INDEX scheduled_message_room ON scheduled_message (room_id);
