@@ -44,6 +44,8 @@ pub struct Lineage {
 pub struct Position {
     /// The history that they are part of.
     pub lineage: Lineage,
+    /// When the database's server started, in Unix milliseconds; 0 for the embedded store.
+    pub started: i64,
     /// Whether commits wait for a standby.
     pub is_synchronous: bool,
     /// The head of each shard that was ever activated.
@@ -71,6 +73,9 @@ pub struct Seen {
     /// The number and hash of the security log's newest entry. The hash covers all entries before it.
     #[serde(default)]
     security: Option<(u64, String)>,
+    /// The lineage and start of the server that had that entry.
+    #[serde(skip)]
+    server: Option<(Lineage, i64)>,
 }
 
 impl Seen {
@@ -182,12 +187,17 @@ impl Witness {
     /// [`RolledBack`], now or earlier.
     pub fn check(&self, seen: &Seen, stored: &Position) -> Result<(), RolledBack> {
         let lost = seen.lost(stored);
-        if lost > 0 || seen.lost_entries(stored) > 0 {
+        // Entries that disappear from a running server were deleted. `audit verify` reports that, and needs the node.
+        let server = Some((stored.lineage, stored.started));
+        if lost > 0 || (seen.lost_entries(stored) > 0 && seen.server != server) {
             self.report_rollback(lost);
         }
         self.ensure_intact()?;
         let mut now = self.seen.lock();
         stored.shards.iter().for_each(|(shard, head)| now.raise(*shard, *head));
+        if now.security == seen.security {
+            now.server = server;
+        }
         stored.security.iter().for_each(|(seq, hash)| now.raise_security(*seq, hash));
         now.heard.retain(|(_, room, seq)| stored.rooms.get(room).is_none_or(|head| head < seq));
         Ok(())
@@ -259,7 +269,10 @@ mod tests {
         assert_eq!(seen.lost_entries(&with(&[(5, "e"), (9, "i")])), 0);
         assert_eq!(seen.lost_entries(&with(&[(9, "i")])), 0);
         assert_eq!(seen.lost_entries(&with(&[(2, "b")])), 3);
-        assert_eq!(witness.check(&seen, &with(&[(5, "other"), (9, "i")])), Err(RolledBack));
+        assert_eq!(witness.check(&seen, &with(&[(5, "e")])), Ok(()));
+        assert_eq!(witness.check(&witness.seen(), &with(&[(2, "b")])), Ok(()), "deleted, not rolled back");
+        let restarted = Position { started: 1, ..with(&[(5, "other"), (9, "i")]) };
+        assert_eq!(witness.check(&witness.seen(), &restarted), Err(RolledBack));
     }
 
     #[test]

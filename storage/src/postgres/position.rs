@@ -10,7 +10,8 @@ use super::{failure::WorkError, hosts::timeline};
 use crate::witness::{Lineage, Position, SECURITY, Seen, Witness};
 
 const SERVER: &str = "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> '', \
-     (SELECT oid::bigint FROM pg_database WHERE datname = current_database()), 'shard_fence'::regclass::oid::bigint";
+     (SELECT oid::bigint FROM pg_database WHERE datname = current_database()), 'shard_fence'::regclass::oid::bigint, \
+     (extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint";
 const SHARDS: &str = "SELECT shard_id, head FROM shard_fence";
 pub(super) const HEADS: &str = "SELECT coalesce((SELECT seq FROM message WHERE room_id = wanted.value ORDER BY seq DESC LIMIT 1), 0) \
                      FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted(value, at) ORDER BY wanted.at";
@@ -29,7 +30,8 @@ pub(super) async fn read(connection: &mut PgConnection, seen: &Seen) -> Result<O
         .iter()
         .map(|row| (ShardId(row.get::<i32, _>(0).cast_unsigned()), ShardSeq::from_sql(row.get(1))))
         .collect();
-    let mut position = Position { lineage, is_synchronous: server.get(1), shards, ..Position::default() };
+    let mut position =
+        Position { lineage, started: server.get(4), is_synchronous: server.get(1), shards, ..Position::default() };
     let entries = sqlx::query(SECURITY).bind(seen.security_seq().cast_signed()).fetch_all(&mut *connection).await?;
     position.security = entries.iter().map(|row| (row.get::<i64, _>(0).cast_unsigned(), row.get(1))).collect();
     let rooms = seen.rooms();

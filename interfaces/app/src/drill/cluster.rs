@@ -11,6 +11,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{NodeId, RoomId},
 };
+use hubbub_storage::refusal::OrUnavailable as _;
 
 use super::{
     record::Running,
@@ -46,7 +47,7 @@ pub(super) async fn nodes(app: &App) -> Result<Vec<DrillNode>, Refusal> {
     };
     let Some(own) = app.member.get() else { return Ok(vec![describe(this, None, None)]) };
     let map = own.cluster.map();
-    let vanished = roster::vanished(app.store(), own).await?;
+    let vanished = roster::vanished(app.store(), own).await.or_unavailable()?;
     let vanished = vanished.into_iter().map(|entry| DrillNode {
         vanished: Some(entry.to_string()),
         node: entry.node,
