@@ -1,4 +1,4 @@
-import { type ClusterView, drainNode, type MemberView, removeNode, undrainNode } from "@hubbub/sdk";
+import { type ClusterView, dismissNode, drainNode, type MemberView, removeNode, undrainNode } from "@hubbub/sdk";
 import { Ellipsis } from "lucide-react";
 import { useState } from "react";
 import { client } from "@/lib/client.ts";
@@ -6,7 +6,7 @@ import { asSentence } from "@/lib/error-message.ts";
 import { numberOf } from "@/lib/format.ts";
 import { locale } from "@/lib/text/language.ts";
 import { text } from "@/lib/text/text.ts";
-import { IconButton } from "@/ui/button.tsx";
+import { Button, IconButton } from "@/ui/button.tsx";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Menu } from "@/ui/menu.tsx";
 import { Badge, Panel } from "@/ui/panel.tsx";
@@ -63,6 +63,9 @@ export function NodeTable({ cluster, now, onChange }: NodeTableProps) {
                                     now={now}
                                     requestAction={(what) => requestAction({ what, member })}
                                 />
+                            ))}
+                            {cluster.vanished?.map((gone) => (
+                                <VanishedRow key={`${gone.node} ${gone.address}`} {...gone} onChange={onChange} />
                             ))}
                         </tbody>
                     </table>
@@ -124,6 +127,34 @@ function NodeRow({ member, cluster, now, requestAction }: NodeRowProps) {
                         />
                     )}
                 />
+            </td>
+        </tr>
+    );
+}
+
+type VanishedRowProps = NonNullable<ClusterView["vanished"]>[number] & { onChange: () => void };
+
+function VanishedRow({ node, name, address, onChange }: VanishedRowProps) {
+    const [isConfirming, setConfirming] = useState(false);
+    const run = async () => {
+        await dismissNode(client.api, node);
+        onChange();
+    };
+    return (
+        <tr>
+            <th scope="row">
+                {name} <small>{address}</small>
+            </th>
+            <td>
+                <Badge kind="danger">{text("nodes.vanished")}</Badge>
+            </td>
+            <td colSpan={7}>
+                <Button onClick={() => setConfirming(true)}>{text("nodes.dismiss")}</Button>
+                {isConfirming && (
+                    <Confirm title={name} action={text("nodes.dismissNow")} run={run} onClose={() => setConfirming(false)}>
+                        <p>{text("nodes.dismissAsk")}</p>
+                    </Confirm>
+                )}
             </td>
         </tr>
     );

@@ -13,6 +13,9 @@ export const undrainNode = (api: Api, node: NodeId): Promise<WishView> => wish(a
 /** Permanent: a removed node can rejoin only as a new node. */
 export const removeNode = (api: Api, node: NodeId): Promise<WishView> => wish(api, `nodes/${node}/remove`);
 
+/** Stops reporting a node that has vanished. */
+export const dismissNode = (api: Api, node: NodeId): Promise<WishView> => wish(api, `nodes/${node}/dismiss`);
+
 export const moveShard = (api: Api, shard: number, to: NodeId): Promise<WishView> =>
     wish(api, `shards/${shard}/move`, { to });
 
