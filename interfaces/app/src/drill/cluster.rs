@@ -11,7 +11,7 @@ use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{NodeId, RoomId},
 };
-use hubbub_storage::refusal::OrUnavailable as _;
+use hubbub_storage::OrUnavailable as _;
 
 use super::{
     record::Running,

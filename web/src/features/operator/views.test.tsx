@@ -211,6 +211,18 @@ describe("NodeTable", () => {
         expect(onChange).toHaveBeenCalledOnce();
     });
 
+    test("vanished node is shown, and can be dismissed", async () => {
+        const dismissed = node.on(`${NODES}/7/dismiss`, () => ({}));
+        const vanished = [{ node: 7, name: "east", address: "east:7400", since: null }];
+        const cluster = { members: [] as MemberView[], vanished, shards: 12, moving: 0 } as ClusterView;
+        const now = { nodes: undefined, samples: [], cores: () => null };
+        await show(<NodeTable cluster={cluster} now={now} onChange={vi.fn()} />);
+        expect(row("east")).toContain("Vanished");
+        await click("button", "Dismiss");
+        await click("button", "Stop reporting");
+        await waitFor(() => expect(dismissed).toHaveLength(1));
+    });
+
     test("removing a node requires its name", async () => {
         const removed = node.on(`${NODES}/2/remove`, () => ({}));
         await showTable({ name: "east" });
