@@ -73,6 +73,10 @@ fn head_of(entry: &SecurityEntry) -> String {
     format!("{}:{}", entry.seq, entry.hash)
 }
 
+fn seq_of(head: &str) -> Option<u64> {
+    head.split_once(':')?.0.parse().ok()
+}
+
 /// Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct SecurityLog(Arc<Parts>);
@@ -145,13 +149,19 @@ impl SecurityLog {
         }
     }
 
-    async fn own_head(&self) -> Option<String> {
-        Some(tokio::fs::read_to_string(self.0.head_file.as_ref()?).await.ok()?.trim().to_owned())
+    /// The entry that this node wrote last, or a sentence if its file is damaged.
+    async fn own_head(&self) -> Result<Option<String>, String> {
+        let Some(file) = &self.0.head_file else { return Ok(None) };
+        match tokio::fs::read_to_string(file).await {
+            Ok(head) if seq_of(&head).is_some() => Ok(Some(head.trim().to_owned())),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+            _ => Err(format!("a node's file `{HEAD_FILE}` cannot be read, so the log's end cannot be checked")),
+        }
     }
 
     /// Whether the log has the entry `head`, or has pruned it. One that cannot be parsed counts as there.
     async fn contains(&self, head: &str) -> Result<bool, StoreError> {
-        let Some(seq) = head.split_once(':').and_then(|(seq, _)| seq.parse::<u64>().ok()) else { return Ok(true) };
+        let Some(seq) = seq_of(head) else { return Ok(true) };
         let found = self.0.store.security_entries(seq.saturating_sub(1), 1).await?.pop();
         Ok(found.is_some_and(|entry| entry.seq > seq || head_of(&entry) == head))
     }
@@ -159,10 +169,11 @@ impl SecurityLog {
     async fn append(&self, events: &[SecurityEvent], delete_through: u64) -> Result<(), StoreError> {
         // The head file is about to be overwritten, so record any mismatch in the log first.
         let replaced = match self.own_head().await {
-            Some(head) if !self.contains(&head).await? => {
+            Ok(Some(head)) if !self.contains(&head).await? => {
                 Some(self.event(REPLACED, None, &format!("entry {head} is gone")))
             }
-            _ => None,
+            Ok(_) => None,
+            Err(damage) => Some(self.event(REPLACED, None, &damage)),
         };
         let mut tries = 0;
         loop {

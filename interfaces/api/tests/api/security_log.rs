@@ -87,6 +87,8 @@ async fn changed_or_removed_entry_is_detected() {
     let cut = copy(&whole[..2]).await;
     cut.record(cut.event("test", None, "d")).await;
     assert_eq!(cut.verify(None).await.expect("a read").notices.len(), 1, "a later entry does not cover the cut");
+    std::fs::write(folder.path().join("head"), "garbage").expect("a writable folder");
+    assert!(fault(&whole).await.is_some_and(|fault| fault.contains("cannot be read")));
 }
 
 #[tokio::test]

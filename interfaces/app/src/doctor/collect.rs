@@ -218,10 +218,10 @@ async fn wrong_store(
     .await
 }
 
-/// The conflict that `check` finds. A store that cannot be read is reported by another check.
+/// The conflict or damage that `check` finds. A store that cannot be read is reported by another check.
 async fn conflict(check: impl Future<Output = Result<(), Failure>>) -> Option<String> {
     match tokio::time::timeout(STORE_TIMEOUT, Box::pin(check)).await {
-        Ok(Err(Failure::Conflict(sentence))) => Some(sentence),
+        Ok(Err(Failure::Conflict(sentence) | Failure::Damaged(sentence))) => Some(sentence),
         _ => None,
     }
 }

@@ -12,7 +12,7 @@
 //!
 //! `hubbub store reuse` lifts the first two refusals.
 
-use std::{fs, path::Path, str::FromStr};
+use std::{fs, io, path::Path, str::FromStr};
 
 use futures_util::future::BoxFuture;
 use hubbub_disk as disk;
@@ -41,12 +41,28 @@ struct Location {
 }
 
 impl Location {
+    fn try_read(data_dir: &Path) -> Result<Option<Self>, Failure> {
+        let path = data_dir.join(FILE);
+        if !path.exists() {
+            return Ok(None);
+        }
+        let read = fs::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).map_err(io::Error::from));
+        read.map(Some).map_err(|error| {
+            Failure::Damaged(format!(
+                "cannot read {}, which says where this node's data is ({error}): make sure that `store.url` is \
+                 right, then remove the file",
+                path.display()
+            ))
+        })
+    }
+
+    /// For messages, and for replacing the file. [`successor`] refuses a damaged one.
     fn read(data_dir: &Path) -> Option<Self> {
-        serde_json::from_slice(&fs::read(data_dir.join(FILE)).ok()?).ok()
+        Self::try_read(data_dir).ok().flatten()
     }
 
     fn write(&self, data_dir: &Path) {
-        let text = serde_json::to_vec(self).map_err(std::io::Error::from);
+        let text = serde_json::to_vec(self).map_err(io::Error::from);
         // A full disk is no reason not to serve; the next start tries again.
         if let Err(error) = text.and_then(|text| disk::replace(&data_dir.join(FILE), &text)) {
             tracing::warn!(%error, "cannot record in the data directory which store this node uses");
@@ -63,11 +79,12 @@ pub fn database(data_dir: &Path) -> Option<String> {
 /// The store that replaced the one at `url`, if the node has moved away from it.
 ///
 /// # Errors
-/// The embedded store cannot be read.
+/// The embedded store or the record of the move cannot be read.
 pub async fn successor(data_dir: &Path, url: &str) -> Result<Option<String>, Failure> {
+    let location = Location::try_read(data_dir)?;
     if url != EMBEDDED {
         let is_left = |location: &Location| location.left == Some(display_url(url));
-        return Ok(Location::read(data_dir).filter(is_left).map(|location| location.store));
+        return Ok(location.filter(is_left).map(|location| location.store));
     }
     if let Some(database) = database(data_dir) {
         return Ok(Some(database));
@@ -197,5 +214,7 @@ mod tests {
         record_use(folder.path(), EMBEDDED);
         assert_eq!((of(EMBEDDED).await, of(SECOND).await), (None, None));
         assert_eq!(of(&FIRST.replace("hunter22", "changed")).await.as_deref(), Some(EMBEDDED));
+        fs::write(folder.path().join(FILE), "{").expect("a writable folder");
+        assert!(matches!(successor(folder.path(), FIRST).await, Err(Failure::Damaged(_))));
     }
 }

@@ -49,7 +49,11 @@ impl SecurityLog {
             }
         }
         check.fault = unexplained_start.map(|start| format!("the entries up to {start} were removed"));
-        for head in head.into_iter().chain(self.own_head().await) {
+        let own_head = self.own_head().await.unwrap_or_else(|damage| {
+            check.fault.get_or_insert(damage);
+            None
+        });
+        for head in head.into_iter().chain(own_head) {
             if check.fault.is_none() && !self.contains(&head).await? {
                 check.fault =
                     Some(format!("entry {head} is gone: the log was cut or rewritten, or restored from a backup"));

@@ -59,10 +59,19 @@ impl Saved {
         }
     }
 
-    /// A file that cannot be read counts as absent.
+    /// A file that cannot be read is logged, and leaves the node knowing as little as a new one.
     pub(super) fn read(data_dir: &Path) -> Option<Self> {
         let path = data_dir.join(FILE);
-        let saved: Self = serde_json::from_slice(&fs::read(&path).ok()?).ok()?;
+        let read = fs::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).map_err(io::Error::from));
+        let saved: Self = match read {
+            Ok(saved) => saved,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
+            Err(error) => {
+                let path = path.display();
+                tracing::error!(%error, "cannot read {path}: a rollback since this node last ran may go unnoticed");
+                return None;
+            }
+        };
         Some(Self { is_copy: saved.file != fs::metadata(&path).ok().as_ref().map(id_of), ..saved })
     }
 
