@@ -79,6 +79,19 @@ async fn digests(lab: &Lab, mailbox: &Mailbox, is_notified: bool) -> Vec<String>
     mailbox.take(&lab.world).await
 }
 
+/// The sender's name stood above an empty quotation.
+#[tokio::test]
+async fn digest_says_what_was_sent_without_words() {
+    let (lab, mailbox) = lab().await;
+    let asked =
+        lab.done(&lab.bob, &format!("POST /v1/rooms/{}/messages", lab.general), json!({"text": "When?"})).await;
+    let files = [lab.voice_message(&lab.ada).await, lab.upload(&lab.ada, "tides.txt", b"high").await];
+    let reply = json!({"text": "", "files": files, "reply_to": asked["seq"]});
+    lab.done(&lab.ada, &format!("POST /v1/rooms/{}/messages", lab.general), reply).await;
+    let mails = digests(&lab, &mailbox, true).await;
+    assert!(mails[0].contains("(Voice message, 1:05) (File: tides.txt)"), "{mails:?}");
+}
+
 #[tokio::test]
 async fn late_mention_appears_only_in_next_digest() {
     let (lab, mailbox) = lab().await;

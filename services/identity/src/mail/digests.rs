@@ -106,14 +106,15 @@ impl Mailer {
         let (Smtp { site, origin, .. }, user) = (self.smtp()?, self.account(digest.user).await?);
         let none = || Refusal::not_found("digest");
         let to = self.confirmed(&user).await?.filter(|to| to.digests).ok_or_else(none)?;
+        let language = Language::of(&to.language);
         let (quoted, quotes): (Vec<_>, Vec<_>) =
-            self.missed(user.id, digest.time.clone(), origin).await?.into_iter().unzip();
+            self.missed(user.id, digest.time.clone(), origin, language).await?.into_iter().unzip();
         if quotes.is_empty() {
             return Err(none());
         }
         let ticket = self.auth.issue(STOP, &user.id, UNSUBSCRIBE_TTL);
         let stop = [format!("{origin}/mail#stop.{ticket}"), format!("{origin}/v1/mail/stop/{ticket}")];
-        let letter = Language::of(&to.language).digest(site, &user.name, format!("{origin}/inbox"), stop);
+        let letter = language.digest(site, &user.name, format!("{origin}/inbox"), stop);
         Ok((to.address, Letter { quotes, ..letter }, quoted))
     }
 
@@ -123,6 +124,7 @@ impl Mailer {
         user: UserId,
         time: Range<Timestamp>,
         origin: &str,
+        language: Language,
     ) -> Result<Vec<(Quoted, Quote)>, Refusal> {
         let mailed = Mailed::load(&**self.hub.store(), user).await?;
         let mut mailed = mailed.unwrap_or(Mailed::since(time.start));
@@ -156,7 +158,8 @@ impl Mailer {
                     message.seq > read(room) && message.by != user && !message.deleted && is_due(quoted);
                 if is_missed && store.blockers(&[user], message.by).await.or_unavailable()?.is_empty() {
                     let url = format!("{origin}/rooms/{room}/{}", message.seq);
-                    quotes.push((quoted, self.quote(message.by, None, &message.text, url).await?));
+                    let quote = self.quote(message.by, None, &message.text, url).await?;
+                    quotes.push((quoted, language.with_files(quote, &message.files)));
                 }
             }
         }
@@ -165,7 +168,8 @@ impl Mailer {
             let quoted = (ts, message.room, message.seq);
             if unread && is_due(quoted) && quotes.len() < QUOTES_MAX && !conversations.contains(&message.room) {
                 let url = format!("{origin}/rooms/{}/{}", message.room, message.seq);
-                quotes.push((quoted, self.quote(message.by, Some(&room_name), &message.text, url).await?));
+                let quote = self.quote(message.by, Some(&room_name), &message.text, url).await?;
+                quotes.push((quoted, language.with_files(quote, &message.files)));
             }
         }
         Ok(quotes)

@@ -1,8 +1,9 @@
 //! The words of each mail, in the languages of the web client.
 
+use hubbub_protocol::attachment::Attachment;
 use serde::{Deserialize, Serialize};
 
-use super::letter::Letter;
+use super::letter::{Letter, Quote};
 
 /// A language that mails are written in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -32,6 +33,22 @@ impl Language {
 
     fn pick<T>(self, english: T, german: T) -> T {
         if self == Self::German { german } else { english }
+    }
+
+    /// A file of a quoted message, in words.
+    fn file(self, file: &Attachment) -> String {
+        let Some(voice) = &file.voice else { return format!("({}: {})", self.pick("File", "Datei"), file.name) };
+        let seconds = (voice.duration_ms / 1_000).max(1);
+        format!("({}, {}:{:02})", self.pick("Voice message", "Sprachnachricht"), seconds / 60, seconds % 60)
+    }
+
+    /// A quoted message with its files.
+    pub(super) fn with_files(self, quote: Quote, files: &[Attachment]) -> Quote {
+        let words = Some(quote.text).filter(|text| !text.is_empty());
+        let parts: Vec<String> = words.into_iter().chain(files.iter().map(|file| self.file(file))).collect();
+        let text =
+            if parts.is_empty() { self.pick("(No text)", "(Kein Text)").to_owned() } else { parts.join(" ") };
+        Quote { text, ..quote }
     }
 
     fn letter(self, [subject, lead, label, footer]: [&str; 4], url: String) -> Letter {

@@ -1,6 +1,6 @@
 //! WebM and MP4 are audio or video by their tracks. All of them used to count as video.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::rooms::Lab;
 
@@ -21,6 +21,18 @@ fn mp4(brand: &str, kinds: &[&str]) -> Vec<u8> {
         |kind: &&str| boxed("trak", &boxed("mdia", &boxed("hdlr", &[&[0; 8][..], kind.as_bytes()].concat())));
     let tracks: Vec<u8> = kinds.iter().flat_map(track).collect();
     [boxed("ftyp", brand.repeat(3).as_bytes()), boxed("mdat", &[0; 9_000]), boxed("moov", &tracks)].concat()
+}
+
+impl Lab {
+    /// Uploads a voice message of 65 seconds.
+    pub(crate) async fn voice_message(&self, by: &Value) -> String {
+        let bytes = webm(&[2]);
+        let expected =
+            json!({"name": "a", "type": "image/png", "size": bytes.len(), "voice": {"duration_ms": 65_000}});
+        let slot = self.done(by, "POST /v1/files", expected).await;
+        self.put(&slot, &bytes).await;
+        self.complete(by, &slot).await.text("id").to_owned()
+    }
 }
 
 #[tokio::test]
