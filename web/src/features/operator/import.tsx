@@ -56,7 +56,7 @@ function progressOf({ step, file, received, lines, progress, total_bytes }: Impo
 
 /** Imports another platform's export: upload, preview, import. The node does the work, and the page polls it. */
 export function Import() {
-    // Without an upload there is nothing to watch, and each request would be logged as a 404.
+    // Without an upload there is nothing to watch.
     const [isWatching, setWatching] = useState(false);
     const {
         value: upload,

@@ -1,6 +1,12 @@
 //! Browser imports: chunked upload, preview, then import. All steps must reach the same node.
 
-use axum::{Json, body::Body, extract::State, http::StatusCode};
+use axum::{
+    Json,
+    body::Body,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
 use hubbub_app::{
     archive_files,
     import_upload::{ImportFile, ImportUpload, ReadImport},
@@ -23,16 +29,33 @@ pub(super) fn routes() -> Routes {
     routes![import_upload, begin_import_upload, discard_import_upload, append_to_import_upload, read_import_upload]
 }
 
+/// Whether the caller expects an upload.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
+struct OptionalQuery {
+    /// Without an upload, answer 204 instead of 404.
+    optional: Option<bool>,
+}
+
 /// The state of this node's upload.
 #[route(
     get, path = "/v1/admin/import/upload", tag = "admin",
+    params(OptionalQuery),
     responses(
         (status = 200, description = "The state of the upload", body = ImportUpload),
+        (status = 204, description = "With `optional`: there is none"),
         (status = 404, description = "`not_found`"),
     )
 )]
-async fn import_upload(State(app): State<App>, _: Operator) -> ApiResult<Json<ImportUpload>> {
-    Ok(Json(app.uploaded_export.state()?))
+async fn import_upload(
+    State(app): State<App>,
+    _: Operator,
+    ApiQuery(query): ApiQuery<OptionalQuery>,
+) -> ApiResult<Response> {
+    match app.uploaded_export.state() {
+        Err(_) if query.optional == Some(true) => Ok(StatusCode::NO_CONTENT.into_response()),
+        state => Ok(Json(state?).into_response()),
+    }
 }
 
 /// Begins the upload of an export in any known format, or continues that of the same file.

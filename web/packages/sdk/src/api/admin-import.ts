@@ -11,7 +11,8 @@ const TRIES_MAX = 6;
 
 /** This node's upload, if it has one. */
 export const importUpload = (api: Api): Promise<ImportUpload | null> =>
-    api.call<ImportUpload>("GET", PATH).catch((error) => {
+    api.call<ImportUpload | null>("GET", `${PATH}?optional=true`).catch((error) => {
+        // Earlier releases ignore `optional`.
         if (asRefusal(error).code === "not_found") return null;
         throw error;
     });
