@@ -45,6 +45,8 @@ metadata:
     app.kubernetes.io/version: "0.13.0"
 spec:
   maxUnavailable: 1
+  # A pod that is not ready must not hold up the draining of its machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: hubbub
@@ -235,9 +237,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # All nodes lose the database together. They stay in the Service then, to serve the page that says so.
+          # The nodes of a standby region are ready too, or their upgrade would never finish.
           readinessProbe:
             httpGet:
-              path: /readyz?exclude=store
+              path: /readyz?exclude=store,region
               port: admin
             periodSeconds: 2
             timeoutSeconds: 5
@@ -306,6 +309,11 @@ metadata:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
     app.kubernetes.io/version: "0.13.0"
+  annotations:
+    nginx.ingress.kubernetes.io/proxy-body-size: "0"
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "90"
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+    nginx.ingress.kubernetes.io/proxy-send-timeout: "90"
 spec:
   tls:
     - hosts: ["chat.example"]

@@ -196,9 +196,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # All nodes lose the database together. They stay in the Service then, to serve the page that says so.
+          # The nodes of a standby region are ready too, or their upgrade would never finish.
           readinessProbe:
             httpGet:
-              path: /readyz?exclude=store
+              path: /readyz?exclude=store,region
               port: admin
             periodSeconds: 2
             timeoutSeconds: 5

@@ -105,6 +105,29 @@ class Chart(unittest.TestCase):
             self.assertEqual(name in generated, "drill" not in values)
         self.assertNotIn("drill", json.dumps(render({"drill": {"enabled": False}})))
 
+    def test_values_for_argo_cd_render_the_same_each_time_with_all_nodes(self):
+        values = EVERYTHING | YAML(typ="safe").load(Path("deploy/helm/argo-cd.yaml"))
+        items = render(values)
+        self.assertEqual(items, render(values))
+        self.assertEqual(one("StatefulSet", items)["spec"]["replicas"], 3)
+
+    def test_values_for_openshift_leave_no_fixed_id(self):
+        values = EVERYTHING | YAML(typ="safe").load(Path("deploy/helm/openshift.yaml"))
+        self.assertNotRegex(json.dumps(render(values)), r'"(runAsUser|runAsGroup|fsGroup)": \d')
+
+    def test_region_of_the_bucket_reaches_the_configuration(self):
+        items = render({"files": {"bucket": "s3://chat", "region": "eu-north-1"}})
+        self.assertIn('region = "eu-north-1"', one("ConfigMap", items)["data"]["hubbub.toml"])
+
+    def test_own_annotations_keep_large_uploads_possible(self):
+        ingress = one("Ingress", render({"ingress": {"host": "chat.example", "annotations": {"own": "one"}}}))
+        self.assertEqual(ingress["metadata"]["annotations"]["nginx.ingress.kubernetes.io/proxy-body-size"], "0")
+
+    def test_standby_region_can_be_upgraded_and_drained(self):
+        items = render(CLUSTER)
+        self.assertIn("region", pod(items)["spec"]["containers"][0]["readinessProbe"]["httpGet"]["path"])
+        self.assertEqual(one("PodDisruptionBudget", items)["spec"]["unhealthyPodEvictionPolicy"], "AlwaysAllow")
+
     def test_the_image_is_that_of_the_release(self):
         version = run(PROGRAM, "--version").split()[1]
         self.assertEqual(pod(render({}))["spec"]["containers"][0]["image"], f"hubbub:{version}")

@@ -22,7 +22,7 @@ database:
 
 cluster:
   # The secret by which nodes recognise each other. Empty generates one and keeps it, which needs `helm install`:
-  # set it if a tool renders the chart with `helm template`, as Argo CD does.
+  # set it if a tool renders the chart with `helm template`, as Argo CD does (docs/kubernetes.md).
   secret: ""
   key: secret
   # The DNS domain of the Kubernetes cluster.
@@ -40,6 +40,8 @@ files:
   bucket: ""
   # Empty is Amazon S3.
   endpoint: ""
+  # Empty is AWS_REGION, which EKS sets for a service account with a role, or else us-east-1.
+  region: ""
   # With the keys `access_key` and `secret_key`. Empty uses the role of the service account.
   secret: ""
   # Instead of a bucket: a PersistentVolumeClaim that all nodes can mount.
@@ -80,7 +82,12 @@ ingress:
   # Empty creates no Ingress. Name the controller's addresses in `config.edge.trusted_proxies` too.
   host: ""
   className: ""
-  annotations: {}
+  # ingress-nginx would refuse uploads above 1 MB; the nodes have their own limits. Other controllers ignore these.
+  annotations:
+    nginx.ingress.kubernetes.io/proxy-body-size: "0"
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "90"
+    nginx.ingress.kubernetes.io/proxy-send-timeout: "90"
   # The Secret with the certificate. Empty serves plain HTTP.
   tlsSecret: ""
 
@@ -120,6 +127,7 @@ serviceAccount:
   annotations: {}
 podAnnotations: {}
 podLabels: {}
+# OpenShift assigns the three ids itself: set them to null there.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -68,6 +68,7 @@ securityContext:
 {{- $config := dict "listen" (dict "public" "0.0.0.0:8080" "admin" "0.0.0.0:8081") "log" (dict "format" "json") }}
 {{- with include "hubbub.url" . }}{{ $_ := set $config.listen "url" . }}{{ end }}
 {{- with .Values.files.bucket }}{{ $_ := set $config "files" (dict "url" . "endpoint" $.Values.files.endpoint) }}{{ end }}
+{{- with and .Values.files.bucket .Values.files.region }}{{ $_ := set $config.files "region" . }}{{ end }}
 {{- if .Values.files.claim }}{{ $_ := set $config "files" (dict "url" "/var/lib/hubbub-files") }}{{ end }}
 {{- with and .Values.backups.enabled .Values.backups }}
 {{- $_ := set $config "backup" (dict "folder" "/var/lib/hubbub-backups" "at" .at "keep" .keep) }}

@@ -8,6 +8,8 @@ metadata:
     {{- include "hubbub.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # A pod that is not ready must not hold up the draining of its machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       {{- include "hubbub.selector" . | nindent 6 }}

@@ -15,6 +15,8 @@ spec:
   {{- /* Dropping the field when autoscaling is turned on would scale to one node. */}}
   {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
   replicas: {{ .spec.replicas }}
+  {{- else }}
+  replicas: {{ .Values.autoscaling.minReplicas }}
   {{- end }}
   {{- end }}
   # After all pods have stopped, the first cannot become ready until a majority runs.
@@ -107,9 +109,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # All nodes lose the database together. They stay in the Service then, to serve the page that says so.
+          # The nodes of a standby region are ready too, or their upgrade would never finish.
           readinessProbe:
             httpGet:
-              path: /readyz?exclude=store
+              path: /readyz?exclude=store,region
               port: admin
             periodSeconds: 2
             timeoutSeconds: 5
