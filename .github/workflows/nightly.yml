@@ -21,13 +21,13 @@ jobs:
       image: rust:1.95-trixie
       options: --privileged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: taiki-e/install-action@nextest
       - run: tests/heavy ${{ matrix.part }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: pictures-${{ matrix.part }}
           path: /tmp/journey-*
@@ -51,13 +51,13 @@ jobs:
       options: --privileged --volume /tmp --volume /dev:/dev
     steps:
       # The campaign builds the previous release.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update && apt-get install -y --no-install-recommends python3-pip
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: ${{ matrix.command }}

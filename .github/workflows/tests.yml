@@ -21,9 +21,9 @@ jobs:
       image: rust:1.95-trixie
       options: --privileged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - uses: taiki-e/install-action@nextest
       - run: .ci/run
