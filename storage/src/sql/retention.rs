@@ -16,8 +16,14 @@ use crate::{
 const WHAT: &str = "old events";
 /// Tables whose rows belong to one message, and have an index on room and seq.
 const OF_MESSAGES: [&str; 4] = ["message", "file_use", "notification", "notification_deferred"];
-/// Tables that are indexed only by user, and are therefore scanned just once.
-const OF_USERS: [&str; 2] = ["mention", "saved_message"];
+
+/// Selects the events of the room `$1` after `$2` that gave a text or a title to a message up to `$2`.
+fn later_texts<D: Database>() -> String {
+    format!(
+        "SELECT seq FROM message{} WHERE room_id = $1 AND target BETWEEN 1 AND $2 AND kind IN (2, 9) AND seq > $2",
+        D::by_index("message_target")
+    )
+}
 
 fn amount(row: &impl Columns, at: usize) -> Amount {
     Amount { count: row.count(at), bytes: row.count(at + 1) }
@@ -38,11 +44,13 @@ async fn conclusion<D: Database>(database: &D, room: RoomId, to: Seq) -> Result<
             .bind(room.to_sql())
             .bind(seq.to_sql())
     };
-    let delete = |table| {
-        let sql = format!("DELETE FROM {table} WHERE room_id = $1 AND seq <= $2");
-        Statement::of(sql).bind(room.to_sql()).bind(to.to_sql())
-    };
-    Ok(spent.map(|purge| skip(purge.seq)).chain(OF_USERS.map(delete)).collect())
+    // These tables are indexed only by user, and are therefore scanned just once.
+    let of_users = [
+        format!("DELETE FROM mention WHERE room_id = $1 AND (seq <= $2 OR seq IN ({}))", later_texts::<D>()),
+        "DELETE FROM saved_message WHERE room_id = $1 AND seq <= $2".to_owned(),
+    ];
+    let delete = |sql: String| Statement::of(sql).bind(room.to_sql()).bind(to.to_sql());
+    Ok(spent.map(|purge| skip(purge.seq)).chain(of_users.map(delete)).collect())
 }
 
 #[async_trait]
@@ -66,6 +74,12 @@ impl<D: Database> RetentionStore for D {
             changes.extend(conclusion(self, room, to).await?);
         }
         self.write(WHAT, changes).await.map(|_| is_done)
+    }
+
+    async fn texts_after_cut(&self, room: RoomId, to: Seq, limit: usize) -> Result<Vec<Seq>, StoreError> {
+        let later = Statement::of(format!("{} ORDER BY seq DESC LIMIT $3", later_texts::<D>()));
+        let later = self.read(WHAT, later.bind(room.to_sql()).bind(to.to_sql()).bind(limit_of(limit))).await?;
+        Ok(later.iter().map(|row| Seq::from_sql(row.number(0))).collect())
     }
 
     async fn log_usage(
