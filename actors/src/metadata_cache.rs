@@ -62,7 +62,7 @@ pub struct MetadataCache {
     rooms: CountedCache<RoomId, Option<Arc<Room>>>,
     communities: CountedCache<CommunityId, Option<Arc<Community>>>,
     policies: CountedCache<CommunityId, Arc<CompiledPolicy>>,
-    /// For direct conversations: whether one participant has blocked the other.
+    /// For conversations of two: whether a block or a ban stands between them.
     blocks: CountedCache<RoomId, bool>,
     users: CountedCache<UserId, Option<Arc<User>>>,
     lists: CountedCache<CommunityId, Arc<Vec<Arc<Room>>>>,
@@ -128,6 +128,11 @@ impl MetadataCache {
         self.rooms.get(&id).flatten()
     }
 
+    /// Whether a room is in memory, and is a conversation that `user` has declined.
+    pub(crate) fn is_known_to_be_declined(&self, user: UserId, room: RoomId) -> bool {
+        self.cached_room(room).is_some_and(|room| room.is_declined_by(user))
+    }
+
     /// A community.
     ///
     /// # Errors
@@ -144,12 +149,14 @@ impl MetadataCache {
         self.cached(&self.policies, id, Self::load_policy).await
     }
 
-    /// Whether a room is a direct conversation in which one participant has blocked the other.
+    /// Whether a room is a conversation of two people, between whom a block or a ban stands.
     ///
     /// # Errors
     /// `unavailable`.
     pub async fn is_blocked(&self, room: &Room) -> Result<bool, Refusal> {
-        Ok(room.kind == RoomKind::Dm && self.cached(&self.blocks, room.id, Self::load_block).await?)
+        let is_pair = room.kind == RoomKind::Dm
+            || room.kind == RoomKind::Group && self.participants(room.id).await?.len() == 2;
+        Ok(is_pair && self.cached(&self.blocks, room.id, Self::load_block).await?)
     }
 
     /// A user.

@@ -22,7 +22,8 @@ pub trait BlockStore: Send + Sync + Debug {
     async fn blockers(&self, users: &[UserId], blocked: UserId) -> Result<Vec<UserId>, StoreError>;
     /// The users who have blocked `blocked`, by id, at most `limit`. Scans all blocks.
     async fn all_blockers(&self, blocked: UserId, limit: usize) -> Result<Vec<UserId>, StoreError>;
-    /// Whether one member of a conversation has blocked another, or is banned for good from a community of the other
-    /// and shares none with them.
+    /// Whether one of two users is banned for good from a community of the other, and they share none.
+    async fn are_parted_by_ban(&self, one: UserId, other: UserId) -> Result<bool, StoreError>;
+    /// Whether one member of a conversation has blocked another, or a ban has parted them.
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError>;
 }

@@ -162,7 +162,8 @@ impl MetadataCache {
         let current = if room.community.is_some() {
             self.cached_community_room(user, room)?.access(version)
         } else {
-            let is_blocked = room.kind == RoomKind::Dm && self.blocks.get(&room.id)?;
+            let is_pair = room.kind == RoomKind::Dm || self.participants.get(&room.id)?.len() == 2;
+            let is_blocked = is_pair && self.blocks.get(&room.id)?;
             let permissions = in_conversation(self.memberships.get(&user)?.has(room.id), is_blocked);
             Access::to_conversation(room, permissions, version)
         };

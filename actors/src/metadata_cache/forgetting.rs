@@ -38,7 +38,6 @@ impl MetadataCache {
     pub fn forget_room(&self, room: RoomId, community: Option<CommunityId>) {
         self.changed_for_all(|| {
             self.rooms.forget(room);
-            self.blocks.forget(room);
             self.forget_members_of(room);
             community.into_iter().for_each(|community| self.lists.forget(community));
         });
@@ -61,6 +60,10 @@ impl MetadataCache {
     /// To be called after a membership of a community changed.
     pub fn forget_member(&self, community: CommunityId, user: UserId) {
         self.changed(|| {
+            // A ban closes a conversation only while its two people share no community.
+            if let Some(own) = self.memberships.get(&user) {
+                own.rooms.iter().for_each(|room| self.blocks.forget(*room));
+            }
             self.memberships.forget(user);
             self.counts.forget(community.log());
         });
@@ -86,6 +89,7 @@ impl MetadataCache {
     fn forget_members_of(&self, room: RoomId) {
         self.counts.forget(room);
         self.participants.forget(room);
+        self.blocks.forget(room);
     }
 
     fn changed(&self, forget: impl FnOnce()) {

@@ -74,8 +74,12 @@ impl RelayState {
         self.unread_sent_at = self.deps.env.now();
         // Nearly all followers have the same number of mentions, and share its frame.
         let mut frames = BTreeMap::new();
+        let room = self.deps.metadata_cache.cached_room(self.room);
         for unread in self.unread.values_mut() {
             let user = unread.follower.user;
+            if room.as_ref().is_some_and(|room| room.is_declined_by(user)) {
+                continue;
+            }
             let (read, mentions) = self.deps.markers.of(user, self.room);
             let is_said = self.news.newest.for_reader(user) > unread.pushed_head.max(read);
             // Mentions cleared by reading need no push.

@@ -5,11 +5,10 @@
 use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, UserId},
-    permissions::Permissions,
 };
 use hubbub_storage::metadata::RequestState;
 
-use super::Rooms;
+use super::{Rooms, contact::GROUPS_MAX};
 use crate::{
     answer::{OrUnavailable as _, busy},
     peers::MetadataChange,
@@ -19,41 +18,29 @@ use crate::{
 const ATTEMPTS_MAX: usize = 10;
 
 impl Rooms {
-    /// Whether `sender` is a stranger to `recipient`: they share no conversation that the recipient has accepted, and
-    /// the sender moderates none of the recipient's communities. Bots neither send requests nor get them.
-    pub async fn is_stranger(&self, sender: UserId, recipient: UserId) -> Result<bool, Refusal> {
-        let metadata_cache = self.metadata_cache();
-        for user in [sender, recipient] {
-            if metadata_cache.user(user).await?.is_some_and(|account| account.bot) {
-                return Ok(false);
-            }
-        }
-        for community in metadata_cache.communities_of(recipient).await? {
-            // Anyone can create a community, but the recipient has chosen to be in this one.
-            let permissions = metadata_cache.permissions(sender, community.id).await?;
-            if [Permissions::TIMEOUT, Permissions::KICK, Permissions::BAN]
-                .into_iter()
-                .any(|one| permissions.has(one))
-            {
-                return Ok(false);
-            }
-        }
-        let (of_sender, rooms) =
-            (metadata_cache.own_room_ids(sender).await?, metadata_cache.own_rooms(recipient).await?);
-        let mut shared =
-            rooms.iter().filter(|room| room.community.is_none() && of_sender.binary_search(&room.id).is_ok());
-        Ok(shared.all(|room| room.is_request_to(recipient)))
-    }
-
-    /// Accepts or declines a conversation that is a request to `user`; any other stays as it is.
+    /// Accepts or declines a conversation that is a request to `user`; any other stays as it is. Declining also declines
+    /// the other open requests of its sender.
     ///
     /// # Errors
     /// `not_found`, `not_member`, `busy`, `unavailable`.
     pub async fn answer_request(&self, user: UserId, room: RoomId, accept: bool) -> Result<(), Refusal> {
-        if !self.metadata_cache().access(user, room).await?.room.is_request_to(user) {
+        let room = self.metadata_cache().access(user, room).await?.room;
+        if !room.is_request_to(user) {
             return Ok(());
         }
-        self.set_request(user, room, (!accept).then_some(RequestState::Declined)).await
+        self.set_request(user, room.id, (!accept).then_some(RequestState::Declined)).await?;
+        if accept {
+            return Ok(());
+        }
+        let senders = self.senders_of(&room, user).await?;
+        let mut open = self.conversations_of(user).await?;
+        open.retain(|_, other| other.requests.get(&user) == Some(&RequestState::Open));
+        for other in open.into_values().rev().take(GROUPS_MAX) {
+            if self.senders_of(&other, user).await? == senders {
+                self.set_request(user, other.id, Some(RequestState::Declined)).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Sets the state of the request to `user`, or removes it.

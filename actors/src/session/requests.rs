@@ -183,6 +183,7 @@ impl SessionState {
         }
         let members = self.deps.metadata_cache.member_count(&access.room).await?;
         let marker = self.deps.markers.of(self.caller.user, room);
+        let is_declined = access.room.is_declined_by(self.caller.user);
         // Clients follow hundreds of rooms at once, so the store is asked only for one that is opened or was never
         // read.
         let heads = &self.deps.metadata_cache.heads;
@@ -199,7 +200,8 @@ impl SessionState {
             // A user who may not see the count is shown as alone.
             let online = if may_count { begun.online } else { 1 };
             let read = if without_news >= begun.head { begun.head.max(marker.0) } else { marker.0 };
-            Subscription { online, ..begun }.answer((read, marker.1), permissions, members)
+            let marker = if is_declined { (begun.head, 0) } else { (read, marker.1) };
+            Subscription { online, ..begun }.answer(marker, permissions, members)
         };
         let follower = self.follower(connection.clone(), access, mode);
         self.change_rooms(|rooms| {

@@ -63,6 +63,11 @@ impl SessionState {
         let markers = self.deps.markers.of_all(self.caller.user, resumed.rooms.keys().copied());
         let markers = markers.into_iter().map(|(read, mentions)| ReadMarker { read, mentions });
         resumed.markers = resumed.rooms.keys().copied().zip(markers).collect();
+        for (room, entry) in &resumed.rooms {
+            if self.deps.metadata_cache.is_known_to_be_declined(self.caller.user, *room) {
+                resumed.markers.insert(*room, ReadMarker { read: entry.head, mentions: 0 });
+            }
+        }
         connection.reply(Frame::ok(re, &resumed));
         buffering.flush();
         unread.iter().for_each(|push| connection.ephemeral(&Arc::new(Frame::of(push))));
@@ -146,7 +151,9 @@ impl SessionState {
         // If the read fails, only the heads are reported.
         let newest = self.deps.metadata_cache.newest(&rooms).await.unwrap_or_default();
         let push = |((room, head, marker), newest): ((RoomId, Seq, (Seq, u64)), NewestMessage)| {
-            if markers::read_up_to(user, marker, head, newest) < head {
+            if markers::read_up_to(user, marker, head, newest) < head
+                && !self.deps.metadata_cache.is_known_to_be_declined(user, room)
+            {
                 Push::Unread { room, head, mentions: marker.1 }
             } else {
                 Push::Read { room, seq: head }

@@ -200,7 +200,10 @@ impl Sessions {
             let ids: Vec<RoomId> = visible.iter().map(|room| room.id).collect();
             let activity = metadata_cache.heads.activity(&ids).await?;
             markers = self.deps.markers.of_all(caller.user, ids.into_iter());
-            for (marker, room) in markers.iter_mut().zip(&activity) {
+            for ((marker, room), metadata) in markers.iter_mut().zip(&activity).zip(&visible) {
+                if metadata.is_declined_by(caller.user) {
+                    *marker = (room.head, 0);
+                }
                 marker.0 = markers::read_up_to(caller.user, *marker, room.head, room.newest);
             }
             rooms = visible.into_iter().zip(activity.iter().map(|room| room.head)).collect();

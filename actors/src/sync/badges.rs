@@ -15,6 +15,7 @@ use super::{
     follower::{Follower, PushedMentions, Thread, Urgency},
     followers::Followers,
     slot_set::Slot,
+    view::declined,
 };
 use crate::{
     heads::table::Activity,
@@ -130,7 +131,11 @@ impl Followers {
         let of_threads = read.split_off(rooms.len());
         let listed = rooms.iter().zip(read).filter_map(|(&room, marker)| {
             let audience = audience(room)?;
-            Some(Checked { room, listed: room, badge: badge(user, marker, audience.activity, audience.mentioned) })
+            let mut badge = badge(user, marker, audience.activity, audience.mentioned);
+            if audience.is_conversation && declined(&follower.views).binary_search(&room).is_ok() {
+                (badge.read, badge.mentions) = (badge.head, 0);
+            }
+            Some(Checked { room, listed: room, badge })
         });
         let threads = threads.iter().zip(of_threads).filter_map(|(thread, marker)| {
             audience(thread.parent)?;

@@ -20,7 +20,7 @@ use super::{
     follower::{Client, Thread, Urgency},
     slot_set::Slot,
     state::{Shared, State},
-    view::{Push, Synced, View, counterpart},
+    view::{Push, Synced, View, counterpart, declined},
     views::UserViews,
 };
 use crate::{
@@ -143,7 +143,8 @@ impl Shared {
         let sent = views.iter().flat_map(|view| view.rooms_changed_since(counterpart(&old, view)));
         // Clients order conversations by their heads.
         let conversations = views.iter().filter(|view| view.community().is_none()).flat_map(|view| view.rooms());
-        let sent: HashSet<RoomId> = sent.map(|(room, _)| *room).chain(conversations).collect();
+        let sent = sent.map(|(room, _)| *room).chain(conversations);
+        let sent: HashSet<RoomId> = sent.filter(|room| declined(&views).binary_search(room).is_err()).collect();
 
         let slot = state.followers.insert(client);
         self.install(state, slot, loaded);
@@ -239,6 +240,11 @@ impl Shared {
         }
         gained.into_iter().for_each(|room| state.followers.repeat(slot, room, now));
         rooms.into_iter().for_each(|room| state.followers.check(slot, room, Urgency::Everyone, now));
+        if declined(&old) != declined(&views) {
+            for room in declined(&old).iter().chain(declined(&views)) {
+                state.followers.check(slot, *room, Urgency::Personal, now);
+            }
+        }
         if has_due {
             state.followers.schedule(slot, Urgency::Everyone, now);
         }

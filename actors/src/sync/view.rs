@@ -46,6 +46,8 @@ pub(super) struct View {
     parts: Option<CommunityParts>,
     /// Sorted by id.
     rooms: Vec<(RoomId, Json)>,
+    /// The conversations that the user has declined, which have no badge. Sorted.
+    pub(super) declined: Vec<RoomId>,
     pub(super) cursor: String,
 }
 
@@ -54,7 +56,7 @@ impl View {
         rooms.sort_unstable_by_key(|(room, _)| *room);
         let of_community = parts.iter().flat_map(|parts| [&parts.details, &parts.roles, &parts.categories]);
         let cursor = cursor_of(of_community.chain(rooms.iter().map(|(_, room)| room)).map(|part| part.get()));
-        Self { parts, rooms, cursor }
+        Self { parts, rooms, declined: Vec::new(), cursor }
     }
 
     pub(super) fn community(&self) -> Option<CommunityId> {
@@ -106,6 +108,11 @@ impl View {
             removed: old.into_iter().flat_map(|old| old.rooms_beyond(Some(self))).collect(),
         }
     }
+}
+
+/// The declined conversations of a user's views, whose last is that of the conversations.
+pub(super) fn declined(views: &[Arc<View>]) -> &[RoomId] {
+    views.last().map(|view| view.declined.as_slice()).unwrap_or_default()
 }
 
 /// The view among `views` of the same list as `view`.

@@ -145,7 +145,9 @@ impl Views {
             let (request, declined) = (room.is_request_to(user), room.is_declined_by(user));
             encoded.push((room.id, json(&ListedRoom { request, declined, ..shown })));
         }
-        Ok(Arc::new(View::new(None, encoded)))
+        let mut view = View::new(None, encoded);
+        view.declined.extend(rooms.iter().filter(|room| room.is_declined_by(user)).map(|room| room.id));
+        Ok(Arc::new(view))
     }
 }
 

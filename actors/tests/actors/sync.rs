@@ -1,5 +1,6 @@
 //! Which list and badge updates a syncing session receives.
 
+mod declined;
 pub(crate) mod device;
 mod preferences;
 

@@ -3,8 +3,24 @@
 use async_trait::async_trait;
 use hubbub_protocol::ids::{RoomId, UserId};
 
-use super::{MemStore, metadata::distinct, moderation_metadata::ModerationMetadata};
+use super::{
+    MemStore,
+    metadata::{Metadata, distinct},
+    moderation_metadata::ModerationMetadata,
+};
 use crate::{blocks::BlockStore, error::StoreError, metadata::SanctionKind};
+
+fn are_parted(metadata: &Metadata, people: &[UserId]) -> bool {
+    let is_member = |community, user: &UserId| metadata.members.contains_key(&(community, *user));
+    let is_banned_near = |(community, moderation): (&_, &ModerationMetadata)| {
+        let is_banned = |user: &UserId| {
+            moderation.sanctions.get(&(SanctionKind::Ban, *user)).is_some_and(|ban| ban.until.is_none())
+        };
+        people.iter().any(is_banned) && people.iter().any(|user| is_member(*community, user))
+    };
+    let share_one = || metadata.communities.keys().any(|id| people.iter().all(|user| is_member(*id, user)));
+    metadata.moderation.iter().any(is_banned_near) && !share_one()
+}
 
 #[async_trait]
 impl BlockStore for MemStore {
@@ -39,19 +55,15 @@ impl BlockStore for MemStore {
         Ok(blocks.iter().filter(|(_, other)| *other == blocked).take(limit).map(|(user, _)| *user).collect())
     }
 
+    async fn are_parted_by_ban(&self, one: UserId, other: UserId) -> Result<bool, StoreError> {
+        Ok(are_parted(&self.read("blocks").await?.metadata, &[one, other]))
+    }
+
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
         let metadata = &self.read("blocks").await?.metadata;
         let is_here = |user: &UserId| metadata.is_room_member(room, *user);
         let people: Vec<UserId> = metadata.users.keys().copied().filter(is_here).collect();
-        let is_member = |community, user: &UserId| metadata.members.contains_key(&(community, *user));
-        let is_banned_near = |(community, moderation): (&_, &ModerationMetadata)| {
-            let is_banned = |user: &UserId| {
-                moderation.sanctions.get(&(SanctionKind::Ban, *user)).is_some_and(|ban| ban.until.is_none())
-            };
-            people.iter().any(is_banned) && people.iter().any(|user| is_member(*community, user))
-        };
-        let share_one = || metadata.communities.keys().any(|id| people.iter().all(|user| is_member(*id, user)));
         Ok(metadata.blocks.iter().any(|(user, other)| is_here(user) && is_here(other))
-            || metadata.moderation.iter().any(is_banned_near) && !share_one())
+            || are_parted(metadata, &people))
     }
 }

@@ -8,8 +8,19 @@ use super::{
     columns::Columns as _,
     limit_of,
     select::{after_of, among, count, from},
+    statement::Statement,
 };
 use crate::{blocks::BlockStore, error::StoreError};
+
+/// The condition that `banned` is banned for good from a community of `member`, and shares none with them.
+fn is_banned_near(banned: &str, member: &str) -> String {
+    format!(
+        "(SELECT 1 FROM member m JOIN sanction s ON s.community_id = m.community_id AND s.kind = 1 \
+         AND s.user_id = {banned} AND s.ends_at IS NULL WHERE m.user_id = {member} LIMIT 1) IS NOT NULL \
+         AND (SELECT 1 FROM member m JOIN member n ON n.community_id = m.community_id \
+         AND n.user_id = {banned} WHERE m.user_id = {member} LIMIT 1) IS NULL"
+    )
+}
 
 #[async_trait]
 impl<D: Database> BlockStore for D {
@@ -46,14 +57,19 @@ impl<D: Database> BlockStore for D {
         Ok(self.read("blocks", all).await?.iter().map(|row| UserId::from_sql(row.number(0))).collect())
     }
 
+    async fn are_parted_by_ban(&self, one: UserId, other: UserId) -> Result<bool, StoreError> {
+        let (there, back) = (is_banned_near("$1", "$2"), is_banned_near("$2", "$1"));
+        let sql = format!("SELECT CAST(CASE WHEN {there} OR {back} THEN 1 ELSE 0 END AS bigint)");
+        Ok(count(self, Statement::of(sql).bind(one.to_sql()).bind(other.to_sql())).await? > 0)
+    }
+
     async fn has_block(&self, room: RoomId) -> Result<bool, StoreError> {
-        let sql = "SELECT count(*) FROM room_member a JOIN room_member b ON b.room_id = a.room_id \
-                   WHERE a.room_id = $1 AND a.user_id <> b.user_id AND ((SELECT 1 FROM user_block k \
-                   WHERE k.user_id = a.user_id AND k.blocked_id = b.user_id) IS NOT NULL \
-                   OR (SELECT 1 FROM member m JOIN sanction s ON s.community_id = m.community_id AND s.kind = 1 \
-                   AND s.user_id = b.user_id AND s.ends_at IS NULL WHERE m.user_id = a.user_id LIMIT 1) IS NOT NULL \
-                   AND (SELECT 1 FROM member m JOIN member n ON n.community_id = m.community_id \
-                   AND n.user_id = b.user_id WHERE m.user_id = a.user_id LIMIT 1) IS NULL)";
-        Ok(count(self, from(sql).bind(room.to_sql())).await? > 0)
+        let sql = format!(
+            "SELECT count(*) FROM room_member a JOIN room_member b ON b.room_id = a.room_id \
+             WHERE a.room_id = $1 AND a.user_id <> b.user_id AND ((SELECT 1 FROM user_block k \
+             WHERE k.user_id = a.user_id AND k.blocked_id = b.user_id) IS NOT NULL OR {})",
+            is_banned_near("b.user_id", "a.user_id")
+        );
+        Ok(count(self, Statement::of(sql).bind(room.to_sql())).await? > 0)
     }
 }

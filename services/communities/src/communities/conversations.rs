@@ -4,7 +4,9 @@ mod blocks;
 
 use std::sync::Arc;
 
-use hubbub_actors::{Caller, answer::OrUnavailable as _, metadata_cache::Access, peers::MetadataChange};
+use hubbub_actors::{
+    Caller, answer::OrUnavailable as _, metadata_cache::Access, peers::MetadataChange, room::contact::Contact,
+};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -35,7 +37,7 @@ impl Conversations {
     ///
     /// # Errors
     /// `bad_request` for no users or too many, `not_found` for users with whom the caller shares nothing,
-    /// `unavailable`.
+    /// `forbidden` after a block or a ban, `unavailable`.
     pub async fn create_dm(&self, caller: Caller, users: Vec<UserId>) -> Result<Room, Refusal> {
         self.create_conversation(caller, users, None).await
     }
@@ -58,28 +60,23 @@ impl Conversations {
             let message = format!("`users` names from 1 to {} other people", GROUP_MEMBERS_MAX - 1);
             return Err(Refusal::field("users", message));
         }
-        for user in &others {
-            if !self.shared.env.store.acquainted(caller.user, *user).await.or_unavailable()? {
-                return Err(Refusal::not_found("user"));
-            }
-            if self.shared.metadata_cache.user(*user).await?.is_some_and(|account| account.imported) {
-                return Err(Refusal::field("users", "an imported person cannot answer: write to a member instead"));
-            }
+        let mut contacts = Vec::with_capacity(others.len());
+        for (at, user) in others.iter().enumerate() {
+            contacts.push((*user, self.shared.rooms.contact(caller.user, *user, &others[..at]).await?));
         }
-        self.shared.check_not_blocked(caller.user, &others).await?;
         // Both users of a pair take the same lock, so concurrent requests yield one conversation.
         let first = others.iter().copied().chain([caller.user]).min().unwrap_or(caller.user);
         let _lock = self.shared.user_locks.lock(first).await;
-        if let ([other], None) = (&others[..], &name)
+        if let ([(other, contact)], None) = (&contacts[..], &name)
+            // After a ban it can still be read.
+            && (*contact == Contact::Banned || contact.request().is_ok())
             && let Some(room) = self.shared.env.store.dm_of(caller.user, *other).await.or_unavailable()?
         {
             return RoomManager::new(&self.shared).room(caller, room.id).await;
         }
         let mut requests = metadata::Requests::new();
-        for user in &others {
-            if self.shared.rooms.is_stranger(caller.user, *user).await? {
-                requests.insert(*user, metadata::RequestState::Open);
-            }
+        for (user, contact) in contacts {
+            requests.extend(contact.request()?.map(|state| (user, state)));
         }
         let room = metadata::Room {
             requests,

@@ -14,7 +14,6 @@ use std::{
 
 use hubbub_actors::{
     Caller, Handles,
-    answer::OrUnavailable as _,
     appender::Appenders,
     env::Env,
     member_lists::MemberLists,
@@ -25,7 +24,7 @@ use hubbub_actors::{
     user_locks::UserLocks,
 };
 use hubbub_protocol::{
-    error::{ErrorCode, Refusal},
+    error::Refusal,
     event::EventBody,
     ids::{CommunityId, RoomId, UserId},
     permissions::Permissions,
@@ -176,14 +175,6 @@ impl Shared {
             self.push_without_sync(community, Who::Users(vec![user]), about_room(room.id, None)).await;
         }
         Ok(())
-    }
-
-    /// Checks that none of `others` has blocked `user`.
-    pub(crate) async fn check_not_blocked(&self, user: UserId, others: &[UserId]) -> Result<(), Refusal> {
-        if self.env.store.blockers(others, user).await.or_unavailable()?.is_empty() {
-            return Ok(());
-        }
-        Err(Refusal::new(ErrorCode::Forbidden, "somebody you have chosen does not accept conversations with you"))
     }
 }
 

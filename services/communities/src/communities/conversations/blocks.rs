@@ -1,12 +1,12 @@
 //! Blocking a user.
 //!
-//! A blocked user cannot start a conversation with the blocker, add them to a group or notify them. In their direct
-//! conversation both can only read. Clients hide the blocked user's messages in rooms.
+//! A blocked user cannot start a conversation with the blocker, add them to a group or notify them. In a conversation
+//! of the two both can only read. Clients hide the blocked user's messages in rooms.
 
 use hubbub_actors::{Caller, answer::OrUnavailable as _, peers::MetadataChange};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::UserId,
+    ids::{RoomId, UserId},
     push::Push,
     rest,
 };
@@ -51,18 +51,29 @@ impl Conversations {
                 format!("you can block at most {BLOCKS_MAX} people: unblock one first"),
             ));
         }
-        let known = store.dm_of(user, other).await.or_unavailable()?;
+        let known = self.shared_conversations(user, other).await?;
         store.set_block(user, other, is_blocked).await.or_unavailable()?;
         let signal = |name: &str, value: Value| Push::User { changed: Map::from_iter([(name.to_owned(), value)]) };
-        // Read again, since the conversation may have begun meanwhile.
-        if let Some(room) = store.dm_of(user, other).await.unwrap_or(known) {
-            self.shared
-                .invalidator
-                .metadata_changed(vec![MetadataChange::Room { room: room.id, community: None }])
-                .await;
-            self.shared.notifier.push(&[user, other], &signal("conversation", room.id.to_string().into()), None);
+        // Read again, since a conversation may have begun meanwhile.
+        let rooms = self.shared_conversations(user, other).await.unwrap_or(known);
+        if !rooms.is_empty() {
+            let changes = rooms.iter().map(|&room| MetadataChange::Room { room, community: None }).collect();
+            self.shared.invalidator.metadata_changed(changes).await;
+        }
+        for room in rooms {
+            self.shared.notifier.push(&[user, other], &signal("conversation", room.to_string().into()), None);
         }
         self.shared.notifier.push(&[user], &signal("blocks_changed", true.into()), None);
         Ok(())
+    }
+
+    /// The conversations that have only these two people.
+    async fn shared_conversations(&self, user: UserId, other: UserId) -> Result<Vec<RoomId>, Refusal> {
+        let store = &self.shared.env.store;
+        let own = store.own_rooms(user).await.or_unavailable()?;
+        let own: Vec<RoomId> = own.iter().filter(|room| room.community.is_none()).map(|room| room.id).collect();
+        let mut rooms = store.participants(&own).await.or_unavailable()?;
+        rooms.retain(|_, people| people.len() == 2 && people.contains(&other));
+        Ok(rooms.into_keys().collect())
     }
 }

@@ -79,33 +79,45 @@ impl Members {
         if !metadata.own_membership() || metadata.kind == RoomKind::Dm {
             return Err(Refusal::field("room", "this room has no members of its own to add to"));
         }
-        if metadata.community.is_some() && !permissions.has(Permissions::MANAGE_ROOM) {
+        let Some(community) = metadata.community else {
+            return self.add_to_group(caller.user, permissions, &metadata, user).await;
+        };
+        if !permissions.has(Permissions::MANAGE_ROOM) {
             return Err(Refusal::forbidden("add members to this room"));
         }
-        let may_be_added = match metadata.community {
-            Some(community) => self.shared.metadata_cache.member(community, user).await?.is_some(),
-            None => self.shared.env.store.acquainted(caller.user, user).await.or_unavailable()?,
-        };
-        if !may_be_added {
-            return Err(Refusal::not_found("member"));
-        }
+        self.shared.metadata_cache.member(community, user).await?.ok_or_else(|| Refusal::not_found("member"))?;
         if self.shared.metadata_cache.room_member(room, user).await? {
             return Ok(());
-        }
-        if metadata.kind == RoomKind::Group {
-            self.shared.check_not_blocked(caller.user, &[user]).await?;
-            let count = self.shared.env.store.room_member_count(room).await.or_unavailable()?;
-            if count >= GROUP_MEMBERS_MAX as u64 {
-                let message = format!("a group has at most {GROUP_MEMBERS_MAX} members");
-                return Err(Refusal::new(ErrorCode::Conflict, message));
-            }
-            if self.shared.rooms.is_stranger(caller.user, user).await? {
-                self.shared.rooms.set_request(user, room, Some(metadata::RequestState::Open)).await?;
-            }
         }
         self.shared.put_room_member(caller.user, &metadata, user).await?;
         self.audit_room_member(caller.user, &metadata, user, "room.member_added").await;
         Ok(())
+    }
+
+    async fn add_to_group(
+        &self,
+        by: UserId,
+        permissions: Permissions,
+        group: &metadata::Room,
+        user: UserId,
+    ) -> Result<(), Refusal> {
+        let people = self.shared.metadata_cache.participants(group.id).await?;
+        if people.contains(&user) {
+            return Ok(());
+        }
+        // A third person would open it again.
+        if !permissions.has(Permissions::SEND) {
+            return Err(Refusal::new(ErrorCode::Forbidden, "this conversation is closed: start another one"));
+        }
+        let request = self.shared.rooms.contact(by, user, &people).await?.request()?;
+        if people.len() >= GROUP_MEMBERS_MAX {
+            let message = format!("a group has at most {GROUP_MEMBERS_MAX} members");
+            return Err(Refusal::new(ErrorCode::Conflict, message));
+        }
+        if request.is_some() || group.is_request_to(user) {
+            self.shared.rooms.set_request(user, group.id, request).await?;
+        }
+        self.shared.put_room_member(by, group, user).await
     }
 
     /// Removes a member from a room with its own member list; anyone may remove themselves. The removal is the last
@@ -137,9 +149,14 @@ impl Members {
         }
         let effects = vec![Effect::RemoveRoomMember { room, user }];
         self.shared.rooms.record(room, caller.user, body, effects).await?;
-        self.shared.invalidator.metadata_changed(vec![MetadataChange::RoomMember { room, user }]).await;
+        let mut changes = vec![MetadataChange::RoomMember { room, user }];
+        // A block or a ban closes a group once only two people are left.
+        changes.extend(metadata.community.is_none().then_some(MetadataChange::Room { room, community: None }));
+        self.shared.invalidator.metadata_changed(changes).await;
         self.shared.invalidator.recheck(Scope::Room(room), Some(user)).await;
+        // A decline outlasts the membership, since it holds for the sender.
         if metadata.is_request_to(user)
+            && !metadata.is_declined_by(user)
             && let Err(refusal) = self.shared.rooms.set_request(user, room, None).await
         {
             tracing::warn!(room.id = %room, %refusal, "could not remove a former member's message request");

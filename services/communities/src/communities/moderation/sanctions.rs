@@ -9,7 +9,6 @@ use hubbub_protocol::{
     limits::TIMEOUT_S_MAX,
     permissions::Permissions,
     rest,
-    room::RoomKind,
 };
 use hubbub_storage::{
     Effect, ModerationEffect,
@@ -205,13 +204,13 @@ impl Moderation {
         Ok(())
     }
 
-    /// A permanent ban closes the user's direct conversations with members whom they know from nowhere else.
+    /// A permanent ban closes the user's conversations of two with members whom they know from nowhere else.
     async fn recheck_conversations(&self, user: UserId) {
         let own = self.shared.metadata_cache.own_rooms(user).await.unwrap_or_else(|refusal| {
             tracing::warn!(user.id = %user, %refusal, "could not apply a ban to the user's conversations yet");
             Vec::new()
         });
-        let direct = own.iter().filter(|room| room.kind == RoomKind::Dm);
+        let direct = own.iter().filter(|room| room.community.is_none());
         let changes: Vec<_> = direct.map(|room| MetadataChange::Room { room: room.id, community: None }).collect();
         if !changes.is_empty() {
             self.shared.invalidator.metadata_changed(changes).await;
