@@ -30,6 +30,7 @@ pub mod keys;
 pub mod markers;
 pub mod member_search;
 pub mod moderation;
+pub mod moves;
 pub mod newest;
 pub mod notifications;
 pub mod open_communities;
@@ -118,6 +119,10 @@ macro_rules! conformance_tests {
                 purge_redacts_all_events_of_message,
                 deletion_in_same_batch_redacts_message,
             ;
+            moves:
+                references_follow_moves_that_no_log_remembers,
+                logged_moves_are_listed_and_followed,
+                thread_keeps_its_origin_and_names_its_users,
             newest:
                 newest_returns_last_two_distinct_authors,
                 search_for_other_author_stops_after_1000_events,

@@ -14,6 +14,8 @@ use hubbub_protocol::{
     message::MessageState,
     permissions::Permissions,
     rest::Changed,
+    room::RoomKind,
+    thread_title::title_of,
     time::Timestamp,
 };
 use hubbub_storage::{
@@ -137,7 +139,7 @@ impl Rooms {
             }
             let place = match thread {
                 Some(thread) => Box::pin(self.copy_first(by, original.clone(), thread, to, key)).await?,
-                None => Box::pin(self.copy(by, &original, None, to, key)).await?,
+                None => Box::pin(self.copy(by, &original, self.post_for(&original, to).await?, to, key)).await?,
             };
             if original.deleted {
                 if self.stored(room, seq).await?.is_some() {
@@ -182,6 +184,17 @@ impl Rooms {
             unless_refused(self.pin(Caller::without_device(by), to, seq).await)?;
         }
         Ok(MovedMessage { room: to, seq })
+    }
+
+    /// The thread that makes a post of a message without one, if `to` is a forum.
+    async fn post_for(&self, original: &MessageState, to: RoomId) -> Result<Option<ThreadCopy>, Refusal> {
+        let cache = self.metadata_cache();
+        let Some(forum) = cache.room(to).await?.filter(|room| room.kind == RoomKind::Forum) else {
+            return Ok(None);
+        };
+        cache.read_names(&original.text).await;
+        let title = title_of(&original.text, |named| cache.cached_name(to, named));
+        Ok(Some(ThreadCopy { room: self.new_thread(&forum, Seq(0), title), named_by: original.by }))
     }
 
     /// Copies the first message of the thread `old`: with a new thread, or into a thread with the words of the title.

@@ -9,22 +9,22 @@ use hubbub_protocol::{
     message::{Message, MessageState},
     permissions::Permissions,
     rest::{ForwardMessage, Thread},
+    room::RoomKind,
 };
 use hubbub_storage::metadata;
 
 use super::{
     Change, NewPost, PostExtras, Rooms,
     json::Json,
-    request::{NewThread, RoomRequest},
+    request::{Heading, NewThread, RoomRequest},
 };
 use crate::{caller::Caller, metadata_cache::Access};
 
 impl Rooms {
     /// Checks a post's extras and looks its files up. Replying to a message request accepts it.
     pub(super) async fn prepared(&self, user: UserId, access: &Access, post: NewPost) -> Result<NewPost, Refusal> {
-        if access.room.require_tag && !access.room.tags.is_empty() {
-            return Err(Refusal::field("room", "posts in this forum need a title and a tag: start a post instead"));
-        }
+        let is_forum = access.room.kind == RoomKind::Forum;
+        let post = if is_forum { Box::pin(self.as_post(access, post)).await? } else { post };
         self.check_extras(user, access, &post).await?;
         if access.room.is_request_to(user) && access.permissions.has(Permissions::SEND) {
             Box::pin(self.set_request(user, access.room.id, None)).await?;
@@ -51,6 +51,9 @@ impl Rooms {
             ));
         };
         let above = self.metadata_cache().access(user, parent.room).await?;
+        if above.room.kind == RoomKind::Forum {
+            return Err(Refusal::field("also_to_room", "a forum holds only posts: leave out `also_to_room`"));
+        }
         // The copy is sent later, when a slow mode refusal could not reach the author.
         let must_wait = above.room.slow_mode_s > 0 && !above.permissions.has(Permissions::BYPASS_SLOW_MODE);
         let may_attach = post.files.is_empty() || above.permissions.has(Permissions::ATTACH);
@@ -114,8 +117,7 @@ impl Rooms {
         .await
     }
 
-    /// Sends a message to a forum and starts its thread, whose `title` and `tags` are valid. A retry with the same key
-    /// completes a post that was interrupted between the two.
+    /// Sends a message to a forum and starts its thread, whose `title` and `tags` are valid.
     pub async fn start_post(
         &self,
         caller: Caller,
@@ -129,10 +131,15 @@ impl Rooms {
             self.shared().deps.check_title(screening, forum, &title).await?;
         }
         let post = self.with_files(caller.user, &access, post).await?;
-        let seq = self.call(forum, RoomRequest::Post { caller, post }, Some(access.clone())).await?.sent()?.seq;
+        let post = post.headed(Heading { title: Some(title.clone()), tags: tags.clone() });
+        let sent = self.call(forum, RoomRequest::Post { caller, post }, Some(access.clone())).await?.sent()?;
+        let seq = sent.seq;
+        // This finds the thread, or starts it if an owner of an earlier release has stored only the message.
         let room = metadata::Room { tags, ..self.new_thread(&access.room, seq, title) };
         let thread = Json::Value(Box::new(NewThread { room, is_untitled: false, replaces: None }));
-        self.call(forum, RoomRequest::Thread { by: caller.user, seq, thread }, Some(access)).await?.thread()
+        let request = RoomRequest::Thread { by: caller.user, seq, thread };
+        let Thread { room, created } = self.call(forum, request, Some(access)).await?.thread()?;
+        Ok(Thread { room, created: created || !sent.repeat })
     }
 
     /// Sends the copy of a reply to `parent`. It has the reply's key, so it is sent once however often this is called.

@@ -30,7 +30,7 @@ impl Rooms {
 
     /// Where a message is now, and its state there. No permissions are checked.
     pub async fn locate(&self, room: RoomId, seq: Seq) -> Result<(Place, Option<MessageState>), Refusal> {
-        Box::pin(locate(&*self.env().store, Place { room, seq })).await.or_unavailable()
+        Box::pin(locate(self.store(), Place { room, seq })).await.or_unavailable()
     }
 
     /// Points everything that refers to `from` at the message that arrived at `to`, which may have moved on since.

@@ -50,7 +50,7 @@ impl SessionState {
     async fn preferences_since(&self, cursor: &str) -> Result<SyncedPreferences, Refusal> {
         let current = self.deps.preferences.get(self.caller.user, &self.deps.metadata_cache).await?;
         Ok(SyncedPreferences {
-            threads: threads::unread(&self.deps, self.caller.user, &current.followed_threads).await?,
+            threads: threads::unread(&self.deps, self.caller.user, &current).await?,
             preferences: (current.cursor != cursor).then(|| Arc::unwrap_or_clone(current)),
         })
     }

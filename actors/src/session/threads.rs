@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use hubbub_protocol::{
     error::Refusal,
-    ids::{RoomId, UserId},
+    ids::{RoomId, Seq, UserId},
     push::RoomState,
+    sync::Preferences,
 };
 use hubbub_storage::metadata::Room;
 
@@ -23,16 +24,22 @@ pub(super) async fn with_mentions(deps: &Dependencies, user: UserId) -> Result<V
     states(deps, user, rooms).await
 }
 
-/// Those of `threads` that the user may see and has something to read in.
+/// The followed threads that the user may see and has something to read in.
 pub(super) async fn unread(
     deps: &Dependencies,
     user: UserId,
-    threads: &[RoomId],
+    preferences: &Preferences,
 ) -> Result<Vec<RoomState>, Refusal> {
+    let threads = &preferences.followed_threads;
+    // Only a mark tells of unread replies that were moved.
+    let is_marked = |thread: RoomId, read: Seq| {
+        preferences.room_preferences.iter().flatten().any(|one| one.room == thread && one.unread_from > Some(read))
+    };
     let newest = deps.metadata_cache.newest(threads).await?;
     let markers = deps.markers.of_all(user, threads.iter().copied());
     let all = threads.iter().zip(newest).zip(markers);
-    let unread = all.filter(|((_, newest), (read, _))| newest.for_reader(user) > *read);
+    let unread =
+        all.filter(|((thread, newest), (read, _))| newest.for_reader(user) > *read || is_marked(**thread, *read));
     states(deps, user, unread.map(|((thread, _), _)| *thread).collect()).await
 }
 

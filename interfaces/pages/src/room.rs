@@ -165,7 +165,7 @@ impl Source<'_> {
     ) -> Result<Option<Written>, Refusal> {
         let Some(thread) = self.thread_of(place, thread).await? else { return Ok(None) };
         if let Some(first) = self.first_if_moved(&thread).await? {
-            return Ok(self.path_after_moves(Some(first)).await?.map(redirect));
+            return Ok(self.path_after_moves(first.room, first.seq).await?.map(redirect));
         }
         let Some(ThreadLink { title, path }) = self.thread_links(place, std::slice::from_ref(&thread)).await?.pop()
         else {
@@ -250,7 +250,7 @@ impl Source<'_> {
         let seen = self.head(log).await?;
         let state = match read(self.app.store().message(log, seq).await)? {
             Some(state) if message::is_shown(&state) => state,
-            gone => return Ok(self.path_after_moves(gone).await?.map(redirect)),
+            _ => return Ok(self.path_after_moves(log, seq).await?.map(redirect)),
         };
         let day = Day::of(state.written_at());
         let Following { states, more, .. } = self.following(log, &[Span::after(seq)], None, FOLLOWING_MAX).await?;

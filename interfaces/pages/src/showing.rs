@@ -59,7 +59,7 @@ impl Source<'_> {
         let mut gone = Vec::new();
         for seq in elsewhere {
             let state = read(self.app.store().message(log, seq).await)?;
-            if !state.as_ref().is_some_and(is_shown) && self.path_after_moves(state).await?.is_none() {
+            if !state.as_ref().is_some_and(is_shown) && self.path_after_moves(log, seq).await?.is_none() {
                 gone.push(seq);
             }
         }

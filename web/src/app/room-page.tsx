@@ -26,7 +26,7 @@ import css from "./room-page.module.css";
 const SidePane = lazy(() => import("./side-pane.tsx"));
 const ForumPage = lazy(() => import("./room-page-forum.tsx"));
 const RequestBar = soon(() => import("@/features/rooms/menus.ts").then((menus) => ({ default: menus.RequestBar })));
-const NoRoom = lazy(() => import("@/features/rooms/no-room.tsx"));
+const GoneRoom = lazy(() => import("./gone-room.tsx"));
 const FirstSteps = lazy(() => import("@/features/rooms/first-steps.tsx"));
 
 interface RoomPageProps {
@@ -69,7 +69,7 @@ export function RoomPage({ room, path }: RoomPageProps) {
     if (isGone) {
         return (
             <Boundary>
-                <NoRoom room={room} wasThere={wasThere} />
+                <GoneRoom room={room} path={path} wasThere={wasThere} />
             </Boundary>
         );
     }

@@ -1,10 +1,12 @@
 //! Moving and deleting several messages.
 
+mod outliving;
+mod same_message;
 mod threads;
 
 use std::time::Duration;
 
-use hubbub_api::testing::TestResponse;
+use hubbub_api::testing::{PASSWORD, TestResponse};
 use hubbub_protocol::permissions::Permissions as P;
 use serde_json::{Value, Value::Null, json};
 
@@ -24,6 +26,50 @@ async fn messages(lab: &Lab, room: &str) -> Vec<Value> {
 
 async fn texts(lab: &Lab, room: &str) -> Value {
     messages(lab, room).await.iter().map(|message| message["text"].clone()).collect()
+}
+
+/// Moves messages, which must succeed, and returns the new seq of the first.
+async fn moved(lab: &Lab, from: &str, seqs: &[u64], to: &str) -> u64 {
+    let request = json!({"seqs": seqs, "to": to, "confirm": true});
+    lab.done(&lab.ada, &format!("POST /v1/rooms/{from}/moves"), request).await["moved"][0]["seq"]
+        .as_u64()
+        .expect("a seq")
+}
+
+/// The only thread of a room.
+async fn thread_in(lab: &Lab, room: &str) -> String {
+    let threads = lab.list(&lab.ada, &format!("/v1/rooms/{room}/threads")).await;
+    assert_eq!(threads.len(), 1, "{threads:?}");
+    threads[0]["room"]["id"].as_str().expect("an id").to_owned()
+}
+
+/// Starts a thread with a title of its own in `general`.
+async fn titled(lab: &Lab, by: &Value, title: &str) -> String {
+    let first = lab.message(by, &lab.general, json!("any ideas?")).await;
+    lab.send_request(by, &format!("POST {first}/thread"), json!({"title": title})).await.text("room").to_owned()
+}
+
+async fn ten_days_pass(lab: &mut Lab) {
+    lab.world.app.notifications.catch_up().await.expect("the store answers");
+    lab.world.clock.advance(Duration::from_hours(240));
+    for (name, user) in [("ada", &mut lab.ada), ("bob", &mut lab.bob)] {
+        *user = lab
+            .world
+            .request("POST", "/v1/auth/login")
+            .json(&json!({"name": name, "password": PASSWORD}))
+            .await
+            .body;
+    }
+}
+
+/// Removes what is older than five days from a room and its threads.
+async fn expire(lab: &Lab, room: &str) {
+    lab.done(&lab.ada, &format!("PATCH /v1/rooms/{room}"), json!({"retention_days": 5})).await;
+    // The cut, and then the removal of its events.
+    for _ in 0..2 {
+        lab.world.app.runner().run_due().await.expect("the store answers");
+        lab.world.clock.advance(Duration::from_secs(3));
+    }
 }
 
 #[tokio::test]

@@ -1,7 +1,10 @@
 //! Titles of threads for an export.
 
 use hubbub_protocol::error::Refusal;
-use hubbub_storage::effect::ImportKind;
+use hubbub_storage::{
+    effect::ImportKind,
+    moves::{Place, locate},
+};
 
 use super::{
     super::{line::Title, names},
@@ -27,7 +30,8 @@ impl Exporter {
             let Some(parent) = room.parent else { continue };
             let first = or_unavailable(self.store.message(parent.room, parent.seq).await)?;
             // Its title has moved with its messages.
-            if room.archived && first.as_ref().is_some_and(|first| first.moved_to.is_some()) {
+            let place = Place { room: parent.room, seq: parent.seq };
+            if room.archived && or_unavailable(locate(&*self.store, place).await)?.0 != place {
                 continue;
             }
             let is_its_own = |text: &str| !room.name.is_empty() && names::title_of(text) != room.name;

@@ -9,7 +9,12 @@ use hubbub_protocol::{
     message::MessageState,
     time::Timestamp,
 };
-use hubbub_storage::{Store, Window, effect::ImportKind, metadata::Room};
+use hubbub_storage::{
+    Store, Window,
+    effect::ImportKind,
+    metadata::Room,
+    moves::{Place, locate},
+};
 
 use super::{
     matching::{self, ExistingMessage, Incoming, KnownMessages},
@@ -97,9 +102,11 @@ impl Messages {
             (0..).zip(&self.known.messages).map(|(at, here)| ((here.room, here.seq), at)).collect();
         let unread: HashSet<LogPosition> =
             named.iter().map(|(_, place)| *place).filter(|place| !known.contains_key(place)).collect();
-        let mut states = read_states(store, unread).await?;
-        for state in states.values_mut() {
-            follow_moves(store, state).await?;
+        let mut states = read_states(store, unread.clone()).await?;
+        for place in unread {
+            if states.get(&place).is_none_or(|state| state.moved_to.is_some()) {
+                states.extend(after_moves(store, place).await?.map(|state| (place, state)));
+            }
         }
         let rooms: HashSet<RoomId> = states.keys().map(|(room, _)| *room).collect();
         let rooms: Vec<RoomId> = rooms.into_iter().collect();
@@ -138,14 +145,9 @@ impl Messages {
 }
 
 /// Follows local moves to the current message, so that a later archive can edit or delete it.
-async fn follow_moves(store: &dyn Store, state: &mut MessageState) -> Result<(), Refusal> {
-    for _ in 0..export_names::MOVES_MAX {
-        let Some(to) = state.moved_to else { break };
-        let room = or_unavailable(store.room(to.room).await)?;
-        let Some(copy) = room.and(or_unavailable(store.message(to.room, to.seq).await)?) else { break };
-        *state = copy;
-    }
-    Ok(())
+async fn after_moves(store: &dyn Store, (room, seq): LogPosition) -> Result<Option<MessageState>, Refusal> {
+    let (_, Some(state)) = or_unavailable(locate(store, Place { room, seq }).await)? else { return Ok(None) };
+    Ok(or_unavailable(store.room(state.room).await)?.map(|_| state))
 }
 
 fn existing_message(

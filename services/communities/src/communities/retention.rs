@@ -107,7 +107,7 @@ impl Retention {
             while !this.shared.env.store.remove_events(room, to, REMOVED_AT_ONCE).await? {
                 sleep(REMOVE_PAUSE).await;
             }
-            Ok(())
+            Ok(this.shared.notifier.messages_expired(room, to).await?)
         });
     }
 

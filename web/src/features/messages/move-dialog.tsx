@@ -56,8 +56,8 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
     );
     const [withLater, setWithLater] = useState(false);
     const [chosenTags, setTags] = useState<string[]>();
-    /** The server has said that more people can read the chosen place. */
-    const [isWider, setWider] = useState(false);
+    /** What the server wants confirmed about the chosen place. */
+    const [risks, setRisks] = useState<{ isWider: boolean; expires: boolean } | null>(null);
     const details = useRoomDetails(room).value;
     const isForum = rooms.get(room)?.kind === "forum";
     const toMove = withLater ? [...chosen, ...later] : chosen;
@@ -71,7 +71,7 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
 
     /** Returns the URL of the new place. */
     const move = async (to: string, title: string): Promise<string> => {
-        const request = { seqs: toMove.map(({ seq }) => seq), confirm: isWider };
+        const request = { seqs: toMove.map(({ seq }) => seq), confirm: !!risks };
         if (to === NEW_THREAD) {
             const thread = await moveToNewThread(client.api, source, { ...request, to: room }, title);
             if (tags.length) await updateRoom(client.api, thread.room, { tags });
@@ -106,8 +106,10 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                 endSelection(source);
                 onClose();
             } catch (error) {
-                if (isWider || asRefusal(error).code !== "wider_audience") throw error;
-                setWider(true);
+                const { code, field } = asRefusal(error);
+                const isWider = code === "wider_audience";
+                if (risks || !(isWider || code === "would_expire")) throw error;
+                setRisks({ isWider, expires: field === "seqs" });
             }
         },
     });
@@ -120,14 +122,14 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                 <>
                     <Button onClick={onClose}>{text("common.cancel")}</Button>
                     <Button
-                        kind={isWider ? "danger" : "primary"}
+                        kind={risks ? "danger" : "primary"}
                         type="submit"
                         form={id}
                         busy={form.isBusy}
                         // The second half of a double click must not answer the warning.
                         onClick={(event) => event.detail > 1 && event.preventDefault()}
                     >
-                        {text(isWider ? "move.anyway" : "move.action")}
+                        {text(risks ? "move.anyway" : "move.action")}
                     </Button>
                 </>
             }
@@ -138,10 +140,10 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                 className={css.form}
                 onInput={(event) => {
                     form.props.onInput(event);
-                    setWider(false);
+                    setRisks(null);
                 }}
             >
-                <Excerpts messages={toMove} />
+                {message.deleted ? <p dir="auto">{message.thread?.title}</p> : <Excerpts messages={toMove} />}
                 <Select
                     label={text("move.room")}
                     value={room}
@@ -173,10 +175,16 @@ export function MoveDialog({ message, selected, onClose }: MoveDialogProps) {
                     </label>
                 )}
                 {replies > 0 && <p className={css.hint}>{text("move.replies", { count: replies })}</p>}
-                {isWider && (
+                {risks && (
                     <p className={css.warning} role="alert" tabIndex={-1} ref={focus}>
                         <TriangleAlert size={18} />
-                        {text(details?.published ? "move.published" : "move.wider", { place, count })}
+                        {[
+                            risks.isWider &&
+                                text(details?.published ? "move.published" : "move.wider", { place, count }),
+                            risks.expires && text("move.expires", { place, count: count + replies }),
+                        ]
+                            .filter(Boolean)
+                            .join(" ")}
                     </p>
                 )}
                 <FormNote form={form} />

@@ -41,7 +41,7 @@ export function PostPage({ forum, thread, target, back }: PostPageProps) {
     const answer = useMessage(thread, room?.answer);
     const [may, me] = [usePermissions({ room: thread }), useMe()?.id];
     const [isTitleHidden, setTitleHidden] = useState(false);
-    const isAsker = !!me && question?.by === me;
+    const isAsker = !!me && (question?.by ?? room?.first_by) === me;
     const mayMark = !!room && (may("manageThreads") || (isAsker && may("send")));
     const save = (change: Promise<Room>) => attempt(change.then((changed) => details.change(() => changed)));
     const accept = (seq: Seq | null) => save(acceptAnswer(client.api, thread, seq));

@@ -21,7 +21,8 @@ export function bulkActionsIn(room: RoomId) {
 
 export const maySelectIn = (room: RoomId): boolean => Object.values(bulkActionsIn(room)).includes(true);
 
-export const mayMove = ({ room, deleted }: Message): boolean => !deleted && bulkActionsIn(room).move;
+export const mayMove = ({ room, deleted, thread, moved_to }: Message): boolean =>
+    (!deleted || (!!thread && !moved_to)) && bulkActionsIn(room).move;
 
 /** Beyond the limit, the last of `messages` are left out. */
 function select(messages: readonly Message[]): void {

@@ -30,6 +30,26 @@ interface ThreadActionsProps {
     mayTag?: boolean;
 }
 
+/** Stands for a thread's first message after retention has removed it, so that the thread can still be moved. */
+function expiredFirst({ id, parent, name, first_by = "", created_at }: Room): Message | null {
+    if (!parent) return null;
+    return {
+        ...parent,
+        ts: created_at,
+        by: first_by,
+        key: null,
+        text: "",
+        edited_at: null,
+        deleted: true,
+        reply_to: null,
+        files: [],
+        mentions: { users: [], roles: [], everyone: false },
+        reactions: [],
+        thread: { room: id, title: name, replies: 0, last_ts: null },
+        pinned: false,
+    };
+}
+
 /** The buttons in a thread's header: following it, and its menu. */
 export function ThreadActions({ thread, details, first, mayTag = false }: ThreadActionsProps) {
     const follow = useLoaded(thread, () => readFollowing(client.api, thread));
@@ -46,6 +66,7 @@ export function ThreadActions({ thread, details, first, mayTag = false }: Thread
     const update = (request: UpdateRoom) => () =>
         attempt(updateRoom(client.api, thread, request).then((changed) => change(() => changed)));
     const items = (): (MenuItem | null)[] => {
+        const root = first === null && room ? expiredFirst(room) : first;
         const actions = room
             ? [
                   mayTag && {
@@ -60,10 +81,10 @@ export function ThreadActions({ thread, details, first, mayTag = false }: Thread
                       label: text(room.archived ? "threads.unarchive" : "threads.archive"),
                       run: update({ archived: !room.archived }),
                   },
-                  !!first &&
-                      mayMove(first) && {
+                  !!root &&
+                      mayMove(root) && {
                           label: text("move.open"),
-                          run: () => openedTool.set({ kind: "move", room: first.room, seq: first.seq }),
+                          run: () => openedTool.set({ kind: "move", room: root.room, seq: root.seq, selected: [root] }),
                       },
               ].filter((item) => item !== false)
             : [];

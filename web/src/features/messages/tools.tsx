@@ -40,7 +40,7 @@ export default function Tools({ room, active }: { room: RoomId; active: Store<HT
 
 function Opened() {
     const tool = useValue(openedTool);
-    const message = useMessage(tool?.room ?? "", tool?.seq ?? 0);
+    const message = useMessage(tool?.room ?? "", tool?.seq ?? 0) ?? (tool?.kind === "move" && tool.selected?.[0]);
     if (!tool || !message) return null;
     const { room, seq } = message;
     switch (tool.kind) {

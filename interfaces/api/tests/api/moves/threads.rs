@@ -74,7 +74,7 @@ async fn post_moved_into_thread_is_merged() {
     answered_post(&lab, &help).await;
     assert_eq!(lab.list(&lab.bob, "/v1/users/@me/threads").await.len(), 1);
     assert_eq!(move_to(&lab, &lab.ada, &help, &[POST], &thread).await.code(), "");
-    assert_eq!(texts(&lab, &thread).await, json!(["Any idea?", "Anyone?", "Upgrade"]));
+    assert_eq!(texts(&lab, &thread).await, json!(["Crash\n\nAny idea?", "Anyone?", "Upgrade"]));
     let followed = lab.column(&lab.bob, "/v1/users/@me/threads", "/room").await;
     assert_eq!(json!([followed[0]["name"], followed[0]["answer"], followed[1]]), json!(["Crashes", null, null]));
 }

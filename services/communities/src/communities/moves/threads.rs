@@ -19,7 +19,7 @@ use hubbub_protocol::{
     message::MessageState,
     permissions::Permissions,
     rest::UpdateRoom,
-    room::THREAD_NAME,
+    room::{RoomKind, THREAD_NAME},
     time::Timestamp,
 };
 use hubbub_storage::{Window, metadata::Room, moves::start_of};
@@ -34,7 +34,7 @@ impl MessageMoves {
     /// Checks the threads of the messages that are to move to `target`. Returns when their replies were written.
     pub(super) async fn check_threads(&self, threads: &[Room], target: &Access) -> Result<Vec<Timestamp>, Refusal> {
         let mut dates = Vec::new();
-        if threads.is_empty() {
+        if threads.is_empty() && target.room.kind != RoomKind::Forum {
             return Ok(dates);
         }
         let ids: Vec<RoomId> = threads.iter().map(|thread| thread.id).collect();
@@ -53,6 +53,7 @@ impl MessageMoves {
         }
         for thread in threads {
             screen(&thread.name, target)?;
+            screen(&thread.topic, target)?;
             let mut pages = self.replies(thread.id);
             while let Some(page) = pages.try_next().await? {
                 for reply in page.iter().filter(|reply| !reply.deleted) {
@@ -178,6 +179,7 @@ fn vacated() -> UpdateRoom {
         archived: Some(true),
         name: Some(THREAD_NAME.to_owned()),
         topic: Some(String::new()),
+        category: Some(String::new()),
         tags: Some(Vec::new()),
         locked: Some(false),
         solved: Some(false),

@@ -73,7 +73,7 @@ export const BULK_MESSAGES_MAX = 100;
 export const deleteMessages = (api: Api, room: RoomId, seqs: readonly Seq[], reason?: string): Promise<null> =>
     api.call("POST", `/v1/rooms/${room}/deletions`, { seqs, ...(reason && { reason }) });
 
-/** Safe to repeat. If more people can read `to`, it is refused with `wider_audience` unless `confirm` is set. */
+/** Safe to repeat. Unless `confirm` is set, it may be refused with `wider_audience` or `would_expire`. */
 export const moveMessages = (api: Api, room: RoomId, move: MoveMessages): Promise<Moves> =>
     api.call("POST", `/v1/rooms/${room}/moves`, move);
 

@@ -111,6 +111,8 @@ export const messages: Record<keyof typeof english, string> = {
         "In {place} lesen mehr Leute mit. Sie sehen dann {count|one:diese Nachricht|other:diese Nachrichten} samt Dateien.",
     "move.published":
         "{place} ist im Web veröffentlicht. Alle können dann {count|one:diese Nachricht|other:diese Nachrichten} lesen.",
+    "move.expires":
+        "{place} bewahrt Nachrichten nur begrenzte Zeit auf. {count|one:Diese Nachricht|other:Mindestens eine davon} ist zu alt und wird endgültig gelöscht.",
     "move.anyway": "Trotzdem verschieben",
     "move.done": "{count|one:# Nachricht|other:# Nachrichten} verschoben",
     "move.from": "verschoben aus {place}",

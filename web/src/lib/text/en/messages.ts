@@ -106,6 +106,8 @@ export const messages = {
         "More people can read {place}. They will see {count|one:this message and its|other:these messages and their} files.",
     "move.published":
         "{place} is published on the web. Anyone will be able to read {count|one:this message|other:these messages}.",
+    "move.expires":
+        "{place} keeps messages for a limited time. {count|one:This message is|other:At least one of these is} too old, and will be deleted for good.",
     "move.anyway": "Move anyway",
     "move.done": "{count|one:# message|other:# messages} moved",
     "move.from": "moved from {place}",
