@@ -20,7 +20,7 @@ use crate::{
     error::{Cause, StoreError},
     info::{Durability, StoreInfo},
     pool::PoolStatus,
-    witness::{Position, Witness},
+    witness::{Position, Seen, Witness},
 };
 
 /// The result of activating a shard.
@@ -220,11 +220,11 @@ pub trait LogStore: Send + Sync + Debug {
         None
     }
 
-    /// The current position of the logs, with the heads of `rooms`.
+    /// The current position of the logs, with what is needed to compare it with `seen`.
     ///
     /// # Errors
     /// [`StoreError::Read`], also from a standby, which may be behind without having lost anything.
-    async fn position(&self, _rooms: &[RoomId]) -> Result<Position, StoreError> {
+    async fn position(&self, _seen: &Seen) -> Result<Position, StoreError> {
         Ok(Position::default())
     }
 
@@ -235,7 +235,7 @@ pub trait LogStore: Send + Sync + Debug {
     async fn check_continuity(&self) -> Result<Position, StoreError> {
         let Some(witness) = self.witness() else { return Ok(Position::default()) };
         let seen = witness.seen();
-        let position = self.position(&seen.rooms()).await?;
+        let position = self.position(&seen).await?;
         witness
             .check(&seen, &position)
             .map_err(|why| StoreError::Write { what: "anything", source: why.into() })?;

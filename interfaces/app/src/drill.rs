@@ -52,7 +52,7 @@ pub async fn begin(app: &App, may_disrupt: bool) -> Result<Drill, Refusal> {
         remove_abandoned(app, &previous).await?;
     }
     let (history, uploads) = tokio::join!(stored::history(app.store()), Box::pin(stored::uploads(&app.files)));
-    let (nodes, key) = (cluster::nodes(app).await, secrets::token());
+    let (nodes, key) = (cluster::nodes(app).await?, secrets::token());
     let (user, room) = (|| UserId::from_raw(app.next_id()), || RoomId::from_raw(app.next_id()));
     let running = Running {
         community: CommunityId::from_raw(app.next_id()),

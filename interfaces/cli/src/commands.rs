@@ -137,7 +137,7 @@ pub enum Command {
     /// Back up a node's whole store, running or stopped, and restore it.
     #[command(subcommand, after_help = backup::EXAMPLES)]
     Backup(backup::BackupCommand),
-    /// Move the data of a stopped node to another store, or upgrade the store's format.
+    /// Check, compact or upgrade the store, or move the data of a stopped node to another one.
     #[command(subcommand, after_help = examples::STORE)]
     Store(store::StoreCommand),
     /// Export a community with its files and pages, or as an archive, from a running or a stopped node.

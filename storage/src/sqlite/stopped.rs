@@ -72,6 +72,24 @@ impl SqliteStore {
         connection.close().await.map_err(failed)
     }
 
+    /// Whether the store in `file` has an account.
+    ///
+    /// # Errors
+    /// A sentence with the remedy.
+    pub async fn has_accounts(file: &Path) -> Result<bool, StoreError> {
+        let failed = |error: sqlx::Error| open_failed(file, &error);
+        let mut connection = connect(file).await?;
+        let mut found = true;
+        for query in
+            ["SELECT 1 FROM sqlite_master WHERE name = 'user_account'", "SELECT 1 FROM user_account LIMIT 1"]
+        {
+            found = found && sqlx::query(query).fetch_optional(&mut connection).await.map_err(failed)?.is_some();
+        }
+        // Nothing was written.
+        let _ = connection.close().await;
+        Ok(found)
+    }
+
     /// Where the data in `file` was moved, if it was.
     ///
     /// # Errors

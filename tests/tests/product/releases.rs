@@ -8,7 +8,10 @@ mod interface;
 mod names;
 mod passkey;
 mod play;
+mod reading;
 mod stores;
+#[path = "../../../interfaces/api/src/testing/unique_keys.rs"]
+mod unique_keys;
 mod upgrading;
 
 use std::{

@@ -84,6 +84,9 @@ pub struct DrillNode {
     pub host: Option<String>,
     /// Null if it did not respond, or runs a release without drills.
     pub listener: Option<ClientListener>,
+    /// Set for a former member that has vanished: what is known about it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vanished: Option<String>,
 }
 
 /// `POST /v1/admin/drills/{id}/steps`.

@@ -14,7 +14,7 @@ use hubbub_base::{
     store::{location, schemas::Schemas},
 };
 use hubbub_operations::{
-    restored, store_cluster,
+    membership, restored, store_cluster,
     store_upgrade::{self, upgraded_copy},
 };
 use hubbub_protocol::ports::Clock as _;
@@ -241,13 +241,18 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
             "there is no node data in {place}: specify the node's directory with --data-dir"
         )));
     }
-    let _data = DataDir::lock(data_dir)?;
+    let data = DataDir::lock(data_dir)?;
     let left = location::successor(data_dir, url).await?;
+    let was_member = url == EMBEDDED && file.is_file() && membership::set_aside(&data)?;
+    if was_member {
+        output::to_stderr("the node has left its cluster: start it without `store.url` and `cluster.secret`");
+    }
     if left.is_some() {
         // To clients this is a restore: they have seen messages that the store does not have.
         let changes = restored::changes(SystemClock.now(), None);
         if url != EMBEDDED {
             change_secrets_of_database(config, &changes).await?;
+            membership::take_back(&data)?;
         } else if file.is_file() {
             SqliteStore::change_secrets(&file, &changes).await?;
             SqliteStore::set_moved_to(&file, None).await?;
@@ -262,6 +267,7 @@ async fn reuse(data_dir: &Path, config: &StoreConfig, form: Form) -> Result<(), 
         Some(left) => {
             format!("the node uses the store {name} again; data written to {left} in the meantime stays there")
         }
+        None if was_member => format!("the node uses the store {name} again"),
         None => format!("the node has not moved away from the store {name}: nothing was changed"),
     });
     Ok(())

@@ -37,7 +37,7 @@ fn node() -> Node {
 }
 
 /// Binds `<setup>` to the token in the set-up link that the node prints.
-fn replay(node: &Node) -> Replay {
+pub(super) fn replay(node: &Node) -> Replay {
     let mut replay = Replay::of(node);
     let link = node.startup_log().iter().find_map(|line| line.split_once("/setup#")).expect("a link for the owner");
     replay.names.keep("setup", link.1);

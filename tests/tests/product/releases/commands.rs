@@ -28,7 +28,7 @@ fn ended(arguments: &[&str]) -> Output {
 }
 
 /// The flags of a command and its subcommands, parsed from `--help`.
-fn flags(command: &[&str]) -> Vec<Value> {
+pub(super) fn flags(command: &[&str]) -> Vec<Value> {
     let help = ended(&[command, &["--help"]].concat());
     let help = String::from_utf8(help.stdout).expect("it prints text");
     let mut flags = Vec::new();

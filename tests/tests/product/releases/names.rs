@@ -29,6 +29,12 @@ impl Names {
         self.0.get(&format!("<{name}>")).map(String::as_str)
     }
 
+    /// The bound values by name, without tokens and signed addresses.
+    pub(super) fn ids(&self) -> Value {
+        let ids = self.0.iter().filter(|(_, value)| value.len() < TOKEN_LENGTH_MIN);
+        ids.map(|(name, value)| (name.trim_matches(['<', '>']), value.as_str())).collect()
+    }
+
     /// Replaces the placeholders in `text` with their values.
     pub(super) fn text(&self, text: &str) -> String {
         if !text.contains('<') {

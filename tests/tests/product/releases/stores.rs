@@ -8,23 +8,28 @@ use std::{
     fs::{self, File},
     io::{Read as _, Write as _},
     os::unix::fs::MetadataExt as _,
-    path::Path,
+    path::{Path, PathBuf},
     process::Command,
+    time::UNIX_EPOCH,
 };
 
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use hubbub_protocol::time::Timestamp;
 use hubbub_tests::{Node, PASSWORD, free_port, postgres};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{lines, play::Replay, recorded, releases, write_lines};
+use super::{calls, lines, play::Replay, reading, recorded, releases, write_lines};
 
 const PEOPLE: [&str; 3] = ["ada", "bob", "eve"];
 const WORDS: [&str; 12] =
     ["wave", "harbour", "salt", "north", "lantern", "rope", "quiet", "tide", "gull", "anchor", "mist", "long"];
-/// Keeps sessions and resume states valid until 2100.
-const EXTEND_EXPIRY: &str =
-    "UPDATE session SET expires_at = 4102444800000; UPDATE resume_state SET saved_at = 4102444800000;";
+/// Keeps sessions, resume states, timeouts, links and scheduled messages as they are until 2100.
+const EXTEND_EXPIRY: &str = "UPDATE session SET expires_at = 4102444800000; UPDATE resume_state SET saved_at = 4102444800000; \
+     UPDATE sanction SET ends_at = 4102444800000 WHERE ends_at IS NOT NULL; \
+     UPDATE member SET timed_out_until = 4102444800000 WHERE timed_out_until IS NOT NULL; \
+     UPDATE claim_link SET expires_at = 4102444800000; \
+     UPDATE scheduled_message SET send_at = 4102444800000, due_at = 4102444800000;";
 
 /// A reproducible message text.
 fn text(number: usize) -> String {
@@ -83,13 +88,15 @@ async fn fill(node: &Node) -> Vec<Value> {
         let (events, messages) = (events(&mut replay, &room).await, messages(&mut replay, &room).await);
         contents.push(json!({"room": room, "events": events, "messages": messages}));
     }
-    contents.push(json!({"checks": add_features(node).await}));
+    contents.push(add_features(node).await);
     contents
 }
 
-/// Runs `stored.jsonl`, and returns the steps that read its data back, with their responses.
-async fn add_features(node: &Node) -> Vec<Value> {
-    let mut replay = Replay::of(node);
+/// Runs `stored.jsonl`, and returns the steps that read its data back, with their responses, and the ids it kept.
+async fn add_features(node: &Node) -> Value {
+    let mut replay = calls::replay(node);
+    let now_s = UNIX_EPOCH.elapsed().expect("a time after 1970").as_secs();
+    replay.names.keep("tomorrow", &Timestamp((now_s + 86_400).cast_signed() * 1_000).to_string());
     let mut checks = Vec::new();
     for step in lines(&super::folder().join("stored.jsonl")) {
         let response = replay.play(&step).await;
@@ -100,7 +107,7 @@ async fn add_features(node: &Node) -> Vec<Value> {
             checks.push(check);
         }
     }
-    checks
+    json!({"checks": checks, "ids": replay.names.ids()})
 }
 
 /// Sends, edits, reacts to, deletes and pins messages; returns the id of a new thread.
@@ -188,6 +195,7 @@ async fn record(release: &Path) {
     let mut node = Node::over(&data, free_port(), &[]);
     write_lines(&release.join("embedded.jsonl"), &fill(&node).await);
     assert_eq!(node.stop(), Some(0));
+    reading::check_tables(&data);
     run("sqlite3", &[&data.join("hubbub.sqlite").display().to_string(), EXTEND_EXPIRY]);
     let packed = release.join("embedded.tar.gz").display().to_string();
     run("tar", &["-czf", &packed, "-C", &folder.path().display().to_string(), "data"]);
@@ -270,17 +278,16 @@ fn mark_as_original(witness: &Path) {
     write_lines(witness, &saved);
 }
 
-/// Opens and checks both stores of a release.
-#[expect(clippy::print_stderr, reason = "a failed test's output must name the release")]
-async fn check_stores(release: &Path) {
-    eprintln!("opening the stores of {}", release.display());
-    let folder = TempDir::new().expect("a temporary folder");
+/// Unpacks the embedded store of a release, and returns its data directory.
+fn unpack(release: &Path, folder: &TempDir) -> PathBuf {
     let packed = release.join("embedded.tar.gz").display().to_string();
     run("tar", &["-xzf", &packed, "-C", &folder.path().display().to_string()]);
     mark_as_original(&folder.path().join("data/witness"));
-    let node = Node::over(&folder.path().join("data"), free_port(), &[]);
-    check_contents(&node, lines(&release.join("embedded.jsonl"))).await;
-    drop(node);
+    folder.path().join("data")
+}
+
+/// Starts a node on the database of a release, and also returns the database's URL.
+fn serve_database(release: &Path, folder: &TempDir) -> (Node, String) {
     let url = postgres::fresh_database();
     let mut dump = String::new();
     let file = File::open(release.join("postgres.sql.gz")).expect("a dump");
@@ -295,8 +302,44 @@ async fn check_stores(release: &Path) {
     if files.exists() {
         run("tar", &["-xzf", &files.display().to_string(), "-C", &folder.path().display().to_string()]);
     }
-    let node = Node::over(&folder.path().join("postgres"), free_port(), &["--store", &url]);
+    (Node::over(&folder.path().join("postgres"), free_port(), &["--store", &url]), url)
+}
+
+/// Opens and checks both stores of a release.
+#[expect(clippy::print_stderr, reason = "a failed test's output must name the release")]
+async fn check_stores(release: &Path) {
+    eprintln!("opening the stores of {}", release.display());
+    let folder = TempDir::new().expect("a temporary folder");
+    let node = Node::over(&unpack(release, &folder), free_port(), &[]);
+    check_contents(&node, lines(&release.join("embedded.jsonl"))).await;
+    // A backup would fail if it took anything that the release wrote for damage.
+    crate::backup::json(node.folder(), &["backup", "create", "--json"]);
+    drop(node);
+    let (node, _) = serve_database(release, &folder);
     check_contents(&node, lines(&release.join("postgres.jsonl"))).await;
+}
+
+fn recorded_ids(file: &Path) -> Value {
+    lines(file).pop().expect("contents")["ids"].clone()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn everything_that_reads_works_on_newest_embedded_store() {
+    let (release, folder) = (releases().pop().expect("a release"), TempDir::new().expect("a temporary folder"));
+    let data = unpack(&release, &folder);
+    reading::check_tables(&data);
+    let mut node = Node::over(&data, free_port(), &[]);
+    reading::read_everything(&node, None, &recorded_ids(&release.join("embedded.jsonl"))).await;
+    assert_eq!(node.stop(), Some(0));
+    let accounts = crate::backup::json(&data, &["user", "list", "--all", "--json"]);
+    assert!(accounts.to_string().contains(r#""imported":true"#), "{accounts}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn heavy_everything_that_reads_works_on_newest_database() {
+    let (release, folder) = (releases().pop().expect("a release"), TempDir::new().expect("a temporary folder"));
+    let (node, url) = serve_database(&release, &folder);
+    reading::read_everything(&node, Some(&url), &recorded_ids(&release.join("postgres.jsonl"))).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
