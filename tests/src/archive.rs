@@ -9,23 +9,25 @@ use std::{
 use flate2::read::MultiGzDecoder;
 use serde_json::{Value, json};
 
-/// The folder of real archives, if `$HUBBUB_CORPORA` names one.
-#[must_use]
-pub fn corpora() -> Option<PathBuf> {
-    let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?);
-    [folder.join("chat"), folder].into_iter().find(|folder| folder.join("small.jsonl.gz").is_file())
-}
-
-/// Up to `most` lines of a real archive that match `predicate`; `None` without corpora.
+/// The folder of real archives and files, for the tests in `tests/heavy corpora`.
 ///
 /// # Panics
-/// When the archive is there and cannot be read.
+/// Without `$HUBBUB_CORPORA`.
 #[must_use]
-pub fn real(name: &str, most: usize, predicate: impl Fn(&Value) -> bool) -> Option<Vec<Value>> {
-    let file = File::open(corpora()?.join(name)).expect("a readable archive");
+pub fn corpora() -> PathBuf {
+    std::env::var_os("HUBBUB_CORPORA").expect("HUBBUB_CORPORA names the corpora: see CONTRIBUTING.md").into()
+}
+
+/// Up to `most` lines of a real archive that match `predicate`.
+///
+/// # Panics
+/// When the archive cannot be read.
+#[must_use]
+pub fn real(name: &str, most: usize, predicate: impl Fn(&Value) -> bool) -> Vec<Value> {
+    let file = File::open(corpora().join("chat").join(name)).expect("a readable archive");
     let lines = BufReader::new(MultiGzDecoder::new(file)).lines();
     let lines = lines.map(|line| serde_json::from_str(&line.expect("UTF-8")).expect("JSON"));
-    Some(lines.filter(predicate).take(most).collect())
+    lines.filter(predicate).take(most).collect()
 }
 
 /// A synthetic archive with four rooms, twenty users, replies, threads, reactions and oversized texts.

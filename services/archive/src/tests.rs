@@ -153,10 +153,9 @@ fn title(thread: &str, room: &str, title: &str) -> Vec<u8> {
     line
 }
 
-/// The folder of real archives: `chat` in `$HUBBUB_CORPORA`, if that is set.
-fn corpora() -> Option<PathBuf> {
-    let folder = PathBuf::from(std::env::var_os("HUBBUB_CORPORA")?).join("chat");
-    folder.is_dir().then_some(folder)
+/// The folder of real archives and exports, for the tests in `tests/heavy corpora`.
+fn corpora() -> PathBuf {
+    std::env::var_os("HUBBUB_CORPORA").expect("HUBBUB_CORPORA names the corpora: see CONTRIBUTING.md").into()
 }
 
 fn unzipped(file: &Path) -> Vec<u8> {
@@ -219,18 +218,20 @@ async fn polls_and_forwards_round_trip() {
     assert!(import(&world, archive.replace("[0,1]", "[0,2]").as_bytes(), 300).await.is_err());
 }
 
-/// The available real archives, by name; a synthetic one if there are none.
-fn archives() -> Vec<(&'static str, Vec<u8>)> {
-    let Some(folder) = corpora() else {
-        return vec![("made up", quirky(1_500))];
-    };
-    let names = ["small", "houston-slack", "dd2030-slack"];
-    names.map(|name| (name, unzipped(&folder.join(format!("{name}.jsonl.gz"))))).into()
+#[tokio::test]
+async fn heavy_large_archive_round_trips() {
+    check_round_trips(vec![("made up", quirky(1_500))]).await;
 }
 
 #[tokio::test]
-async fn heavy_real_archives_round_trip() {
-    for (name, archive) in archives() {
+async fn heavy_corpus_archives_round_trip() {
+    let names = ["small", "houston-slack", "dd2030-slack"];
+    let archives = names.map(|name| (name, unzipped(&corpora().join(format!("chat/{name}.jsonl.gz")))));
+    check_round_trips(archives.into()).await;
+}
+
+async fn check_round_trips(archives: Vec<(&str, Vec<u8>)>) {
+    for (name, archive) in archives {
         let (first, second) = (World::new().await, World::new().await);
         import(&first, &archive, 2_000).await.expect("an import");
         let once = export(&first).await;

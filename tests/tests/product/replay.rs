@@ -40,11 +40,7 @@ fn corpus() -> Vec<Value> {
             line["id"].as_str().is_some_and(|id| id.starts_with(prefix))
         })
     };
-    let real = from("htx:").and_then(|first| Some([first, from("dd:")?].concat()));
-    real.unwrap_or_else(|| {
-        println!("no real archives: set HUBBUB_CORPORA; a made-up one is replayed in their place");
-        archive::made_up(400)
-    })
+    [from("htx:"), from("dd:")].concat()
 }
 
 fn text<'a>(line: &'a Value, field: &str) -> &'a str {
@@ -149,8 +145,15 @@ async fn replay_reaches_clients_once_in_order() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn heavy_replay_reaches_200_reconnecting_clients_once_in_order() {
-    let cuts = Box::pin(check_replay(corpus(), 20)).await;
+    let cuts = Box::pin(check_replay(archive::made_up(400), 20)).await;
     assert!(cuts > 1, "the replay ended before clients were disconnected twice");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_corpus_replay_reaches_clients_once_in_order() {
+    let lines = corpus();
+    assert_eq!(lines.len(), 400);
+    Box::pin(check_replay(lines, 2)).await;
 }
 
 /// Replays `lines` while the clients of `accounts` accounts watch. Returns how often connections were cut.

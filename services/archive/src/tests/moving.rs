@@ -1,10 +1,6 @@
 //! Imports of other platforms' exports: real ones, and successive exports of one community.
 
-use std::{
-    collections::BTreeMap,
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use serde_json::{Value, json};
 
@@ -74,24 +70,26 @@ async fn later_export_matches_renames_and_separates_namesakes() {
     assert_eq!(messages[5], json!(["Hi <@ana>", people[1][0], "general"]));
 }
 
-/// Exports with their expected counts: the Slack sample, and real ones if available.
-fn counted_exports(scratch: &Path) -> Vec<(PathBuf, Value)> {
-    let sample = scratch.join("slack.zip");
+#[tokio::test]
+async fn imported_counts_match_sample_export() {
+    let scratch = tempfile::tempdir().expect("a folder");
+    let sample = scratch.path().join("slack.zip");
     fs::write(&sample, zipped(&samples::slack(), "")).expect("a file");
-    let mut exports =
-        vec![(sample, json!({"messages": 6, "channels": 2, "threads": 1, "with_reactions": 1, "edited": 1}))];
-    if let Some(folder) = corpora().map(|chat| chat.with_file_name("import")) {
-        let expected: BTreeMap<String, Value> =
-            serde_json::from_slice(&fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
-        exports.extend(expected.into_iter().map(|(name, counts)| (folder.join(name), counts)));
-    }
-    exports
+    let counts = json!({"messages": 6, "channels": 2, "threads": 1, "with_reactions": 1, "edited": 1});
+    check_counts(vec![(sample, counts)]).await;
 }
 
 #[tokio::test]
-async fn imported_counts_match_exports() {
-    let scratch = tempfile::tempdir().expect("a folder");
-    for (path, counts) in counted_exports(scratch.path()) {
+async fn heavy_corpus_exports_give_expected_counts() {
+    let folder = corpora().join("import");
+    let expected: BTreeMap<String, Value> =
+        serde_json::from_slice(&fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
+    assert!(!expected.is_empty());
+    check_counts(expected.into_iter().map(|(name, counts)| (folder.join(name), counts)).collect()).await;
+}
+
+async fn check_counts(exports: Vec<(PathBuf, Value)>) {
+    for (path, counts) in exports {
         let (world, conversion) = (World::new().await, read_path(&path).expect("an export"));
         let name = path.display();
         let preview = conversion.preview.clone();

@@ -7,7 +7,6 @@ use std::{
     collections::BTreeMap,
     fs,
     io::Write,
-    path::PathBuf,
     process::Command,
     time::{Duration, Instant},
 };
@@ -28,10 +27,6 @@ use super::{PICTURE, Sender};
 const FILE_TIMEOUT: Duration = Duration::from_secs(30);
 const NODE_GROWS_BYTES_MAX: u64 = 150 << 20;
 
-fn collection() -> Option<PathBuf> {
-    Some(corpora()?.with_file_name("files")).filter(|folder| folder.is_dir())
-}
-
 fn generated_files() -> Vec<(String, Vec<u8>)> {
     let (screen, frame) = (&PICTURE[..19], &PICTURE[19..PICTURE.len() - 1]);
     let mut zeros = GzEncoder::new(Vec::new(), Compression::default());
@@ -50,10 +45,7 @@ fn generated_files() -> Vec<(String, Vec<u8>)> {
 }
 
 fn collected() -> Vec<(String, Vec<u8>)> {
-    let (Some(collection), unpacked) = (collection(), TempDir::new().expect("a temporary folder")) else {
-        let _ = writeln!(std::io::stderr(), "skipped: HUBBUB_CORPORA names no file corpus");
-        return Vec::new();
-    };
+    let (collection, unpacked) = (corpora().join("files"), TempDir::new().expect("a temporary folder"));
     for (archive, folder) in [("file-type-fixtures.zip", "types"), ("image-rs-tests.zip", "pictures")] {
         let mut unzip = Command::new("python3");
         unzip.args(["-m", "zipfile", "--extract"]).arg(collection.join(archive)).arg(unpacked.path().join(folder));
