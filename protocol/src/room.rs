@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ids::{CommunityId, RoomId, Seq},
+    ids::{CommunityId, RoomId, Seq, UserId},
     permissions::Permissions,
     time::Timestamp,
 };
@@ -128,6 +128,10 @@ pub struct Room {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub answer: Option<Seq>,
+    /// Who wrote this thread's first message. Given for a single thread, at the latest when that message has expired.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub first_by: Option<UserId>,
     /// Seconds without a message after which the room's threads are listed as archived, 0 for never; 7 days when
     /// absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]

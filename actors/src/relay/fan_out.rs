@@ -123,7 +123,7 @@ impl RelayState {
             redact_deleted(&mut self.ring, std::iter::once(&delivery));
             self.message_deleted(delivery.target().unwrap_or(delivery.seq));
         }
-        if delivery.is(EventKind::MessageEdited) {
+        if delivery.is(EventKind::MessageEdited) || delivery.is(EventKind::RoomUpdated) {
             drop_outdated_titles(&mut self.ring, std::iter::once(&delivery));
         }
         self.ring.push_back(delivery);

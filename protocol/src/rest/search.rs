@@ -138,10 +138,6 @@ pub struct SearchedThread {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(nullable = false))]
     pub answer: Option<Seq>,
-    /// Who wrote this thread's first message. Given for a single thread, at the latest when that message has expired.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "openapi", schema(nullable = false))]
-    pub first_by: Option<UserId>,
 }
 
 /// How many messages match, the most first; at most 20 rooms and 20 authors.

@@ -2,7 +2,7 @@ import type { RoomId } from "@hubbub/sdk";
 import { useEffect } from "react";
 import { followOldLink } from "@/features/messages/follow-old-link.ts";
 import NoRoom from "@/features/rooms/no-room.tsx";
-import { seqOf } from "@/lib/routes.ts";
+import { seqOf } from "@/lib/seq-of.ts";
 import { attempt } from "@/ui/attempt.ts";
 
 interface GoneRoomProps {
