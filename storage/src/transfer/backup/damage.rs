@@ -64,9 +64,8 @@ pub struct Damage {
 
 impl Damage {
     /// What to do about any damage.
-    pub const REMEDY: &'static str = "keep your older backups, and restore one or copy the rows back from it; `hubbub store \
-                              check` lists the damage, and with --accept-loss gives the missing events up \
-                              (docs/backups.md)";
+    pub const REMEDY: &'static str = "keep your older backups, and restore one or copy the rows back from it; \
+        `hubbub store check` lists the damage, and with --accept-loss gives the missing events up (docs/backups.md)";
 
     /// How many events and rows are missing or unreadable.
     #[must_use]

@@ -25,7 +25,8 @@ const PEOPLE: [&str; 3] = ["ada", "bob", "eve"];
 const WORDS: [&str; 12] =
     ["wave", "harbour", "salt", "north", "lantern", "rope", "quiet", "tide", "gull", "anchor", "mist", "long"];
 /// Keeps sessions, resume states, timeouts, links and scheduled messages as they are until 2100.
-const EXTEND_EXPIRY: &str = "UPDATE session SET expires_at = 4102444800000; UPDATE resume_state SET saved_at = 4102444800000; \
+const EXTEND_EXPIRY: &str = "UPDATE session SET expires_at = 4102444800000; \
+     UPDATE resume_state SET saved_at = 4102444800000; \
      UPDATE sanction SET ends_at = 4102444800000 WHERE ends_at IS NOT NULL; \
      UPDATE member SET timed_out_until = 4102444800000 WHERE timed_out_until IS NOT NULL; \
      UPDATE claim_link SET expires_at = 4102444800000; \
