@@ -13,6 +13,7 @@ pub mod address;
 pub mod given;
 pub mod keys;
 pub mod log_filter;
+mod masking;
 pub mod networks;
 pub mod origins;
 mod parts;
@@ -132,7 +133,7 @@ impl PartialConfig {
             _ => value.clone(),
         };
         if !(key.set)(&mut self.config, &read) {
-            let message = format!("`{name}` is {}, and must be {}", setting::describe(&value), (key.accepts)());
+            let message = invalid(&name, key, &value);
             self.problems.push(Problem { key: Some(name.clone()), origin: origin.clone(), message });
         }
         self.origins.insert(key.name, (origin, name));
@@ -216,6 +217,17 @@ fn known(name: &str) -> Option<(&'static Key, Option<&'static str>)> {
         Some((number, unit)) if number == name => Some((key, Some(unit))),
         _ => (key.name == name).then_some((key, None)),
     })
+}
+
+/// The message for a value that `key` does not accept.
+fn invalid(name: &str, key: &Key, value: &Value) -> String {
+    let accepted = (key.accepts)();
+    let database = value.as_str().filter(|_| matches!(key.name, "store.url" | "cluster.other_region"));
+    match database.and_then(urls::database_fault) {
+        Some(fault) => format!("`{name}` must be {accepted}; {fault}"),
+        None if key.is_secret => format!("`{name}` must be {accepted}"),
+        None => format!("`{name}` is {}, and must be {accepted}", setting::describe(value)),
+    }
 }
 
 /// The message for an unknown key, with the one that was probably meant.

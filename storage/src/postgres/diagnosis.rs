@@ -1,9 +1,8 @@
 //! Turns errors of the database into sentences that tell an operator what to do.
 
-use std::io::ErrorKind;
-
 use super::{
-    failure::{DISK_FULL, code},
+    endpoint::{NO_SESSION, SHARES_SESSIONS},
+    failure::{DISK_FULL, code, is_foreign_session},
     watch::awaits_standby,
 };
 use crate::error::{Cause, Diagnosis};
@@ -41,9 +40,10 @@ fn sentence(error: &sqlx::Error) -> Option<&'static str> {
             "the database refuses this node's user: correct it in `store.url`, or the server's pg_hba.conf"
         }
         (code, _) if code.starts_with("57P") => "the database is starting or stopping: it is asked again by itself",
-        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => {
-            "the database's certificate is not believed: see `sslrootcert` in `store.url`"
-        }
+        (code, _) if is_foreign_session(code) => SHARES_SESSIONS,
+        ("", sqlx::Error::Configuration(why)) if why.to_string() == SHARES_SESSIONS => SHARES_SESSIONS,
+        ("", sqlx::Error::Io(error)) if error.to_string() == NO_SESSION => NO_SESSION,
+        ("", sqlx::Error::Tls(_)) => "TLS with the database fails: see `sslmode` and `sslrootcert` in `store.url`",
         ("", sqlx::Error::Io(error)) if awaits_standby(error) => AWAITS_STANDBY,
         ("", sqlx::Error::Io(_)) => "the database cannot be reached: start it, or check the network to it",
         _ => return None,

@@ -5,14 +5,14 @@ use std::io::ErrorKind;
 
 use sqlx::postgres::PgDatabaseError;
 
-use super::PostgresUrl;
+use super::{
+    PostgresUrl,
+    endpoint::{SHARES_SESSIONS, WITHOUT_TLS},
+};
 use crate::{
     error::{Cause, StoreError},
     witness::RolledBack,
 };
-
-/// The driver's message when a server declines TLS.
-const WITHOUT_TLS: &str = "server does not support TLS";
 
 /// Why work on a connection failed.
 #[derive(Debug)]
@@ -79,11 +79,19 @@ fn breaks_connection(error: &sqlx::Error) -> bool {
             let code = code(error);
             // The session is being terminated (57P..), was never established (08, 53300), or is on a standby,
             // whereas a new connection may reach the primary.
-            code.starts_with("57P") || code.starts_with("08") || matches!(code, "53300" | "25006")
+            code.starts_with("57P")
+                || code.starts_with("08")
+                || matches!(code, "53300" | "25006")
+                || is_foreign_session(code)
         }
         sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) | sqlx::Error::RowNotFound => false,
         _ => true,
     }
+}
+
+/// Whether a prepared statement is missing or exists already, as when a pooler has swapped the session.
+pub(super) fn is_foreign_session(code: &str) -> bool {
+    matches!(code, "26000" | "42P05")
 }
 
 pub(super) fn is_transient(error: &sqlx::Error) -> bool {
@@ -100,15 +108,15 @@ pub(super) fn is_transient(error: &sqlx::Error) -> bool {
 /// What is wrong with the database at `url`, and what to do.
 pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
     let options = url.options().first();
-    let user = options.get_username();
+    let (user, setting) = (options.get_username(), url.setting());
     match (code(error), error) {
         ("28P01", _) => format!(
-            "{url} refuses the user {user}: correct user name and password in `store.url`, or the server's \
+            "{url} refuses the user {user}: correct user name and password in `{setting}`, or the server's \
              pg_hba.conf"
         ),
         // The server's message shows whether missing TLS was the cause.
         ("28000", error) => format!(
-            "{url} refuses the user {user}: correct user name and `sslmode` in `store.url`, or the server's \
+            "{url} refuses the user {user}: correct user name and `sslmode` in `{setting}`, or the server's \
              pg_hba.conf ({error})"
         ),
         ("3D000", _) => {
@@ -126,37 +134,31 @@ pub(super) fn sentence(url: &PostgresUrl, error: &sqlx::Error) -> String {
              the schema"
         ),
         (DISK_FULL, _) => format!("the disk of {url} is full: free up space on the server and start again"),
-        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => handshake_failed(url, error),
-        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::NotFound => format!(
-            "cannot speak TLS with {url}: a file that `store.url` names in `sslrootcert`, `sslcert` or `sslkey` is \
-             not there ({error})"
-        ),
+        (code, _) if is_foreign_session(code) => format!("cannot use {url} (`{setting}`): {SHARES_SESSIONS}"),
+        ("", sqlx::Error::Configuration(why)) => format!("cannot use {url} (`{setting}`): {why}"),
+        // In TLS 1.3, a server rejects the client's certificate only after the handshake.
+        ("", sqlx::Error::Io(error)) if error.kind() == ErrorKind::InvalidData => {
+            format!("cannot speak TLS with {url}: set `sslcert` in `{setting}` to one that it accepts ({error})")
+        }
         ("", sqlx::Error::Tls(error)) if error.to_string() == WITHOUT_TLS => format!(
             "{url} does not speak TLS: set `ssl = on` and a certificate in the server's postgresql.conf, or, on a \
-             network of your own, `sslmode=disable` in `store.url`"
+             network of your own, `sslmode=disable` in `{setting}`"
         ),
         ("", sqlx::Error::Io(error)) => {
-            format!("cannot reach {url}: start the server, or correct `store.url` ({error})")
+            format!("cannot reach {url}: start the server, or correct `{setting}` ({error})")
         }
         ("", sqlx::Error::Tls(error)) => {
-            format!("cannot speak TLS with {url}: correct `sslmode` or `sslrootcert` in `store.url` ({error})")
+            format!("cannot speak TLS with {url} (`{setting}`): {error}")
         }
         ("", error) => format!("cannot open {url}: {error}"),
         (code, error) => format!("cannot open {url}: {error} ({code})"),
     }
 }
 
-/// The message for a failed handshake, usually caused by a certificate that `sslmode` rejects.
-fn handshake_failed(url: &PostgresUrl, error: &std::io::Error) -> String {
-    format!(
-        "cannot speak TLS with {url}: its certificate must end in the file `sslrootcert` in `store.url`, or in a \
-         public authority, and with `sslmode=verify-full` name the host of `store.url` ({error})"
-    )
-}
-
 /// The message for a read-only server.
 pub(super) fn read_only(url: &PostgresUrl) -> String {
-    format!("{url} is read-only, as a standby is: set `store.url` to the primary server")
+    let setting = url.setting();
+    format!("{url} is read-only, as a standby is: set `{setting}` to the primary server")
 }
 
 pub(super) fn open_failed(url: &PostgresUrl, error: &sqlx::Error) -> StoreError {

@@ -1,6 +1,6 @@
 //! One connection to the server, with the settings that the store requires.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use sqlx::{PgConnection, Row};
 use uuid::Uuid;
@@ -15,8 +15,8 @@ const IDLE_IN_TRANSACTION_TIMEOUT: &str = "10s";
 /// TCP keepalive: idle seconds, interval in seconds, and probe count. It keeps firewalls from dropping idle
 /// connections, and detects dead clients.
 const KEEPALIVE: [&str; 3] = ["30", "10", "3"];
-/// Short enough that a caller gets a result within five seconds, whatever the server does.
-pub(super) const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
+/// The server cuts an `application_name` to this many bytes.
+const NAME_BYTES_MAX: usize = 63;
 /// First key of the shared advisory lock by which a session shows which schema it uses: "hubb" in ASCII.
 pub(super) const STORE_LOCK: i32 = 0x6875_6262;
 
@@ -60,7 +60,7 @@ const END_OTHERS: &str = "WITH theirs AS MATERIALIZED (SELECT pid, application_n
 impl Session {
     /// Connects. `purpose` shows in the server's list of sessions.
     pub(super) async fn connect(hosts: &Hosts, purpose: &str) -> Result<Self, sqlx::Error> {
-        let name = format!("hubbub {purpose} {}", Uuid::new_v4().simple());
+        let name = session_name(purpose, hosts.label());
         let connecting = async {
             let mut connection = Box::pin(hosts.connect()).await?;
             let set_up = sqlx::query(SET_UP)
@@ -72,7 +72,7 @@ impl Session {
             set_up.bind(STORE_LOCK).execute(&mut connection).await?;
             Ok::<_, sqlx::Error>(connection)
         };
-        let connection = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await.map_err(|_| no_answer())??;
+        let connection = tokio::time::timeout(hosts.timeout(), connecting).await.map_err(|_| no_answer())??;
         Ok(Self { connection, name, last_answer: Instant::now(), plans_once: false })
     }
 
@@ -93,6 +93,15 @@ impl Session {
         let left = found.iter().filter(|row| !row.get::<bool, _>(2));
         Ok(left.map(|row| ActiveSession { name: row.get(0), awaits_standby: row.get(1) }).collect())
     }
+}
+
+/// A unique name, which ends in the operator's `label`. Sessions are found by it, so the server must not have to alter
+/// it.
+fn session_name(purpose: &str, label: Option<&str>) -> String {
+    let id = Uuid::new_v4();
+    let Some(label) = label else { return format!("hubbub {purpose} {}", id.simple()) };
+    let name = format!("hubbub {purpose} {:016x} {label}", id.as_u64_pair().1);
+    name.chars().map(|letter| if matches!(letter, ' '..='~') { letter } else { '?' }).take(NAME_BYTES_MAX).collect()
 }
 
 /// A session that is still running on the server although its connection is lost.

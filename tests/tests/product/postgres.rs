@@ -1,6 +1,9 @@
 //! Nodes on PostgreSQL: server restarts, migration from SQLite, backups and error messages.
 
+mod hosted;
 mod moving;
+mod secrets;
+mod urls;
 
 use std::{
     collections::BTreeMap,

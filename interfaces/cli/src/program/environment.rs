@@ -6,8 +6,11 @@ use std::{
     ffi::{OsStr, OsString},
 };
 
-use clap::{Command, CommandFactory, FromArgMatches, error::ErrorKind};
-use hubbub_base::config::given::read_secret;
+use clap::{
+    Command, CommandFactory, FromArgMatches,
+    error::{ContextKind, ContextValue, ErrorKind},
+};
+use hubbub_base::config::{given::read_secret, setting::masked};
 
 use crate::commands::Cli;
 
@@ -21,8 +24,23 @@ pub(super) fn command_line() -> Cli {
     let is_empty = |name: &OsStr| env::var_os(name).is_some_and(|value| value.is_empty());
     let command = without_variables(Cli::command(), &|name| is_empty(name) || gives_way(name, &typed));
     let command = with_secret_files(command);
-    let read = Cli::from_arg_matches_mut(&mut command.get_matches_from(typed));
+    let mut matches = command.try_get_matches_from(typed).unwrap_or_else(|error| without_secrets(error).exit());
+    let read = Cli::from_arg_matches_mut(&mut matches);
     read.unwrap_or_else(|error| error.format(&mut Cli::command()).exit())
+}
+
+/// Masks the words that a usage error quotes.
+fn without_secrets(mut error: clap::Error) -> clap::Error {
+    for kind in [ContextKind::InvalidArg, ContextKind::InvalidValue, ContextKind::InvalidSubcommand] {
+        // A word such as `--token <TOKEN>` is clap's own.
+        if let Some(ContextValue::String(word)) = error.get(kind)
+            && !word.starts_with("--")
+        {
+            let word = masked(word);
+            error.insert(kind, ContextValue::String(word));
+        }
+    }
+    error
 }
 
 /// Returns `command` without the environment variables for which `ignored` is true.

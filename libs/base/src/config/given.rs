@@ -13,7 +13,7 @@ use figment::{
 };
 use hubbub_textfile as textfile;
 
-use super::keys::PREFIX;
+use super::{keys::PREFIX, masking::masked};
 
 /// The parser's marker for a date or time, which TOML writes without quotes.
 const BARE_TIME: &str = "$__toml_private_datetime";
@@ -104,7 +104,8 @@ pub fn of_file(path: &Path) -> Result<Vec<RawValue>, Problem> {
 /// # Errors
 /// What is wrong with the file, with the remedy.
 pub fn read_secret(path: &Path) -> Result<String, String> {
-    let file = path.display();
+    // The secret itself may have been given in place of its file.
+    let file = masked(&path.to_string_lossy());
     let mut bytes = Vec::new();
     let read = fs::File::open(path).and_then(|opened| opened.take(SECRET_BYTES_MAX + 1).read_to_end(&mut bytes));
     read.map_err(|error| format!("cannot read {file}: name a file that this user may read ({error})"))?;

@@ -16,7 +16,7 @@ use super::{
     networks::Networks,
     peer_address::{PeerListen, host_port},
     providers::ProviderSettings,
-    setting::{Rule, Setting, Size, masked},
+    setting::{Rule, Setting, Size},
     urls,
     values::{self, BackupFiles, Connections, LogFormat, Password, Registration},
 };
@@ -32,6 +32,7 @@ pub struct Key {
     pub number: Option<(&'static str, &'static str)>,
     /// What is accepted, in words that follow "must be".
     pub accepts: fn() -> String,
+    pub(super) is_secret: bool,
     /// Sets it; `false` when the value is not accepted.
     pub set: fn(&mut NodeConfig, &Value) -> bool,
     toml: fn(&NodeConfig) -> String,
@@ -48,16 +49,13 @@ impl Key {
     /// Its value as TOML, without passwords.
     #[must_use]
     pub fn display(&self, config: &NodeConfig) -> String {
-        masked(&(self.toml)(config))
+        (self.toml)(config)
     }
 
     /// Its value for programs, without passwords.
     #[must_use]
     pub fn display_json(&self, config: &NodeConfig) -> serde_json::Value {
-        match (self.json)(config) {
-            serde_json::Value::String(text) => masked(&text).into(),
-            other => other,
-        }
+        (self.json)(config)
     }
 }
 
@@ -206,9 +204,7 @@ keys! {
         /// A URL with a password is best set by the environment: a command line is seen by all users of a machine.
         url: String = "sqlite".to_owned(),
             Rule::Where(
-                "\"sqlite\", or a URL as postgres://USER:PASSWORD@HOST:PORT/DATABASE, with %23 for a # in the password, %2F \
-                 for a / and %3F for a ?, and no parameters but sslmode, sslrootcert, sslcert, sslkey, options and \
-                 target_session_attrs=read-write",
+                "\"sqlite\", or a URL as postgres://USER:PASSWORD@HOST:PORT/DATABASE, as psql takes it",
                 |url| urls::is_store_url(url)
             );
         /// Connections to PostgreSQL that append messages, each for its share of the shards.
@@ -263,8 +259,8 @@ keys! {
         );
         /// The address of the bucket's server. Empty is Amazon S3.
         endpoint: String = String::new(), Rule::Where(WEB_ADDRESS, |url| urls::is_web_url(url));
-        /// The bucket's region.
-        region: String = "us-east-1".to_owned(), Rule::Where(LABEL, |text| text.len() <= 64);
+        /// The bucket's region. Empty means AWS_REGION, or else AWS_DEFAULT_REGION, or else us-east-1.
+        region: String = String::new(), Rule::Where(LABEL, |text| text.len() <= 64);
         /// The id of the key for the bucket. Empty uses the AWS role that the environment names.
         access_key: String = String::new(), Rule::Any("a text");
         /// That key. It is best set by the environment.

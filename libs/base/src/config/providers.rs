@@ -7,7 +7,7 @@ use hubbub_protocol::ids::CommunityId;
 use serde_json::json;
 
 use super::{
-    setting::{Setting, quoted},
+    setting::{Setting, masked},
     urls::is_web_url,
     values::Password,
 };
@@ -29,11 +29,11 @@ impl Setting for Texts {
     }
 
     fn toml(&self) -> String {
-        format!("[{}]", self.0.iter().map(|item| quoted(item)).collect::<Vec<_>>().join(", "))
+        format!("[{}]", self.0.iter().map(Setting::toml).collect::<Vec<_>>().join(", "))
     }
 
     fn json(&self) -> serde_json::Value {
-        json!(self.0)
+        json!(self.0.iter().map(|item| masked(item)).collect::<Vec<_>>())
     }
 }
 

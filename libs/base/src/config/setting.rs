@@ -6,6 +6,7 @@ use clap::ValueEnum;
 use figment::value::{Num, Value};
 use serde_json::json;
 
+pub use super::masking::masked;
 use super::{
     address,
     peer_address::PeerListen,
@@ -16,10 +17,13 @@ use super::{
 
 /// A type that a key can have.
 pub trait Setting: Sized {
+    /// Whether even an invalid value must not be shown.
+    const IS_SECRET: bool = false;
+
     /// Reads it from a file, a variable or a flag; `None` if the value is not of this type.
     fn read(value: &Value) -> Option<Self>;
 
-    /// Formats it as TOML.
+    /// Formats it as TOML, without secrets.
     fn toml(&self) -> String;
 
     /// Converts it to JSON, for programs.
@@ -72,24 +76,6 @@ pub struct Size(pub u64);
 pub fn quoted(text: &str) -> String {
     // Every escape that JSON produces is also valid in a TOML string.
     serde_json::Value::String(text.to_owned()).to_string()
-}
-
-/// Masks the password of a URL in `text`.
-pub fn masked(text: &str) -> String {
-    let Some((scheme, rest)) = text.split_once("://") else { return text.to_owned() };
-    let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-    // A password may contain one of these characters unescaped. If the apparent port is not a valid one, the
-    // password extends to the last `@`.
-    let is_cut = !rest[..end].contains('@')
-        && rest[..end].rsplit_once(':').is_some_and(|(_, port)| {
-            port.trim_end_matches(']').parse::<u16>().is_err() || rest[end..].starts_with('#')
-        });
-    let end = if is_cut { rest.rfind('@').map_or(end, |at| at + 1) } else { end };
-    let (authority, path) = rest.split_at(end);
-    match authority.rsplit_once('@').and_then(|(who, host)| Some((who.split_once(':')?.0, host))) {
-        Some((user, host)) => format!("{scheme}://{user}:***@{host}{path}"),
-        None => text.to_owned(),
-    }
 }
 
 /// A value as its author would write it.
@@ -178,6 +164,8 @@ macro_rules! words {
 words!(Registration, LogFormat, BackupFiles);
 
 impl Setting for Password {
+    const IS_SECRET: bool = true;
+
     fn read(value: &Value) -> Option<Self> {
         text(value).map(Self)
     }
@@ -193,7 +181,7 @@ impl Setting for String {
     }
 
     fn toml(&self) -> String {
-        quoted(self)
+        quoted(&masked(self))
     }
 }
 
@@ -268,23 +256,6 @@ impl Setting for PeerListen {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn url_passwords_are_masked() {
-        assert_eq!(masked("postgres://ada:s3cret@db.example/chat"), "postgres://ada:***@db.example/chat");
-        assert_eq!(masked("postgres://ada:p@ss:w@db/chat?x=a@b"), "postgres://ada:***@db/chat?x=a@b");
-        for cut in ["s3c#ret", "s3c/ret", "s3c?ret", "12#34", "a:b#c"] {
-            assert_eq!(masked(&format!("postgres://ada:{cut}@db/chat")), "postgres://ada:***@db/chat", "{cut}");
-        }
-        for none in
-            ["postgres://db.example/chat", "postgres://db:5432/chat?x=a@b", "postgres://[::1]:5432/chat?x=a@b"]
-        {
-            assert_eq!(masked(none), none);
-        }
-        assert_eq!(masked("sqlite"), "sqlite");
-        let given = Value::from("postgres://ada:s3cret@db/chat");
-        assert_eq!(describe(&given), r#""postgres://ada:***@db/chat""#);
-    }
 
     #[test]
     fn found_value_is_shown_as_written() {

@@ -164,9 +164,9 @@ fn unquoted_duration_is_shown_as_written() {
 }
 
 #[test]
-fn unknown_database_parameter_lists_valid_ones() {
+fn unknown_database_parameter_is_named() {
     let sentence = problems_of("[store]\nurl = \"postgres://db/chat?sslmod=require\"");
-    assert!(sentence.contains("sslmod=require") && sentence.contains("no parameters but sslmode"), "{sentence}");
+    assert!(sentence.contains("unknown parameter `sslmod`"), "{sentence}");
 }
 
 #[test]

@@ -13,6 +13,11 @@ pub fn is_store_url(url: &str) -> bool {
     url == EMBEDDED || PostgresUrl::from_str(url).is_ok()
 }
 
+/// What to change in a URL that is meant for PostgreSQL, if anything.
+pub(super) fn database_fault(url: &str) -> Option<String> {
+    PostgresUrl::from_str(url).err().filter(|_| PostgresUrl::is_meant(url))
+}
+
 /// The store URL without its password, for display.
 #[must_use]
 pub fn display_url(url: &str) -> String {

@@ -9,6 +9,7 @@ use std::{
 
 use hubbub_base::{
     clock::millis,
+    config::setting::masked,
     limits::Limit,
     outgoing::{LazyClient, read_up_to},
 };
@@ -89,6 +90,7 @@ impl Provider {
         let client =
             self.client.get(|client| client.redirect(Policy::none()).timeout(TIMEOUT).user_agent("Hubbub"));
         let request = client.map_err(|error| error.to_string())?.request(method, url);
+        let url = masked(url);
         let failed = |error: reqwest::Error| match error.is_timeout() {
             true => format!("{url} does not answer within {} s", TIMEOUT.as_secs()),
             false => format!("{url} cannot be reached ({})", ErrorChain(&error.without_url())),
@@ -110,6 +112,7 @@ impl Provider {
     async fn document(&self, url: &str, ahead_ms: &mut i64, now: Timestamp) -> Result<Value, String> {
         let Answer { status, body, date_ms, .. } = self.request(Method::GET, url, |request| request).await?;
         if !status.is_success() || !body.is_object() {
+            let url = masked(url);
             return Err(format!(
                 "{url} answers {status}, and not with the expected JSON: check `oidc.{}.issuer`",
                 self.settings.name

@@ -138,7 +138,7 @@ impl NewCluster<'_> {
 
     /// The store for the next node, without its password; `host` is how others reach this machine.
     fn store(&self, host: Option<&str>) -> String {
-        let mut url = masked(&self.config.store.url).replacen(":***@", ":PASSWORD@", 1);
+        let mut url = masked(&self.config.store.url).replace("***", "PASSWORD");
         if let Some(host) = host {
             for own in ["localhost", "127.0.0.1", "[::1]"] {
                 url = url.replacen(&format!("@{own}"), &format!("@{host}"), 1);

@@ -35,6 +35,7 @@ macro_rules! keys {
                 name: concat!(stringify!($table), ".", stringify!($key)),
                 meaning: &[$($doc),+],
                 number: keys!(@number $table $($number $unit)?),
+                is_secret: <$Type as Setting>::IS_SECRET,
                 accepts: || { let rule: Rule<$Type> = $rule; rule.words() },
                 set: |config, value| {
                     let rule: Rule<$Type> = $rule;
