@@ -95,6 +95,24 @@ export default function movingMessages({ node, open }) {
             [post.room.name, post.room.tags, post.message.by, await texts(post.room.id)],
             ["A knot for mooring", ["knots"], idOf("milo"), ["A bowline."]],
         );
+
+        // A post moves without its question. Links to it still lead on once its forum is deleted.
+        await as("milo", "DELETE", `/v1/rooms/${help}/messages/${post.message.seq}`);
+        await mona.goto(`${node.url}/rooms/${help}/thread/${post.room.id}`);
+        await sees(mona, "A bowline.");
+        await button(mona, "Options for this thread").click();
+        await mona.getByRole("menuitem", { name: "Move…" }).click();
+        await dialog(mona).getByLabel("To room").selectOption(ropes);
+        // The server's clock cannot be set, so its refusal of an old message is played.
+        const error = { code: "would_expire", message: "too old", retryable: false, field: "seqs" };
+        await mona.route("**/moves", (route) => route.fulfill({ status: 409, json: { error } }), { times: 1 });
+        await button(dialog(mona), "Move").click();
+        await dialog(mona).getByText("will be deleted for good").waitFor();
+        await confirm(mona, "Move anyway");
+        await sees(pane(mona), "A bowline.");
+        await as("mona", "DELETE", `/v1/rooms/${help}`);
+        await mona.goto(`${node.url}/rooms/${help}/thread/${post.room.id}`);
+        await sees(pane(mona), "A bowline.");
         await mona.close();
 
         // With a finger, to delete them.
