@@ -66,6 +66,12 @@ fn write_heading(html: &mut Html, level: usize, children: &[Inline], context: &m
     html.markup("</h").number(rank).markup(">");
 }
 
+/// `dir='auto'` would pass over the text of lists and headings, which have their own.
+fn begins_right_to_left(blocks: &[Block]) -> bool {
+    let first = plain_text_of(blocks, |_| None).chars().find(|char| char.is_alphabetic());
+    matches!(first, Some('\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fefc}'))
+}
+
 fn write_block(html: &mut Html, block: &Block, context: &mut Context<'_>) {
     match block {
         Block::Paragraph(children) => {
@@ -78,7 +84,7 @@ fn write_block(html: &mut Html, block: &Block, context: &mut Context<'_>) {
             html.markup("<pre dir='ltr' tabindex='0'><code>").text(text).markup("</code></pre>");
         }
         Block::Quote(inner) => {
-            html.markup("<blockquote>");
+            html.markup(if begins_right_to_left(inner) { "<blockquote dir='rtl'>" } else { "<blockquote>" });
             write_blocks(html, inner, context);
             html.markup("</blockquote>");
         }

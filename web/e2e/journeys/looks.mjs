@@ -21,15 +21,29 @@ export default async function looks({ node, open, community }) {
     await heads.filter({ hasText: "Rivermouth" }).first().waitFor();
     assert.doesNotMatch(await heads.filter({ hasText: LONG }).textContent(), /Bytecamp/);
 
-    // A long name keeps its ending and has a tooltip, until the list is wide enough.
+    // Right-to-left lines, quotes and lists share the right edge.
+    await asLene("POST", `/v1/rooms/${room.id}/messages`, { text: "مرحبا\n\n> سلام\n\n- واحد" });
+    const quote = page.getByRole("log").locator("blockquote");
+    const gaps = await quote.evaluate(({ parentElement: all }) =>
+        [...all.querySelectorAll("p")].map((line) => {
+            const range = new Range();
+            range.selectNodeContents(line);
+            return all.getBoundingClientRect().right - range.getBoundingClientRect().right;
+        }),
+    );
+    assert.ok(Math.max(...gaps) < 40, `the lines end ${gaps} px from the edge`);
+    assert.equal(await quote.evaluate((one) => getComputedStyle(one).borderRightWidth), "3px");
+
+    // A long name is cut at its end and has a tooltip, until the list is wide enough.
     const link = roomLink(page, LONG);
-    const ending = () => link.locator("[data-ending]").evaluate((name) => getComputedStyle(name, "::after").content);
-    await until(async () => /velopment/.test(await ending()));
+    await until(async () => (await link.getAttribute("data-tip")) === LONG);
+    const drawn = (one) => [...one.querySelectorAll("*")].map((part) => getComputedStyle(part, "::after").content);
+    assert.doesNotMatch(String(await link.evaluate(drawn)), /velopment/);
     await link.hover();
     await page.locator("[popover]").getByText(LONG).waitFor();
     const edge = page.getByRole("separator", { name: "Width of the room list" });
     for (let step = 0; step < 9; step++) await edge.press("ArrowRight");
-    await until(async () => (await ending()) === "none");
+    await until(async () => (await link.getAttribute("data-tip")) === null);
     const width = (await link.boundingBox()).width;
     await page.goto(`${node.url}/rooms/${group.id}`);
     await until(async () => (await link.boundingBox())?.width === width);

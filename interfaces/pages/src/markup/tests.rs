@@ -35,6 +35,7 @@ fn markdown_renders_as_html() {
             "[docs](https://a.example/?b='c)",
             "<p><a href='https://a.example/?b=&#39;c' rel='nofollow ugc noopener'>docs</a></p>",
         ),
+        ("> שלום", "<blockquote dir='rtl'><p>שלום</p></blockquote>"),
         ("3. a", "<ol start='3'><li dir='auto'><p>a</p></li></ol>"),
         (
             "a|b\n--|-:\n1|2",
@@ -160,7 +161,7 @@ proptest! {
     fn s24_user_text_never_becomes_markup(text in hostile()) {
         for tag in tags(&shown(&text)) {
             let is_known = KNOWN.split(' ').any(|known| known == tag) || KNOWN_WITH_ATTRIBUTES.contains(&&*tag)
-                || ["h4 dir=' class='", "h5 dir=' class='", "h6 dir=' class='"].contains(&&*tag);
+                || ["blockquote dir='", "h4 dir=' class='", "h5 dir=' class='", "h6 dir=' class='"].contains(&&*tag);
             prop_assert!(is_known, "<{}> in {:?}", tag, text);
         }
     }

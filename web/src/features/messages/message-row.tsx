@@ -195,11 +195,9 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
     );
 }
 
-const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
-
 function Words({ text, end }: { text: string; end?: ReactNode }) {
     return (
-        <div className={css.text} data-rtl={RIGHT_TO_LEFT.test(text) || undefined}>
+        <div className={css.text}>
             <Markdown text={text} end={end} />
         </div>
     );

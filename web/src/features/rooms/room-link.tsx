@@ -44,7 +44,7 @@ export const RoomLink = memo(function RoomLink({ room, isOpen, isMarked, level, 
                 <span className={css.icon}>
                     <RoomIcon room={room} />
                 </span>
-                <TruncatedName name={room.name} keepsEnding={room.community !== null && !parent} isBold={isNews}>
+                <TruncatedName name={room.name} isBold={isNews}>
                     <Name name={room.name} />
                     {hasNamesake && <Handle id={room.people[0] ?? ""} />}
                 </TruncatedName>

@@ -1,22 +1,15 @@
 import { type ReactNode, useEffect, useRef } from "react";
 import css from "./truncated-name.module.css";
 
-/** The last letters of a name, each with its accents. */
-const ENDING = /(\P{M}\p{M}*){1,9}$/u;
-
 interface TruncatedNameProps {
     name: string;
-    keepsEnding: boolean;
     /** Bold letters are wider, so the name is measured again. */
     isBold: boolean;
     children: ReactNode;
 }
 
-/**
- * A name in a link. If it does not fit, the link gets a tooltip and, with `keepsEnding`, the name is cut in the middle.
- * CSS draws the ending, so the text stays whole for screen readers and for searching the page.
- */
-export function TruncatedName({ name, keepsEnding, isBold, children }: TruncatedNameProps) {
+/** A name in a link. If it does not fit, it is cut at its end and the link gets a tooltip. */
+export function TruncatedName({ name, isBold, children }: TruncatedNameProps) {
     const box = useRef<HTMLSpanElement>(null);
     useEffect(() => {
         const { current } = box;
@@ -30,7 +23,7 @@ export function TruncatedName({ name, keepsEnding, isBold, children }: Truncated
         return () => observer.disconnect();
     }, [name, isBold]);
     return (
-        <span ref={box} className={css.name} data-ending={keepsEnding ? ENDING.exec(name)?.[0] : undefined}>
+        <span ref={box} className={css.name}>
             <span>{children}</span>
         </span>
     );

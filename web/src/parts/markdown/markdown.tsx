@@ -52,7 +52,7 @@ function draw(block: Block, outline: number[], end: ReactNode = null): ReactNode
         case "code":
             return <CodeBlock code={block.text} language={block.language} />;
         case "quote":
-            return createElement("blockquote", null, ...block.blocks.map((inner) => draw(inner, outline)));
+            return createElement("blockquote", { dir: "auto" }, ...block.blocks.map((inner) => draw(inner, outline)));
         case "rule":
             return <hr />;
         case "table":
