@@ -63,6 +63,17 @@ impl CompiledPolicy {
         self.policy.automod.iter().any(|rule| rule.settings.enabled)
     }
 
+    /// Whether a rule hides a name or another text that is in no room. `member` is its author, unless they have left.
+    #[must_use]
+    pub fn blocks(&self, member: Option<&Member>, text: &str) -> bool {
+        let candidate = Candidate::new(text, 1);
+        self.rules().any(|(settings, rule)| {
+            settings.action != AutomodAction::Alert
+                && member.is_none_or(|member| !is_exempt(settings, member, member.community.log()))
+                && rule.check(&candidate).is_some()
+        })
+    }
+
     fn rules(&self) -> impl Iterator<Item = (&AutomodSettings, &CompiledRule)> {
         let settings = self.policy.automod.iter().map(|rule| &rule.settings);
         let compile = |settings: &AutomodSettings| {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hubbub_protocol::{permissions::Permissions, rest, sync::CommunityDetails};
 use hubbub_storage::metadata::{Community, Profile, User};
 
-/// An account as anyone sees it. The metadata cache adds the nicknames that a caller may know.
+/// An account as it is stored. The metadata cache has it as another user sees it.
 #[must_use]
 pub fn user_brief(user: &User) -> rest::User {
     rest::User {
@@ -17,6 +17,8 @@ pub fn user_brief(user: &User) -> rest::User {
         bot: user.bot,
         imported: user.imported,
         nicknames: BTreeMap::new(),
+        staff_in: Vec::new(),
+        namesake_in: Vec::new(),
         bio: None,
         pronouns: None,
         time_zone: None,

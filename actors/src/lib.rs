@@ -1,6 +1,7 @@
 #![doc = include_str!("../README.md")]
 
 pub mod answer;
+pub mod appearance;
 pub mod appender;
 pub mod automod;
 pub mod badge_changes;
@@ -20,6 +21,7 @@ pub mod markers;
 pub mod member_lists;
 pub mod metadata_cache;
 pub mod meter;
+pub mod name_index;
 pub mod observed;
 pub mod peers;
 pub mod people;

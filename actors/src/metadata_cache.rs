@@ -10,14 +10,15 @@
 //! * Permissions that end at a known time carry that time, so a cached [`Access`] expires without any event.
 
 mod access;
+mod appearances;
 mod batch_reads;
+mod briefs;
 mod counted_cache;
 mod forgetting;
 mod loading;
 mod members;
 mod memberships;
 mod names;
-mod nicknames;
 mod of_user;
 
 use std::{
@@ -38,7 +39,7 @@ use hubbub_storage::{
 };
 
 use self::{batch_reads::BatchReads, counted_cache::CountedCache, memberships::Memberships};
-use crate::{automod::CompiledPolicy, bounded_cache::BoundedCache, heads::Heads};
+use crate::{automod::CompiledPolicy, bounded_cache::BoundedCache, heads::Heads, name_index::NameIndexes};
 
 pub use self::{
     access::Access,
@@ -70,6 +71,7 @@ pub struct MetadataCache {
     /// Members of private rooms, and of communities under the id of their log.
     counts: CountedCache<RoomId, u64>,
     participants: CountedCache<RoomId, Arc<[UserId]>>,
+    name_indexes: NameIndexes,
     pub(crate) heads: Arc<Heads>,
 }
 
@@ -98,6 +100,7 @@ impl MetadataCache {
             memberships: CountedCache::with_capacity(ENTRIES_MAX),
             counts: BoundedCache::new(ENTRIES_MAX).expiring_after(COUNT_AGE_MAX).into(),
             participants: CountedCache::with_capacity(ENTRIES_MAX),
+            name_indexes: NameIndexes::default(),
             heads,
         }
     }

@@ -76,12 +76,10 @@ pub struct ClaimRequest {
 
 #[async_trait]
 pub trait ClaimStore: Send + Sync + Debug {
-    /// A community's imported people with their names in the archive, by id after `after`, at most `limit`. That name
-    /// or the display name must contain `part`, ignoring ASCII case.
+    /// A community's imported people with their names in the archive, by id after `after`, at most `limit`.
     async fn imported_people(
         &self,
         community: CommunityId,
-        part: &str,
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(String, User)>, StoreError>;

@@ -42,8 +42,6 @@ impl Grants {
 pub struct MemberFilter {
     /// The order. User id is the default and breaks ties.
     pub sort: Option<MemberSort>,
-    /// The start of the name, display name or nickname, ignoring ASCII case.
-    pub prefix: Option<String>,
     /// The only users to consider.
     pub users: Option<BTreeSet<UserId>>,
     /// A role that they have.
@@ -75,7 +73,15 @@ impl MemberCursor {
         Self { user: user.id, joined_at: member.joined_at, name }
     }
 
-    pub(crate) fn compare(&self, other: &Self, sort: Option<MemberSort>) -> Ordering {
+    /// A position in the order by user id.
+    #[must_use]
+    pub const fn at(user: UserId) -> Self {
+        Self { user, joined_at: Timestamp(0), name: String::new() }
+    }
+
+    /// Which of two positions comes first in an order.
+    #[must_use]
+    pub fn compare(&self, other: &Self, sort: Option<MemberSort>) -> Ordering {
         match sort {
             None => self.user.cmp(&other.user),
             Some(MemberSort::Oldest) => (self.joined_at, self.user).cmp(&(other.joined_at, other.user)),
@@ -102,14 +108,12 @@ pub trait MemberStore: Send + Sync + Debug {
     async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError>;
     /// A membership.
     async fn member(&self, community: CommunityId, user: UserId) -> Result<Option<Member>, StoreError>;
-    /// Members by user id after `after`, at most `limit`; with `prefix`, only those whose name, display name or
-    /// nickname starts with it, ignoring ASCII case.
+    /// Members by user id after `after`, at most `limit`.
     async fn members(
         &self,
         community: CommunityId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError>;
     /// The members who match `filter`, in its order after `after`, at most `limit`.
     async fn find_members(
@@ -136,13 +140,12 @@ pub trait MemberStore: Send + Sync + Debug {
     async fn participants(&self, rooms: &[RoomId]) -> Result<BTreeMap<RoomId, Vec<UserId>>, StoreError>;
     /// Whether a user is a member of a private room or conversation.
     async fn is_room_member(&self, room: RoomId, user: UserId) -> Result<bool, StoreError>;
-    /// Members of a private room or conversation, paged and filtered like [`MemberStore::members`].
+    /// Members of a private room or conversation, paged like [`MemberStore::members`].
     async fn room_members(
         &self,
         room: RoomId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<User>, StoreError>;
     /// The number of members of a private room or conversation.
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError>;
@@ -155,15 +158,6 @@ pub trait MemberStore: Send + Sync + Debug {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(UserId, Grants)>, StoreError>;
-
-    /// The first `limit` members whose name starts with `prefix`, ignoring ASCII case, and likewise for display names
-    /// and nicknames. A member may appear more than once.
-    async fn members_by_name(
-        &self,
-        community: CommunityId,
-        prefix: &str,
-        limit: usize,
-    ) -> Result<Vec<User>, StoreError>;
 
     /// Records that a member has accepted the rules of the community.
     async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError>;

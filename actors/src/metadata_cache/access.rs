@@ -77,7 +77,7 @@ impl CommunityRoom {
 }
 
 impl MetadataCache {
-    fn context_of(
+    pub(super) fn context_of(
         &self,
         community: Arc<Community>,
         policy: &CompiledPolicy,

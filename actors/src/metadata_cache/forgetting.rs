@@ -31,6 +31,7 @@ impl MetadataCache {
             self.memberships.forget_all();
             self.counts.forget_all();
             self.participants.forget_all();
+            self.name_indexes.doubt_all();
         });
     }
 
@@ -54,7 +55,10 @@ impl MetadataCache {
 
     /// To be called after an account changed.
     pub fn forget_user(&self, user: UserId) {
-        self.changed(|| self.users.forget(user));
+        self.changed(|| {
+            self.users.forget(user);
+            self.name_indexes.note_user(user);
+        });
     }
 
     /// To be called after a membership of a community changed.
@@ -66,6 +70,7 @@ impl MetadataCache {
             }
             self.memberships.forget(user);
             self.counts.forget(community.log());
+            self.name_indexes.note_member(community, user);
         });
     }
 
@@ -83,6 +88,7 @@ impl MetadataCache {
         self.changed(|| {
             rooms.iter().for_each(|room| self.forget_members_of(*room));
             self.memberships.forget(user);
+            self.name_indexes.note_user(user);
         });
     }
 

@@ -23,7 +23,8 @@ impl MetadataCache {
         }
         let read = |named| async move {
             match named {
-                Named::User(user) => drop(self.user(user).await),
+                // Their appearance needs their memberships, and the rules of those communities.
+                Named::User(user) => drop(self.appearances(None, &[user]).await),
                 Named::Room(room) => drop(self.room(room).await),
             }
         };
@@ -34,7 +35,12 @@ impl MetadataCache {
     /// that not all members see have none.
     pub fn cached_name(&self, room: RoomId, named: Named) -> Option<String> {
         match named {
-            Named::User(user) => Some(self.users.get(&user)??.display.clone()),
+            Named::User(user) => {
+                let user = self.users.get(&user)??;
+                let appearance =
+                    self.cached_room(room).and_then(|room| self.cached_appearance(room.community?, &user));
+                Some(appearance.map_or_else(|| user.display.clone(), |appearance| appearance.name()))
+            }
             Named::Room(other) => {
                 let (room, other) = (self.cached_room(room)?, self.cached_room(other)?);
                 let is_listed = !matches!(other.kind, RoomKind::Thread | RoomKind::Community);

@@ -36,7 +36,7 @@ impl PreferenceLoader {
         metadata_cache: &MetadataCache,
     ) -> Result<Arc<Preferences>, Refusal> {
         let stored = self.0.get(user).await.or_unavailable()?.ok_or_else(|| Refusal::not_found("user"))?;
-        let nicknames = metadata_cache.nicknames(user, user).await?;
+        let nicknames = metadata_cache.nicknames(user).await?;
         if nicknames.is_empty() {
             return Ok(stored);
         }

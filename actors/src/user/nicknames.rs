@@ -35,7 +35,7 @@ async fn push(
         members.extend(metadata_cache.member(community, watcher).await?.map(|_| connection));
     }
     // Read last, so that a slow push does not undo a later one.
-    let nickname = metadata_cache.nicknames(user, user).await?.remove(&community);
+    let nickname = metadata_cache.appearances(Some(community), &[user]).await?.pop().and_then(|one| one.nickname);
     let frame = Arc::new(Frame::of(&Push::Nickname { community, user, nickname }));
     members.iter().for_each(|connection| connection.ephemeral(&frame));
     Ok(())

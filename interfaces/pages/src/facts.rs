@@ -14,6 +14,8 @@ use hubbub_storage::{
     refusal::store_refusal,
 };
 
+use super::people::{Published, published};
+
 type Rooms = Arc<Vec<Arc<Room>>>;
 
 /// Facts as they were when read, including those that were missing.
@@ -23,7 +25,7 @@ pub(super) struct Facts {
     rooms: BTreeMap<RoomId, Option<Arc<Room>>>,
     lists: BTreeMap<CommunityId, Rooms>,
     users: BTreeMap<UserId, Option<Arc<User>>>,
-    nicknames: BTreeMap<(CommunityId, UserId), Option<String>>,
+    people: BTreeMap<(CommunityId, UserId), Option<Published>>,
 }
 
 impl Facts {
@@ -69,23 +71,16 @@ impl Facts {
         Ok(found)
     }
 
-    /// The same, with each one's nickname in `community` as their display name.
-    pub(super) async fn users_in(
+    /// How people appear on the pages of `community`, in the order requested.
+    pub(super) async fn people(
         &mut self,
         metadata_cache: &MetadataCache,
         community: CommunityId,
         ids: &[UserId],
-    ) -> Result<Vec<Option<Arc<User>>>, Refusal> {
-        let mut users = self.users(metadata_cache, ids).await?;
-        let nicknames = try_join_all(ids.iter().map(|id| nickname(metadata_cache, community, *id))).await?;
-        for (user, nickname) in users.iter_mut().zip(nicknames) {
-            let Some(user) = user else { continue };
-            self.nicknames.insert((community, user.id), nickname.clone());
-            if let Some(nickname) = nickname {
-                Arc::make_mut(user).display = nickname;
-            }
-        }
-        Ok(users)
+    ) -> Result<Vec<Option<Published>>, Refusal> {
+        let found = try_join_all(ids.iter().map(|id| published(metadata_cache, community, *id))).await?;
+        self.people.extend(ids.iter().map(|id| (community, *id)).zip(found.iter().cloned()));
+        Ok(found)
     }
 
     /// Whether all the facts are unchanged.
@@ -110,21 +105,13 @@ impl Facts {
                 return Ok(false);
             }
         }
-        for ((community, user), known) in &self.nicknames {
-            if nickname(metadata_cache, *community, *user).await? != *known {
+        for ((community, user), known) in &self.people {
+            if published(metadata_cache, *community, *user).await? != *known {
                 return Ok(false);
             }
         }
         Ok(true)
     }
-}
-
-async fn nickname(
-    metadata_cache: &MetadataCache,
-    community: CommunityId,
-    user: UserId,
-) -> Result<Option<String>, Refusal> {
-    Ok(metadata_cache.member(community, user).await?.and_then(|member| member.nickname.clone()))
 }
 
 pub(super) fn read<T>(read: Result<T, StoreError>) -> Result<T, Refusal> {

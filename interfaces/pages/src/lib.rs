@@ -26,7 +26,6 @@ mod lists;
 mod markup;
 mod message;
 mod moved;
-mod namesakes;
 pub mod offline;
 mod paging;
 mod people;

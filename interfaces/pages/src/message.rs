@@ -28,6 +28,7 @@ pub(super) struct ShownMessage {
     pub(super) ts: Timestamp,
     pub(super) edited_at: Option<Timestamp>,
     pub(super) by: UserId,
+    pub(super) is_imported: bool,
     pub(super) blocks: Vec<Block>,
     /// Bytes of its text.
     pub(super) length: usize,
@@ -81,6 +82,7 @@ impl ShownMessage {
             files: state.files.iter().filter(|file| file.state.is_ready()).cloned().collect(),
             is_forwarded: state.forwarded.is_some_and(|from| !from.from_thread),
             by: state.by,
+            is_imported: state.imported.is_some(),
             blocks,
             length: state.text.len().min(length_max),
             is_cut,

@@ -63,18 +63,11 @@ impl Writer<'_> {
         let mentioned = messages.iter().flat_map(|message| named_in(&message.text));
         let mentioned = mentioned.filter_map(|named| if let Named::User(user) = named { Some(user) } else { None });
         let people: BTreeSet<UserId> = messages.iter().map(|message| message.by).chain(mentioned).collect();
-        let mut users = read(self.hub.store().users(&people.into_iter().collect::<Vec<_>>()).await)?;
-        for user in &mut users {
-            if let Some(community) = room.community
-                && let Some(member) = self.hub.metadata_cache().member(community, user.id).await?
-                && let Some(nickname) = &member.nickname
-            {
-                user.display.clone_from(nickname);
-            }
-        }
+        let people = Vec::from_iter(people);
+        let users = self.hub.metadata_cache().appearances(room.community, &people).await?;
         self.names.people = users
             .into_iter()
-            .map(|user| (user.id, Person { name: user.display, initials: String::new(), hue: None }))
+            .map(|one| (one.user, Person { name: one.name(), initials: String::new(), hue: None }))
             .collect();
         Ok(())
     }
@@ -207,7 +200,7 @@ pub async fn write(hub: &Hub, community: &str, mut rooms: Vec<Room>, bundle: &Bu
         let title = if room.community.is_some() {
             room.name.clone()
         } else {
-            let members = read(hub.store().room_members(room.id, None, 20, None).await)?;
+            let members = read(hub.store().room_members(room.id, None, 20).await)?;
             members.into_iter().map(|user| user.display).collect::<Vec<_>>().join(", ")
         };
         let pages = writer.write_room(room, &title).await?;

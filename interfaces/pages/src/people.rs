@@ -1,63 +1,66 @@
 //! The names shown for people on a page. No two people on a page have the same one.
 
-use std::{
-    collections::{HashMap, HashSet},
-    sync::Arc,
-};
+use std::collections::{HashMap, HashSet};
 
-use hubbub_actors::bounded_cache::BoundedCache;
+use hubbub_actors::{appearance::Appearance, metadata_cache::MetadataCache, name_index::Namesakes};
 use hubbub_protocol::{
+    error::Refusal,
     ids::{CommunityId, UserId},
     names::folded,
     time::Timestamp,
 };
-use hubbub_storage::metadata::User;
 
 /// The label for a person whose name is not published.
 pub(super) const UNNAMED: &str = "a member";
-/// Names cached across all communities.
-const NAMES_MAX: u64 = 50_000;
 
-/// Folded display names that several members share.
-pub(super) type Shared = Arc<HashSet<String>>;
+/// A person whose name is published.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Published {
+    pub(super) appearance: Appearance,
+    has_namesake: bool,
+    /// When a member without a nickname joined. What they wrote during an earlier membership may have been under one.
+    pub(super) since: Option<Timestamp>,
+}
 
-/// Each community's shared names, and when they were read.
-#[derive(Debug)]
-pub(super) struct Namesakes(pub(super) BoundedCache<CommunityId, (Timestamp, Shared)>);
-
-impl Default for Namesakes {
-    fn default() -> Self {
-        let names = |(_, names): &(Timestamp, Shared)| names.len() as u64 + 1;
-        Self(BoundedCache::weighted(NAMES_MAX, names))
+/// How a person appears on a community's pages, unless they stay unnamed. A display name never takes the place of a
+/// nickname that has ended with the membership, or that automod blocks.
+pub(super) async fn published(
+    metadata_cache: &MetadataCache,
+    community: CommunityId,
+    user: UserId,
+) -> Result<Option<Published>, Refusal> {
+    let Some(account) = metadata_cache.user(user).await? else { return Ok(None) };
+    // Authors in an imported archive never consented.
+    if account.unnamed_on_web || account.imported {
+        return Ok(None);
     }
-}
-
-pub(super) fn repeated(names: impl Iterator<Item = String>) -> HashSet<String> {
-    let mut seen = HashSet::new();
-    names.filter_map(|name| seen.replace(name)).collect()
-}
-
-/// Whether a user's name may be published. Authors in an imported archive never consented.
-pub(super) const fn is_named(user: &User) -> bool {
-    !user.unnamed_on_web && !user.imported
+    let appearance = metadata_cache.appearance(Some(community), &account).await?;
+    let since = match metadata_cache.member(community, user).await? {
+        Some(member) if member.nickname == appearance.nickname => {
+            member.nickname.is_none().then_some(member.joined_at)
+        }
+        None if account.bot || account.is_erased() => None,
+        _ => return Ok(None),
+    };
+    let has_namesake =
+        metadata_cache.with_names(community, |names| names.has_namesake(&appearance, Namesakes::Published)).await?;
+    Ok(Some(Published { appearance, has_namesake, since }))
 }
 
 /// The names to show. Unnamed people are numbered, so that a conversation can be followed. A name that is
-/// ambiguous, on the page or among the `shared` ones, is followed by the account name.
-pub(super) fn named(
-    people: &[UserId],
-    accounts: &[Option<Arc<User>>],
-    shared: &HashSet<String>,
-) -> HashMap<UserId, Person> {
-    let here = repeated(accounts.iter().flatten().filter(|user| is_named(user)).map(|user| folded(&user.display)));
+/// ambiguous, on the page or in the community, is followed by the account name.
+pub(super) fn named(people: &[UserId], published: &[Option<Published>]) -> HashMap<UserId, Person> {
+    let mut seen = HashSet::new();
+    let repeated: HashSet<String> =
+        published.iter().flatten().filter_map(|one| seen.replace(folded(&one.appearance.name()))).collect();
     let mut unnamed = 0;
-    let mut person = |(id, account): (&UserId, &Option<Arc<User>>)| {
-        let person = if let Some(user) = account.as_ref().filter(|user| is_named(user)) {
-            let seen = folded(&user.display);
-            let is_ambiguous = here.contains(&seen) || shared.contains(&seen) || reads_as_generated(&seen);
-            let name =
-                if is_ambiguous { format!("{} (@{})", user.display, user.name) } else { user.display.clone() };
-            Person { name, initials: initials_of(&user.display), hue: Some(hue_of(*id)) }
+    let mut person = |(id, published): (&UserId, &Option<Published>)| {
+        let person = if let Some(Published { appearance, has_namesake, .. }) = published {
+            let name = appearance.name();
+            let (seen, initials) = (folded(&name), initials_of(&name));
+            let is_ambiguous = *has_namesake || repeated.contains(&seen) || reads_as_generated(&seen);
+            let name = if is_ambiguous { format!("{name} (@{})", appearance.account_name()) } else { name };
+            Person { name, initials, hue: Some(hue_of(*id)) }
         } else {
             unnamed += 1;
             let number = if unnamed > 1 { unnamed.to_string() } else { String::new() };
@@ -66,7 +69,7 @@ pub(super) fn named(
         };
         (*id, person)
     };
-    people.iter().zip(accounts).map(&mut person).collect()
+    people.iter().zip(published).map(&mut person).collect()
 }
 
 /// Whether a folded name imitates one that [`named`] makes.
@@ -110,21 +113,16 @@ pub(super) struct Person {
 
 #[cfg(test)]
 mod tests {
+    use hubbub_storage::metadata::User;
+
     use super::*;
 
     #[test]
     fn unnamed_people_are_numbered() {
-        let account = |raw, unnamed_on_web, imported| {
-            Some(Arc::new(User {
-                display: "Ada Lovelace".into(),
-                imported,
-                unnamed_on_web,
-                ..User::new(UserId::from_raw(raw), "ada", Timestamp(0))
-            }))
-        };
         let people = [1, 2, 3, 4].map(UserId::from_raw);
-        let accounts = [account(1, true, false), account(2, false, false), account(3, false, true), None];
-        let named = named(&people, &accounts, &HashSet::new());
+        let ada = User { display: "Ada Lovelace".into(), ..User::new(people[1], "ada", Timestamp(0)) };
+        let ada = Published { appearance: Appearance::plain(&ada), has_namesake: false, since: None };
+        let named = named(&people, &[None, Some(ada), None, None]);
         let names = people.map(|id| named[&id].name.as_str());
         assert_eq!(names, ["a member", "Ada Lovelace", "member 2", "member 3"]);
         assert_eq!(named[&people[1]].initials, "AL");

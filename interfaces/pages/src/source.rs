@@ -15,7 +15,6 @@ use super::{
     address::{self, Page, Part},
     calendar::Calendars,
     facts::Facts,
-    people::Namesakes,
     trail::Shown,
 };
 
@@ -43,7 +42,6 @@ pub(super) struct Place {
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     pub(super) calendars: Calendars,
-    pub(super) namesakes: Namesakes,
 }
 
 /// Reads the data for one page and records its dependencies.

@@ -21,7 +21,7 @@ use hubbub_storage::metadata::Room;
 use super::{
     address,
     facts::read,
-    people::{UNNAMED, is_named},
+    people::UNNAMED,
     source::{Place, Source},
 };
 
@@ -84,9 +84,8 @@ impl Source<'_> {
         for named in named_in(text).into_iter().take(NAMED_MAX) {
             let name = match named {
                 Named::User(id) => {
-                    let account =
-                        self.facts.users_in(self.metadata_cache(), community, &[id]).await?.pop().flatten();
-                    account.filter(|user| is_named(user)).map(|user| user.display.clone())
+                    let person = self.facts.people(self.metadata_cache(), community, &[id]).await?.pop().flatten();
+                    person.map(|person| person.appearance.name())
                 }
                 Named::Room(id) => self.published(id).await?.map(|place| place.room.name.clone()),
             };

@@ -32,6 +32,13 @@ pub struct User {
     /// Its nicknames by community, in those that the caller belongs to.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub nicknames: BTreeMap<CommunityId, String>,
+    /// The caller's communities that it owns, manages or moderates. Absent for the caller's own account.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub staff_in: Vec<CommunityId>,
+    /// The caller's communities in which somebody else's name looks the same, so that `name` should be shown too.
+    /// Absent for the caller's own account.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub namesake_in: Vec<CommunityId>,
     /// What the person says about themselves. Like `pronouns` and `time_zone`, it is never in a list, and only for
     /// callers who share a community or conversation with them.
     #[serde(default, skip_serializing_if = "Option::is_none")]

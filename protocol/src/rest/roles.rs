@@ -18,9 +18,12 @@ pub struct CreateRole {
     /// Its colour, as `#rrggbb`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub colour: Option<String>,
-    /// Its rank, from 1; below all other roles when absent.
+    /// Its rank, from 1; below all other roles when this and `above` are absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
+    /// The role directly above which it is placed, instead of a `position`. Higher roles move up to make room.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub above: Option<RoleId>,
     /// Whether its members have a group of their own in member lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub listed_separately: Option<bool>,

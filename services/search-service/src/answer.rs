@@ -105,12 +105,15 @@ impl SearchService {
     ) -> Result<Page, Refusal> {
         let (mut messages, mut gone, mut first) = (Vec::new(), 0, None);
         let (mut next, mut highlights) = (question.after.clone(), Vec::new());
+        // A nickname applies in one community, so each hit is checked again with those of its own.
+        let mut wider = query.clone();
+        wider.aliases.extend(reader.nicknames_in(query, question.community).await?);
         for round in 0..ROUNDS_MAX {
             let needed = question.limit - messages.len();
             let limit = needed + SPARE_HITS;
             let counts = question.counts && round == 0;
             let request =
-                Request { after: next.clone(), counts, ..Request::new(query.clone(), scope.clone(), limit) };
+                Request { after: next.clone(), counts, ..Request::new(wider.clone(), scope.clone(), limit) };
             let mut found = self.find(request).await?;
             let hits = std::mem::take(&mut found.hits);
             let marks = Marks::new(query, found.corrections.clone());
@@ -157,12 +160,11 @@ impl SearchService {
         let state = self.hub.store().message(hit.room, hit.seq).await.map_err(|error| store_refusal(&error))?;
         let Some(state) = state.filter(|state| !state.deleted) else { return Ok(None) };
         let mentioned: BTreeSet<UserId> = people_in(&state.text).collect();
-        let read: Vec<_> =
-            mentioned.into_iter().take(USERS_MAX).map(|user| self.hub.metadata_cache().user(user)).collect();
-        let mut names = Vec::new();
-        for user in join_all(read).await {
-            let Some(user) = user? else { continue };
-            names.extend([&user.name, &user.display].map(|name| Alias::person(user.id, name)));
+        let mentioned: Vec<UserId> = mentioned.into_iter().take(USERS_MAX).collect();
+        let (metadata_cache, mut names) = (self.hub.metadata_cache(), Vec::new());
+        let community = metadata_cache.room(hit.room).await?.and_then(|room| room.community);
+        for person in metadata_cache.appearances(community, &mentioned).await? {
+            names.extend(person.names().iter().map(|name| Alias::person(person.user, name)));
         }
         Ok(marks.in_message(&state, names).map(|ranges| (state, ranges)))
     }

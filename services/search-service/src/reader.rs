@@ -8,17 +8,17 @@ use std::{
     sync::Arc,
 };
 
-use hubbub_actors::{Caller, Hub};
+use hubbub_actors::{Caller, Hub, appearance::Appearance, name_index::NameQuery};
 use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::{RoomId, UserId},
+    ids::{CommunityId, RoomId, UserId},
     names::{folded, loosely_folded},
     permissions::Permissions,
 };
 use hubbub_search::{
     ALIASES_MAX, Request, Scope, Sought,
-    query::{Alias, FilterKind, Names, Query},
+    query::{Alias, FilterKind, Names, Query, Term},
 };
 use hubbub_storage::{metadata::Room, refusal::store_refusal};
 
@@ -31,8 +31,10 @@ use super::{
 const COMMUNITIES_MAX: usize = 50;
 /// The most people that one name resolves to.
 const NAMESAKES_MAX: usize = 10;
-/// Maximum members compared per prefix when a name has no exact match.
-const CANDIDATES_MAX: usize = 100;
+/// The best matches for a name that are compared with it, in each community.
+const CANDIDATES_MAX: usize = 50;
+/// Words of a search that are looked for among nicknames.
+const WORDS_MAX: usize = 12;
 
 /// The user who searches.
 #[derive(Debug)]
@@ -137,48 +139,47 @@ impl<'a> Reader<'a> {
         fitting.collect::<BTreeSet<_>>().into_iter().take(limit).cloned().collect()
     }
 
-    /// The members whose display name or nickname, or its first word, is `name` apart from accents and apostrophes. The
-    /// store matches prefixes literally, so progressively shorter ones are tried.
-    async fn people_loosely_called(&self, name: &str) -> Result<Vec<UserId>, Refusal> {
-        let needle = loosely_folded(name);
-        let is_called = |seen: &str| {
-            let seen = loosely_folded(seen);
-            seen == needle || seen.split_whitespace().next() == Some(needle.as_str())
-        };
-        let first = |count: usize| needle.chars().take(count).collect::<String>();
-        let capital: String = name.chars().take(1).flat_map(char::to_uppercase).collect();
-        for beginning in [name.replace('’', "'"), name.replace('\'', "’"), first(3), first(1), capital] {
-            let people = self.people_like(&beginning, CANDIDATES_MAX).await?;
-            let called =
-                people.iter().filter(|(_, _, seen)| seen.iter().any(|seen| is_called(seen))).map(|(id, ..)| *id);
-            let called: Vec<UserId> = called.take(NAMESAKES_MAX).collect();
-            if !called.is_empty() {
-                return Ok(called);
+    /// The nicknames that contain words of `query`; mentions of their owners count as matches. The index itself knows
+    /// account names and display names, which are the same for all readers.
+    pub(super) async fn nicknames_in(
+        &self,
+        query: &Query,
+        only: Option<CommunityId>,
+    ) -> Result<Vec<Alias>, Refusal> {
+        let mut words = Vec::new();
+        for term in query.clauses.iter().flat_map(|clause| &clause.any_of) {
+            let (Term::Word(text) | Term::Prefix(text) | Term::Phrase(text)) = term;
+            let pieces = text.split(|char: char| char.is_whitespace() || char.is_ascii_punctuation());
+            words.extend(pieces.filter(|word| !word.is_empty()).map(NameQuery::new));
+        }
+        words.truncate(WORDS_MAX);
+        let (metadata_cache, sought, mut aliases) = (self.hub.metadata_cache(), Sought::of(query), Vec::new());
+        let mut communities = metadata_cache.communities_of(self.caller.user).await?;
+        communities.retain(|community| only.is_none_or(|id| id == community.id));
+        for community in communities.iter().take(COMMUNITIES_MAX) {
+            let mut found = BTreeSet::new();
+            for word in &words {
+                let id = community.id;
+                found.extend(
+                    metadata_cache.with_names(id, |names| names.best_with_nickname(word, CANDIDATES_MAX)).await?,
+                );
+            }
+            for person in metadata_cache.appearances(Some(community.id), &Vec::from_iter(found)).await? {
+                let nickname = person.nickname.filter(|nickname| sought.is_in(nickname));
+                aliases.extend(nickname.map(|nickname| Alias::person(person.user, &nickname)));
             }
         }
-        Ok(Vec::new())
+        aliases.truncate(ALIASES_MAX);
+        Ok(aliases)
     }
 
-    /// The account names and shown names of members of the reader's communities whose name has this prefix.
-    pub(super) async fn people_like(
-        &self,
-        beginning: &str,
-        limit: usize,
-    ) -> Result<Vec<(UserId, String, Vec<String>)>, Refusal> {
-        let mut people: Vec<(UserId, String, Vec<String>)> = Vec::new();
-        let communities = self.hub.metadata_cache().communities_of(self.caller.user).await?;
-        let prefix = Some(beginning).filter(|text| !text.is_empty());
+    /// The `limit` members whom `typed` fits best, in each of the reader's communities.
+    pub(super) async fn people_like(&self, typed: &str, limit: usize) -> Result<Vec<Appearance>, Refusal> {
+        let (metadata_cache, query, mut people) = (self.hub.metadata_cache(), NameQuery::new(typed), Vec::new());
+        let communities = metadata_cache.communities_of(self.caller.user).await?;
         for community in communities.iter().take(COMMUNITIES_MAX) {
-            let members = self.communities.members().members(self.caller, community.id, None, limit, prefix).await;
-            let members = match members {
-                Err(refusal) if refusal.code == ErrorCode::Unavailable => return Err(refusal),
-                members => members.unwrap_or_default(),
-            };
-            for (user, nickname) in members.into_iter().map(|member| (member.user, member.nickname)) {
-                if people.len() < limit && !people.iter().any(|(known, ..)| *known == user.id) {
-                    people.push((user.id, user.name, nickname.into_iter().chain([user.display]).collect()));
-                }
-            }
+            let found = metadata_cache.with_names(community.id, |names| names.best(&query, limit)).await?;
+            people.extend(metadata_cache.appearances(Some(community.id), &found).await?);
         }
         Ok(people)
     }
@@ -197,7 +198,8 @@ impl SearchService {
         Ok(Names { me: Some(reader.caller.user), people, rooms })
     }
 
-    /// The account with this name, else the users with this display name or nickname, else those with this first name.
+    /// The account with this name, else the users with this display name or nickname, else those with this first
+    /// name, else those with this word in a name.
     async fn people_called(&self, reader: &Reader<'_>, name: &str) -> Result<Vec<UserId>, Refusal> {
         let account = self.hub.store().user_by_name(&name.to_lowercase()).await;
         let account = account.map_err(|error| store_refusal(&error))?;
@@ -206,22 +208,19 @@ impl SearchService {
         {
             return Ok(vec![account.id]);
         }
-        let needle = folded(name);
-        let people = reader.people_like(name, NAMESAKES_MAX).await?;
-        let called = |is_called: &dyn Fn(&str) -> bool| -> Vec<UserId> {
-            people
-                .iter()
-                .filter(|(_, _, seen)| seen.iter().any(|seen| is_called(seen)))
-                .map(|(id, ..)| *id)
-                .collect()
+        let people = reader.people_like(name, CANDIDATES_MAX).await?;
+        let called = |is_called: &dyn Fn(&str) -> bool| -> BTreeSet<UserId> {
+            people.iter().filter(|one| one.names().iter().any(|seen| is_called(seen))).map(|one| one.user).collect()
         };
-        let first_name = |seen: &str| seen.split_whitespace().next().is_some_and(|first| folded(first) == needle);
-        // In archives, `ana` and `Ana` can be different people.
-        let found = [called(&|seen| seen == name), called(&|seen| folded(seen) == needle), called(&first_name)];
-        match found.into_iter().find(|found| !found.is_empty()) {
-            Some(found) => Ok(found),
-            None => reader.people_loosely_called(name).await,
-        }
+        let (needle, loose) = (folded(name), loosely_folded(name));
+        let found = [
+            // In archives, `ana` and `Ana` can be different people.
+            called(&|seen| seen == name),
+            called(&|seen| folded(seen) == needle),
+            called(&|seen| folded(seen).split(' ').next() == Some(needle.as_str())),
+            called(&|seen| format!(" {} ", loosely_folded(seen)).contains(&format!(" {loose} "))),
+        ];
+        Ok(found.into_iter().find(|found| !found.is_empty()).into_iter().flatten().take(NAMESAKES_MAX).collect())
     }
 
     /// Whether the reader could have encountered `user`.

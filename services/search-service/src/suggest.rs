@@ -1,5 +1,7 @@
 //! Completions for a partly typed search.
 
+use std::collections::BTreeSet;
+
 use hubbub_actors::Caller;
 use hubbub_protocol::{
     error::Refusal,
@@ -39,7 +41,9 @@ impl SearchService {
             }
             Expected::Person(beginning) => {
                 let people = reader.people_like(&beginning, limit).await?;
-                of_kind(SuggestionKind::Person, people.into_iter().map(|(_, name, _)| name)).collect()
+                let mut seen = BTreeSet::new();
+                let names = people.into_iter().filter(|one| seen.insert(one.user)).map(|one| one.account_name());
+                of_kind(SuggestionKind::Person, names).collect()
             }
         };
         items.truncate(limit);

@@ -86,13 +86,11 @@ pub async fn imported_people_and_messages_are_found_by_name(store: Arc<dyn Store
     )
     .await;
     assert_eq!(store.find_imported("m").await.expect("a read"), [(ROOM, Seq(3))]);
-    for (part, count) in [("", 1), ("OBER", 1), ("% b", 1), ("_", 0)] {
-        assert_eq!(
-            store.imported_people(OWLS, part, None, 9).await.expect("a read"),
-            vec![("Robert".to_owned(), person.clone()); count]
-        );
-    }
-    assert_eq!(store.imported_people(OWLS, "", Some(BOB), 9).await.expect("a read"), []);
+    assert_eq!(
+        store.imported_people(OWLS, None, 9).await.expect("a read"),
+        [("Robert".to_owned(), person.clone())]
+    );
+    assert_eq!(store.imported_people(OWLS, Some(BOB), 9).await.expect("a read"), []);
     assert_eq!(
         store.all_imported(OWLS, ImportKind::User).await.expect("a read"),
         [("Robert".to_owned(), BOB.raw())]

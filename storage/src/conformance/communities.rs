@@ -93,7 +93,7 @@ pub async fn member_joins_changes_and_leaves(store: Arc<dyn Store>) {
     assert_eq!(store.communities_of(ADA).await.expect("a read").len(), 1);
 }
 
-pub async fn members_are_paged_and_filtered_by_prefix(store: Arc<dyn Store>) {
+pub async fn members_are_paged(store: Arc<dyn Store>) {
     apply(&store, &[puts(community(OWLS, "Owls", 1))]).await;
     let names = [("anna", "Queen"), ("bert", "annabel"), ("carl", "CARL"), ("a_na", "x"), ("dora", "100%")];
     for (raw, (name, display)) in (1..).zip(names) {
@@ -105,28 +105,19 @@ pub async fn members_are_paged_and_filtered_by_prefix(store: Arc<dyn Store>) {
     }
     let outsider = user(UserId::from_raw(90), "annika");
     store.create_user(&outsider, None).await.expect("new");
-    let page = async |after: Option<u64>, limit, prefix| {
+    let page = async |after: Option<u64>, limit| {
         let after = after.map(UserId::from_raw);
-        let rows = store.members(OWLS, after, limit, prefix).await;
+        let rows = store.members(OWLS, after, limit).await;
         let rows = rows.expect("a read");
         assert!(rows.iter().all(|(member, user)| member.user == user.id));
         let raw = |(_, user): &(Member, User)| user.id.raw();
         rows.iter().map(raw).collect::<Vec<_>>()
     };
-    assert_eq!(page(None, 10, None).await, [1, 2, 3, 4, 5]);
-    assert_eq!(page(None, 2, None).await, [1, 2]);
-    assert_eq!(page(Some(2), 2, None).await, [3, 4]);
-    assert_eq!(page(Some(5), 2, None).await, [0; 0]);
-    assert_eq!(page(None, 10, Some("ann")).await, [1, 2], "name, display");
-    assert_eq!(page(None, 1, Some("ann")).await, [1]);
-    assert_eq!(page(Some(1), 9, Some("ann")).await, [2]);
-    assert_eq!(page(None, 10, Some("cArL")).await, [3]);
-    assert_eq!(page(None, 10, Some("a_n")).await, [4], "_ is itself");
-    assert_eq!(page(None, 10, Some("100%")).await, [5], "% is itself");
-    assert_eq!(page(None, 10, Some("%")).await, [0; 0]);
-    assert_eq!(page(None, 10, Some("nna")).await, [0; 0]);
-    assert_eq!(page(None, 10, Some("")).await, [1, 2, 3, 4, 5]);
-    let (row, account) = &store.members(OWLS, None, 1, None).await.expect("a read")[0];
+    assert_eq!(page(None, 10).await, [1, 2, 3, 4, 5]);
+    assert_eq!(page(None, 2).await, [1, 2]);
+    assert_eq!(page(Some(2), 2).await, [3, 4]);
+    assert_eq!(page(Some(5), 2).await, [0; 0]);
+    let (row, account) = &store.members(OWLS, None, 1).await.expect("a read")[0];
     assert_eq!(*row, member(OWLS, UserId::from_raw(1)));
     assert_eq!(account.display, "Queen");
 }

@@ -1,4 +1,4 @@
-//! Members by name and by their grants, in communities below and above the size at which indexes are used.
+//! Members by filters and by their grants, in communities below and above the size at which indexes are used.
 
 use std::sync::Arc;
 
@@ -18,29 +18,6 @@ use crate::{
     members::{Grants, MemberCursor, MemberFilter},
     metadata::{Member, User},
 };
-
-pub async fn prefix_search_works_at_any_community_size(store: Arc<dyn Store>) {
-    let mut effects = Vec::new();
-    for id in 1..=2_100 {
-        let display = if id % 700 == 0 { format!("Zoë {}", 9_000 - id) } else { "somebody".to_owned() };
-        let user = User { display, ..User::new(UserId::from_raw(id), format!("u{id}"), Timestamp(1)) };
-        effects.push(Effect::PutMember(member(OWLS, user.id)));
-        effects.extend((id == 700).then(|| Effect::PutMember(member(CATS, user.id))));
-        effects.push(Effect::PutUser(Box::new(user)));
-    }
-    apply(&store, &effects).await;
-    for (community, prefix, by_id, by_name) in [
-        (OWLS, "zO", vec![700, 1_400, 2_100], vec![2_100, 1_400, 700]),
-        (OWLS, "u210", vec![210, 2_100], vec![210, 2_100]),
-        (OWLS, "u_", vec![], vec![]),
-        (CATS, "zoë", vec![700], vec![700]),
-    ] {
-        let found = store.members(community, None, 9, Some(prefix)).await.expect("a read");
-        assert_eq!(found.iter().map(|(_, user)| user.id.raw()).collect::<Vec<_>>(), by_id, "{prefix}");
-        let found = store.members_by_name(community, prefix, 9).await.expect("a read");
-        assert_eq!(found.iter().map(|user| user.id.raw()).collect::<Vec<_>>(), by_name, "{prefix}");
-    }
-}
 
 pub async fn grants_are_paged_and_rules_are_accepted(store: Arc<dyn Store>) {
     let roles = vec![RoleId::from_raw(7), RoleId::from_raw(11)];
@@ -78,11 +55,9 @@ pub async fn member_paging_supports_every_order_and_filter(store: Arc<dyn Store>
     let put = |(member, user)| [Effect::PutMember(member), Effect::PutUser(Box::new(user))];
     apply(&store, &crowd.iter().cloned().flat_map(put).collect::<Vec<_>>()).await;
     let any = MemberFilter::default;
-    let filters: [(MemberFilter, Matches); 9] = [
+    let filters: [(MemberFilter, Matches); 7] = [
         (any(), |_| true),
-        (MemberFilter { prefix: Some("zOë".into()), ..any() }, |id| id > 2_000 && id % 9 == 0),
-        (MemberFilter { prefix: Some("u_".into()), ..any() }, |_| false),
-        (MemberFilter { prefix: Some("n".into()), role: Some(RARE), ..any() }, |id| id % 50 == 0),
+        (MemberFilter { role: Some(RARE), ..any() }, |id| id % 50 == 0),
         (MemberFilter { role: Some(COMMON), imported: Some(false), ..any() }, |id| id % 50 > 0 && id % 70 > 0),
         (MemberFilter { imported: Some(true), ..any() }, |id| id % 70 == 0),
         (MemberFilter { joined_after: Some(Timestamp(97)), ..any() }, |id| id * 7 % 100 > 97),
@@ -112,5 +87,4 @@ pub async fn member_paging_supports_every_order_and_filter(store: Arc<dyn Store>
             assert_eq!(store.find_members(CATS, &filter, None, 9).await.expect("a read"), []);
         }
     }
-    assert_eq!(store.members(OWLS, None, 99, Some("zo")).await.expect("a read").len(), 11);
 }

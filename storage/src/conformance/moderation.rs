@@ -227,7 +227,7 @@ pub async fn block_is_directional_and_affects_conversation(store: Arc<dyn Store>
     assert!(!store.has_block(ROOM).await.expect("a read"));
 
     let joins = |community, user| Effect::PutMember(Member::new(community, user, START_TIME));
-    let ban = Sanction::new(OWLS, SanctionKind::Ban, BOB, START_TIME);
+    let ban = Sanction::new(OWLS, Ban, BOB, START_TIME);
     apply(&store, &[joins(OWLS, ADA), PutSanction(ban).of(OWLS)]).await;
     for (one, other, are_parted) in [(ADA, BOB, true), (BOB, ADA, true), (BOB, EVE, false)] {
         assert_eq!(store.are_parted_by_ban(one, other).await.expect("a read"), are_parted);

@@ -5,13 +5,12 @@ use std::sync::Arc;
 use hubbub_protocol::{
     audit::AuditEntry,
     ids::{EntryId, UserId},
-    room::RoomKind,
 };
 use serde_json::json;
 
 use super::{
-    fixtures::{CATS, OWLS, apply, room},
-    world::{ADA, BOB, EVE, ROOM, START_TIME},
+    fixtures::{CATS, OWLS, apply},
+    world::{ADA, BOB, EVE, START_TIME},
 };
 use crate::{
     Effect,
@@ -62,26 +61,19 @@ pub async fn profile_updates_by_field_and_survives_account_writes(store: Arc<dyn
     assert_eq!(profile_of(&store, ADA).await.pronouns, None);
 }
 
-pub async fn nickname_is_searchable_and_ends_with_membership(store: Arc<dyn Store>) {
-    let ada = [join(&store, ADA).await];
+pub async fn nickname_ends_with_membership(store: Arc<dyn Store>) {
+    join(&store, ADA).await;
     let effects = [
         Effect::PutMember(Member { nickname: Some("Cat".into()), ..Member::new(CATS, ADA, START_TIME) }),
-        Effect::PutRoom(Box::new(room(ROOM, Some(OWLS), RoomKind::Text))),
-        Effect::PutRoomMember { room: ROOM, user: ADA },
         PutNickname(ADA, Some("Owl".into())).of(OWLS),
         Effect::PutMember(Member::new(OWLS, ADA, START_TIME)),
     ];
     apply(&store, &effects).await;
     assert_eq!(nickname_of(&store, ADA).await.as_deref(), Some("Owl"));
-    for (prefix, found) in [("oW", &ada[..]), ("cat", &[])] {
-        assert_eq!(store.members(OWLS, None, 9, Some(prefix)).await.expect("a read").len(), found.len());
-        assert_eq!(store.members_by_name(OWLS, prefix, 9).await.expect("a read"), found);
-        assert_eq!(store.room_members(ROOM, None, 9, Some(prefix)).await.expect("a read"), found);
-    }
     apply(&store, &[Effect::RemoveMember { community: OWLS, user: ADA }]).await;
     join(&store, ADA).await;
     assert_eq!(nickname_of(&store, ADA).await, None);
-    assert_eq!(store.members_by_name(CATS, "cat", 9).await.expect("a read"), ada);
+    assert!(store.member(CATS, ADA).await.expect("a read").is_some_and(|member| member.nickname.is_some()));
 }
 
 pub async fn notes_outlast_membership_and_pending_warnings_require_it(store: Arc<dyn Store>) {

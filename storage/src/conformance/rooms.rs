@@ -96,16 +96,14 @@ pub async fn private_room_tracks_its_members(store: Arc<dyn Store>) {
     assert_eq!(ids(&own), [10, 20], "by id");
     let both = store.rooms(&[secret, RoomId::from_raw(77), group, secret]).await.expect("a read");
     assert_eq!(both.len(), 2);
-    let page = async |after: Option<u64>, limit, prefix| {
+    let page = async |after: Option<u64>, limit| {
         let after = after.map(UserId::from_raw);
-        let users = store.room_members(secret, after, limit, prefix).await;
+        let users = store.room_members(secret, after, limit).await;
         let raw = |user: &User| user.id.raw();
         users.expect("a read").iter().map(raw).collect::<Vec<_>>()
     };
-    assert_eq!(page(None, 10, None).await, [1, 2, 3]);
-    assert_eq!(page(Some(1), 1, None).await, [2]);
-    assert_eq!(page(None, 10, Some("ann")).await, [1, 3]);
-    assert_eq!(page(Some(1), 10, Some("USER")).await, [2, 3]);
+    assert_eq!(page(None, 10).await, [1, 2, 3]);
+    assert_eq!(page(Some(1), 1).await, [2]);
     assert_eq!(store.room_member_count(secret).await.expect("a read"), 3);
     let inside = async |room, user| store.is_room_member(room, user).await.expect("a read");
     assert!(inside(secret, UserId::from_raw(2)).await);
@@ -113,7 +111,7 @@ pub async fn private_room_tracks_its_members(store: Arc<dyn Store>) {
     let (room, user) = (secret, one);
     apply(&store, &[Effect::RemoveRoomMember { room, user }]).await;
     assert!(!inside(secret, one).await);
-    assert_eq!(page(None, 10, None).await, [2, 3]);
+    assert_eq!(page(None, 10).await, [2, 3]);
     assert_eq!(store.room_member_count(secret).await.expect("a read"), 2);
     let own = store.own_rooms(one).await.expect("a read");
     assert_eq!(ids(&own), [10]);

@@ -19,12 +19,10 @@ impl ClaimStore for MemStore {
     async fn imported_people(
         &self,
         community: CommunityId,
-        part: &str,
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(String, User)>, StoreError> {
         let metadata = &self.read("imported people").await?.metadata;
-        let has_part = |name: &str| name.to_ascii_lowercase().contains(&part.to_ascii_lowercase());
         let here = metadata
             .imported
             .iter()
@@ -33,9 +31,7 @@ impl ClaimStore for MemStore {
             .filter_map(|((_, _, name), (id, _))| {
                 Some((name.clone(), metadata.users.get(&UserId::from_raw(*id))?.clone()))
             })
-            .filter(|(name, user)| {
-                user.imported && Some(user.id) > after && (has_part(name) || has_part(&user.display))
-            })
+            .filter(|(_, user)| user.imported && Some(user.id) > after)
             .collect();
         people.sort_by_key(|(_, user)| user.id);
         people.truncate(limit);

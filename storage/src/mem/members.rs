@@ -21,17 +21,6 @@ use crate::{
     metadata::{Member, Room, User},
 };
 
-fn begins_with(text: &str, prefix: &str) -> bool {
-    let head = text.as_bytes().get(..prefix.len());
-    head.is_some_and(|head| head.eq_ignore_ascii_case(prefix.as_bytes()))
-}
-
-fn matches(user: &User, member: Option<&Member>, prefix: Option<&str>) -> bool {
-    let mut names =
-        [&user.name, &user.display].into_iter().chain(member.and_then(|member| member.nickname.as_ref()));
-    prefix.is_none_or(|prefix| names.any(|name| begins_with(name, prefix)))
-}
-
 #[async_trait]
 impl MemberStore for MemStore {
     async fn memberships(&self, users: &[UserId]) -> Result<Vec<Member>, StoreError> {
@@ -51,15 +40,13 @@ impl MemberStore for MemStore {
         community: CommunityId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError> {
         let metadata = &self.read("members").await?.metadata;
         let first = Included((community, USER_MIN));
         let from = after.map_or(first, |user| Excluded((community, user)));
         let rows = metadata.members.range((from, Included((community, USER_MAX))));
         let named = rows.filter_map(|((_, user), member)| Some((member, metadata.users.get(user)?)));
-        let matching = named.filter(|(member, user)| matches(user, Some(member), prefix)).take(limit);
-        Ok(matching.map(|(member, user)| (member.clone(), user.clone())).collect())
+        Ok(named.take(limit).map(|(member, user)| (member.clone(), user.clone())).collect())
     }
 
     async fn find_members(
@@ -69,7 +56,7 @@ impl MemberStore for MemStore {
         after: Option<&MemberCursor>,
         limit: usize,
     ) -> Result<Vec<(Member, User)>, StoreError> {
-        let mut found = self.members(community, None, usize::MAX, filter.prefix.as_deref()).await?;
+        let mut found = self.members(community, None, usize::MAX).await?;
         found.retain(|row @ (member, user)| {
             filter.role.is_none_or(|role| member.roles.contains(&role))
                 && filter.users.as_ref().is_none_or(|users| users.contains(&user.id))
@@ -141,13 +128,9 @@ impl MemberStore for MemStore {
         room: RoomId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<User>, StoreError> {
         let metadata = &self.read("members").await?.metadata;
-        let users = metadata.room_users(room, after);
-        let member = |user| metadata.members.get(&(metadata.rooms.get(&room)?.community?, user));
-        let matching = users.filter(|user| matches(user, member(user.id), prefix)).take(limit);
-        Ok(matching.cloned().collect())
+        Ok(metadata.room_users(room, after).take(limit).cloned().collect())
     }
 
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {
@@ -165,26 +148,6 @@ impl MemberStore for MemStore {
         let all = &self.read("members").await?.metadata.members;
         let theirs = all.values().filter(|member| member.community == community && Some(member.user) > after);
         Ok(theirs.take(limit).map(|member| (member.user, Grants::of(member))).collect())
-    }
-
-    async fn members_by_name(
-        &self,
-        community: CommunityId,
-        prefix: &str,
-        limit: usize,
-    ) -> Result<Vec<User>, StoreError> {
-        let metadata = &self.read("members").await?.metadata;
-        let first_by = |name: for<'a> fn(&'a Member, &'a User) -> Option<&'a String>| {
-            let named = metadata
-                .users
-                .values()
-                .filter_map(|user| Some((name(metadata.members.get(&(community, user.id))?, user)?, user)));
-            let mut found: Vec<_> = named.filter(|(name, _)| begins_with(name, prefix)).collect();
-            found.sort_by_key(|(name, _)| name.to_ascii_lowercase());
-            found.into_iter().take(limit).map(|(_, user)| user.clone())
-        };
-        let by_account = first_by(|_, user| Some(&user.name)).chain(first_by(|_, user| Some(&user.display)));
-        Ok(by_account.chain(first_by(|member, _| member.nickname.as_ref())).collect())
     }
 
     async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {

@@ -9,9 +9,7 @@ use hubbub_protocol::{
 use super::{
     Database,
     columns::Columns,
-    limit_of,
-    members::beginning,
-    rows,
+    limit_of, rows,
     select::{after_of, count, from, selecting},
     statement::Statement,
 };
@@ -37,18 +35,17 @@ impl<D: Database> ClaimStore for D {
     async fn imported_people(
         &self,
         community: CommunityId,
-        part: &str,
         after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<(String, User)>, StoreError> {
         let sql = format!(
             "SELECT i.ext, {} FROM imported i JOIN user_account u ON u.id = i.id \
              WHERE i.community_id = $1 AND i.kind = 2 AND i.kind <> 1 AND i.id > $2 AND u.imported \
-             AND (lower(i.ext) LIKE $4 ESCAPE '\\' OR lower(u.display) LIKE $4 ESCAPE '\\') ORDER BY i.id LIMIT $3",
+             ORDER BY i.id LIMIT $3",
             rows::USER
         );
         let page = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(limit_of(limit));
-        let found = self.read("imported people", page.bind(format!("%{}", beginning(Some(part))).as_str())).await?;
+        let found = self.read("imported people", page).await?;
         Ok(found.iter().map(|row| (row.text(0), rows::user(row, 1))).collect())
     }
 

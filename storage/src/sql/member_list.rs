@@ -10,7 +10,6 @@ use super::{
     Database, ListOf,
     columns::Columns as _,
     limit_of, rows,
-    select::name_range,
     statement::{Statement, Value},
 };
 use crate::{
@@ -21,8 +20,6 @@ use crate::{
 
 /// Maximum candidates to read and sort directly, which takes a few milliseconds.
 const FEW: usize = 2_000;
-/// The same for a prefix in the order by name. Its matches lie together, so the walk would first pass all earlier names.
-const FEW_BY_NAME: usize = 20_000;
 
 /// Appends `sql`, in which every `?` stands for `value`.
 fn with(statement: Statement, sql: &str, value: impl Into<Value>) -> Statement {
@@ -34,18 +31,10 @@ fn with(statement: Statement, sql: &str, value: impl Into<Value>) -> Statement {
 fn supersets(community: CommunityId, filter: &MemberFilter) -> Vec<Statement> {
     let members =
         || Statement::of("SELECT user_id AS id FROM member WHERE community_id = $1").bind(community.to_sql());
-    let named = |prefix: &str| {
-        let sql = " AND nickname IS NOT NULL AND lower(nickname) >= $2 AND lower(nickname) < $3 \
-                   UNION ALL SELECT id FROM user_account WHERE name >= $2 AND name < $3 \
-                   UNION ALL SELECT id FROM user_account WHERE lower(display) >= $2 AND lower(display) < $3";
-        let [first, end] = name_range(prefix);
-        members().then(sql).bind(first.as_str()).bind(end.as_str())
-    };
     let holders = "SELECT user_id AS id FROM member_role WHERE role_id = $1";
     let accounts = "SELECT id FROM user_account WHERE CAST(imported AS integer) = $1";
     let all = [
         filter.timed_out_at.map(|now| with(members(), " AND timed_out_until > ?", now.0)),
-        filter.prefix.as_deref().map(named),
         filter.role.map(|role| Statement::of(holders).bind(role.to_sql())),
         filter.joined_after.map(|time| with(members(), " AND joined_at > ?", time.0)),
         filter.imported.map(|imported| Statement::of(accounts).bind(i64::from(imported))),
@@ -61,12 +50,11 @@ async fn few<D: Database>(
     community: CommunityId,
     filter: &MemberFilter,
 ) -> Result<Option<Vec<i64>>, StoreError> {
-    let max = if filter.prefix.is_some() && filter.sort == Some(MemberSort::Name) { FEW_BY_NAME } else { FEW };
     for superset in supersets(community, filter) {
-        let sql = format!("SELECT string_agg(CAST(id AS text), ',') FROM ({} LIMIT {max}) found", superset.sql);
+        let sql = format!("SELECT string_agg(CAST(id AS text), ',') FROM ({} LIMIT {FEW}) found", superset.sql);
         let found = database.read("members", Statement { sql: sql.into(), ..superset }.uncached()).await?;
         let mut ids: Vec<i64> = rows::listed(&found.first().map(|row| row.text(0)).unwrap_or_default()).collect();
-        if ids.len() < max {
+        if ids.len() < FEW {
             ids.sort_unstable();
             ids.dedup();
             return Ok(Some(ids));
@@ -76,11 +64,6 @@ async fn few<D: Database>(
 }
 
 fn filtered(mut page: Statement, filter: &MemberFilter) -> Statement {
-    if let Some(prefix) = &filter.prefix {
-        let begins = |name| format!("lower(substr({name}, 1, length(?))) = ?");
-        let any = ["u.name", "u.display", "m.nickname"].map(begins).join(" OR ");
-        page = with(page, &format!(" AND ({any})"), prefix.to_ascii_lowercase().as_str());
-    }
     if let Some(role) = filter.role {
         let holds = " AND EXISTS (SELECT 1 FROM member_role own WHERE own.community_id = m.community_id \
                      AND own.user_id = m.user_id AND own.role_id = ?)";

@@ -12,7 +12,7 @@ use super::{
     Database, ListOf,
     columns::Columns as _,
     limit_of, member_list, rows,
-    select::{after_of, among, count, from, name_range, numbers, rooms, selecting, users},
+    select::{after_of, among, count, from, numbers, rooms, selecting, users},
     statement::Statement,
 };
 use crate::{
@@ -21,48 +21,13 @@ use crate::{
     metadata::{Member, Room, User},
 };
 
-/// Whether an account matches the pattern `$4`. Both databases fold only ASCII letters here.
-const BEGINS: &str = "($4 = '%' OR lower(u.name) LIKE $4 ESCAPE '\\' OR lower(u.display) LIKE $4 ESCAPE '\\')";
-
-/// Whether the member's nickname matches it.
-const NICKNAME_BEGINS: &str = "lower(nickname) LIKE $4 ESCAPE '\\'";
-
-/// A pattern for `LIKE … ESCAPE '\'` that matches `prefix` literally, in ASCII lower case.
-pub(super) fn beginning(prefix: Option<&str>) -> String {
-    let prefix = prefix.unwrap_or_default().to_ascii_lowercase();
-    let escaped = prefix.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_");
-    format!("{escaped}%")
-}
-
-/// Members whose names are compared one by one, in about 2 ms; beyond them, the indexes of names are used.
+/// Members that can be looked at one by one, in about 2 ms.
 const SCAN_MAX: i64 = 2_000;
-
-/// The member at which a scan from `after` ends; `None` if fewer members remain.
-async fn end_of_scan<D: Database>(
-    database: &D,
-    community: CommunityId,
-    after: Option<UserId>,
-) -> Result<Option<i64>, StoreError> {
-    let sql =
-        "SELECT user_id FROM member WHERE community_id = $1 AND user_id > $2 ORDER BY user_id LIMIT 1 OFFSET $3";
-    let end = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(SCAN_MAX);
-    Ok(database.read("members", end).await?.first().map(|row| row.number(0)))
-}
 
 /// Whether a community has too many members to look at each of them.
 pub(super) async fn is_large<D: Database>(database: &D, community: CommunityId) -> Result<bool, StoreError> {
-    Ok(end_of_scan(database, community, None).await?.is_some())
-}
-
-/// The members of `community` after the id `after` who meet `condition`, whose parameters begin at `$4`.
-fn member_page(community: CommunityId, after: i64, limit: usize, condition: &str) -> Statement {
-    let sql = format!(
-        "SELECT {}, {} FROM member m JOIN user_account u ON u.id = m.user_id \
-         WHERE m.community_id = $1 AND m.user_id > $2 AND {condition} ORDER BY m.user_id LIMIT $3",
-        rows::MEMBER,
-        rows::USER
-    );
-    Statement::of(sql).bind(community.to_sql()).bind(after).bind(limit_of(limit))
+    let sql = "SELECT user_id FROM member WHERE community_id = $1 ORDER BY user_id LIMIT 1 OFFSET $2";
+    Ok(!database.read("members", Statement::of(sql).bind(community.to_sql()).bind(SCAN_MAX)).await?.is_empty())
 }
 
 #[async_trait]
@@ -86,30 +51,15 @@ impl<D: Database> MemberStore for D {
         community: CommunityId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<(Member, User)>, StoreError> {
-        let end = match prefix {
-            Some(prefix) if !prefix.is_empty() => end_of_scan(self, community, after).await?,
-            _ => None,
-        };
-        let scan = member_page(
-            community,
-            after_of(after),
-            limit,
-            &format!("({BEGINS} OR {NICKNAME_BEGINS}) AND m.user_id <= $5"),
+        let sql = format!(
+            "SELECT {}, {} FROM member m JOIN user_account u ON u.id = m.user_id \
+             WHERE m.community_id = $1 AND m.user_id > $2 AND u.id > $2 ORDER BY m.user_id LIMIT $3",
+            rows::MEMBER,
+            rows::USER
         );
-        let mut found =
-            self.read("members", scan.bind(beginning(prefix).as_str()).bind(end.unwrap_or(i64::MAX))).await?;
-        // A prefix that has not filled the page by now is rare, so few accounts have it.
-        if let (Some(end), Some(prefix), true) = (end, prefix, found.len() < limit) {
-            let named = "m.user_id IN (SELECT id FROM user_account WHERE name >= $4 AND name < $5 \
-                         UNION ALL SELECT user_id FROM member WHERE community_id = $1 AND nickname IS NOT NULL \
-                         AND lower(nickname) >= $4 AND lower(nickname) < $5 \
-                         UNION ALL SELECT id FROM user_account WHERE lower(display) >= $4 AND lower(display) < $5)";
-            let ([first, last], rest) =
-                (name_range(prefix), member_page(community, end, limit - found.len(), named));
-            found.extend(self.read("members", rest.bind(first.as_str()).bind(last.as_str())).await?);
-        }
+        let page = Statement::of(sql).bind(community.to_sql()).bind(after_of(after)).bind(limit_of(limit));
+        let found = self.read("members", page).await?;
         Ok(found.iter().map(|row| (rows::member(row), rows::user(row, rows::MEMBER_COLUMNS))).collect())
     }
 
@@ -192,15 +142,10 @@ impl<D: Database> MemberStore for D {
         room: RoomId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
     ) -> Result<Vec<User>, StoreError> {
-        let page = Statement::of(format!(
-            "room_member m JOIN user_account u ON u.id = m.user_id WHERE m.room_id = $1 AND m.user_id > $2 \
-             AND ({BEGINS} OR (SELECT {NICKNAME_BEGINS} FROM member named WHERE named.user_id = u.id \
-             AND named.community_id = (SELECT community_id FROM room WHERE id = $1))) ORDER BY m.user_id LIMIT $3"
-        ));
-        let page = page.bind(room.to_sql()).bind(after_of(after)).bind(limit_of(limit));
-        users(self, page.bind(beginning(prefix).as_str())).await
+        let sql = "room_member m JOIN user_account u ON u.id = m.user_id WHERE m.room_id = $1 AND m.user_id > $2 \
+                   ORDER BY m.user_id LIMIT $3";
+        users(self, from(sql).bind(room.to_sql()).bind(after_of(after)).bind(limit_of(limit))).await
     }
 
     async fn room_member_count(&self, room: RoomId) -> Result<u64, StoreError> {
@@ -231,47 +176,9 @@ impl<D: Database> MemberStore for D {
         Ok(found)
     }
 
-    async fn members_by_name(
-        &self,
-        community: CommunityId,
-        prefix: &str,
-        limit: usize,
-    ) -> Result<Vec<User>, StoreError> {
-        // A few members are read faster than all accounts with a common prefix.
-        let is_large = is_large(self, community).await?;
-        let mut found = Vec::new();
-        let nickname = "lower(m.nickname)";
-        for name in ["u.name", "lower(u.display)", nickname] {
-            let source = if name == nickname {
-                "member m CROSS JOIN user_account u WHERE m.community_id = $1 AND u.id = m.user_id \
-                 AND m.nickname IS NOT NULL"
-            } else if is_large {
-                "user_account u WHERE (SELECT 1 FROM member m WHERE m.community_id = $1 AND m.user_id = u.id) = 1"
-            } else {
-                "member m CROSS JOIN user_account u WHERE m.community_id = $1 AND u.id = m.user_id"
-            };
-            let sql = format!("{source} AND {name} >= $2 AND {name} < $3 ORDER BY {name}, u.id LIMIT $4");
-            let [first, end] = name_range(prefix);
-            let page = Statement::of(sql).bind(community.to_sql()).bind(first.as_str()).bind(end.as_str());
-            found.extend(users(self, page.bind(limit_of(limit))).await?);
-        }
-        Ok(found)
-    }
-
     async fn accept_rules(&self, community: CommunityId, user: UserId) -> Result<(), StoreError> {
         let update =
             Statement::of("UPDATE member SET rules_pending = false WHERE community_id = $1 AND user_id = $2");
         self.write("a member", vec![update.bind(community.to_sql()).bind(user.to_sql())]).await.map(drop)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn prefix_is_matched_literally() {
-        assert_eq!(beginning(None), "%");
-        assert_eq!(beginning(Some("Ada_%\\Ö")), "ada\\_\\%\\\\Ö%");
     }
 }

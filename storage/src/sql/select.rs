@@ -61,9 +61,3 @@ pub(super) fn after_of(after: Option<UserId>) -> i64 {
 pub(super) fn numbers(numbers: impl Iterator<Item = i64>) -> Value {
     Value::Numbers(numbers.collect())
 }
-
-/// The half-open range of texts that start with `prefix` in ASCII lower case.
-pub(super) fn name_range(prefix: &str) -> [String; 2] {
-    let first = prefix.to_ascii_lowercase();
-    [first.clone(), format!("{first}{}", char::MAX)]
-}

@@ -39,7 +39,7 @@ async fn find_user(app: &App, id: UserId) -> ApiResult<User> {
 
 async fn own(app: &App, id: UserId) -> ApiResult<rest::Me> {
     let mut me = own_account(&find_user(app, id).await?);
-    me.user.nicknames = app.hub.metadata_cache().nicknames(id, id).await?;
+    me.user.nicknames = app.hub.metadata_cache().nicknames(id).await?;
     Ok(me)
 }
 
@@ -80,7 +80,7 @@ async fn update_me(
     note(&parts, |notes| notes.action = action);
     let profile =
         Profile { bio: change.bio.take(), pronouns: change.pronouns.take(), time_zone: change.time_zone.take() };
-    let profile = app.communities.members().check_profile(caller.user, profile).await?;
+    let profile = app.communities.members().check_profile(caller.user, change.display.as_deref(), profile).await?;
     app.files.reference(caller.user, "avatar", &mut change.avatar, caller.user.raw()).await?;
     let user = app.auth.update(caller.user, caller.device, change).await?;
     let stored = match profile {

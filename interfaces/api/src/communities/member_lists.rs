@@ -29,7 +29,7 @@ pub struct WindowQuery {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct PrefixQuery {
-    /// A name prefix, ignoring case.
+    /// The beginning of any word of a name, ignoring case and accents.
     pub q: Option<String>,
 }
 

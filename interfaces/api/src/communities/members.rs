@@ -34,7 +34,7 @@ pub(super) fn routes() -> Routes {
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::IntoParams), into_params(parameter_in = Query))]
 pub struct MemberQuery {
-    /// A prefix of the name, display name or nickname.
+    /// The beginnings of words of the name, display name or nickname, ignoring case and accents.
     pub q: Option<String>,
     /// How many items, 1 to 100; 50 when absent.
     pub limit: Option<i64>,
@@ -108,11 +108,12 @@ async fn members(
     };
     let after = match sort {
         Some(_) => paging.after()?.map(|SortCursor(after)| after),
-        None => paging.after()?.map(|user| MemberCursor { user, joined_at: Timestamp(0), name: String::new() }),
+        None => paging.after()?.map(MemberCursor::at),
     };
-    let (prefix, timed_out_at) = (q.filter(|q| !q.is_empty()), (timed_out == Some(true)).then(|| app.now()));
-    let filter = MemberFilter { sort, prefix, users, role, joined_after, timed_out_at, imported };
-    let (items, next) = app.communities.members().find_members(caller, id, filter, after.as_ref(), limit).await?;
+    let timed_out_at = (timed_out == Some(true)).then(|| app.now());
+    let filter = MemberFilter { sort, users, role, joined_after, timed_out_at, imported };
+    let (items, next) =
+        app.communities.members().find_members(caller, id, q.as_deref(), filter, after.as_ref(), limit).await?;
     let next = next.map(|next| if sort.is_some() { SortCursor(next).to_string() } else { next.user.to_string() });
     Ok(Json(rest::Page { items, next }))
 }

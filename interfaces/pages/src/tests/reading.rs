@@ -144,3 +144,32 @@ async fn nickname_is_shown_at_once_unless_its_member_is_unnamed() {
     sea.done("PATCH", "/v1/users/@me", json!({"unnamed_on_web": true})).await;
     assert_eq!(names().await, "bob, a member");
 }
+
+#[tokio::test]
+async fn display_name_never_replaces_a_nickname_that_has_ended() {
+    let sea = Sea::new().await;
+    let (bob, member) = (sea.member("bob").await, format!("/v1/communities/{}/members/@me", sea.community));
+    sea.world.request("PATCH", &member).by(&bob).json(&json!({"nickname": "Kestrel"})).await;
+    sea.say(&bob, &sea.room, "hello").await;
+    let names = async || between(&sea.front().await.text, "<b><bdi>", "</bdi>").join(", ");
+    assert_eq!(names().await, "Kestrel");
+    for method in ["DELETE", "PUT"] {
+        assert!(sea.world.request(method, &member).by(&bob).send().await.status.is_success());
+        assert_eq!(names().await, "a member", "{method}");
+    }
+}
+
+#[tokio::test]
+async fn new_rule_and_new_namesake_change_a_name_at_once() {
+    let sea = Sea::new().await;
+    let bob = sea.member("bob").await;
+    sea.world.request("PATCH", "/v1/users/@me").by(&bob).json(&json!({"display": "An idiot"})).await;
+    sea.say(&bob, &sea.room, "hello").await;
+    let names = async || between(&sea.front().await.text, "<b><bdi>", "</bdi>").join(", ");
+    assert_eq!(names().await, "An idiot");
+    let rule = json!({"name": "Rude", "words": ["idiot"], "enabled": true, "action": "block"});
+    sea.done("POST", &format!("/v1/communities/{}/automod", sea.community), rule).await;
+    assert_eq!(names().await, "bob");
+    sea.done("PATCH", "/v1/users/@me", json!({"display": "Bob"})).await;
+    assert_eq!(names().await, "bob (@bob)");
+}

@@ -8,7 +8,7 @@ mod viewers;
 
 use std::sync::Arc;
 
-use hubbub_actors::{Caller, answer::OrUnavailable as _};
+use hubbub_actors::{Caller, answer::OrUnavailable as _, name_index::NameQuery};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     event::EventBody,
@@ -26,6 +26,9 @@ use super::shared::{
     audited_change::{Audience, Decision, State},
 };
 
+/// People found by name whom one query filters and sorts.
+const NAMED_AT_ONCE: usize = 2_000;
+
 /// Manages membership of communities and private rooms.
 #[derive(Debug, Clone)]
 pub struct Members {
@@ -37,7 +40,7 @@ impl Members {
         Self { shared: shared.clone() }
     }
 
-    /// Up to `limit` members whose names begin with `prefix`, ordered by user id and starting after `after`.
+    /// Up to `limit` members whom `name` finds, ordered by user id and starting after `after`.
     ///
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
@@ -47,14 +50,13 @@ impl Members {
         id: CommunityId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
+        name: Option<&str>,
     ) -> Result<Vec<rest::Member>, Refusal> {
-        let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
-        let read = self.shared.env.store.members(id, after, limit, prefix).await;
-        self.rest_members(caller, &read.or_unavailable()?, &context.policy).await
+        let after = after.map(MemberCursor::at);
+        Ok(self.find_members(caller, id, name, MemberFilter::default(), after.as_ref(), limit).await?.0)
     }
 
-    /// Up to `limit` members who match `filter`, and the cursor of the next page if there is one.
+    /// Up to `limit` members who match `name` and `filter`, and the cursor of the next page if there is one.
     ///
     /// # Errors
     /// `not_found`, `forbidden`, `unavailable`.
@@ -62,17 +64,49 @@ impl Members {
         &self,
         caller: Caller,
         id: CommunityId,
+        name: Option<&str>,
         mut filter: MemberFilter,
         after: Option<&MemberCursor>,
         limit: usize,
     ) -> Result<(Vec<rest::Member>, Option<MemberCursor>), Refusal> {
         let context = self.shared.require(caller, id, Permissions::NONE, "see the members").await?;
         filter.role.take_if(|role| *role == id.everyone());
-        let mut found = self.shared.env.store.find_members(id, &filter, after, limit + 1).await.or_unavailable()?;
+        let mut found = match name.filter(|name| !name.is_empty()) {
+            Some(name) => self.find_named(id, &NameQuery::new(name), filter, after, limit + 1).await?,
+            None => self.shared.env.store.find_members(id, &filter, after, limit + 1).await.or_unavailable()?,
+        };
         let has_more = found.len() > limit;
         found.truncate(limit);
         let next = found.last().filter(|_| has_more).map(MemberCursor::of);
         Ok((self.rest_members(caller, &found, &context.policy).await?, next))
+    }
+
+    /// The index of names finds the people, and the store applies the other filters and the order.
+    async fn find_named(
+        &self,
+        id: CommunityId,
+        query: &NameQuery,
+        mut filter: MemberFilter,
+        after: Option<&MemberCursor>,
+        limit: usize,
+    ) -> Result<Vec<(metadata::Member, metadata::User)>, Refusal> {
+        let from = after.filter(|_| filter.sort.is_none()).map(|after| after.user);
+        let needed = if filter == MemberFilter::default() { limit } else { usize::MAX };
+        let mut named = self.shared.metadata_cache.with_names(id, |names| names.find(query, from, needed)).await?;
+        if let Some(users) = &filter.users {
+            named.retain(|user| users.contains(user));
+        }
+        let mut found = Vec::new();
+        for users in named.chunks(NAMED_AT_ONCE) {
+            filter.users = Some(users.iter().copied().collect());
+            found.extend(self.shared.env.store.find_members(id, &filter, after, limit).await.or_unavailable()?);
+            found.sort_by(|one, other| MemberCursor::of(one).compare(&MemberCursor::of(other), filter.sort));
+            found.truncate(limit);
+            if filter.sort.is_none() && found.len() == limit {
+                break;
+            }
+        }
+        Ok(found)
     }
 
     /// One member.
@@ -143,8 +177,8 @@ impl Members {
         // A cached member may still name a deleted role.
         let roles = member.iter().flat_map(|member| &member.roles).filter(|role| policy.role(**role).is_some());
         Ok(rest::Member {
+            nickname: member.and_then(|member| brief.nicknames.get(&member.community).cloned()),
             user: brief,
-            nickname: member.and_then(|member| member.nickname.clone()),
             joined_at: member.map(|member| member.joined_at),
             roles: roles.map(ToString::to_string).collect(),
             personal_permissions: member

@@ -76,10 +76,14 @@ impl Roles {
             permissions,
             colour,
             position,
+            above,
             listed_separately,
             mentionable,
             self_assignable,
         } = request;
+        if position.is_some() && above.is_some() {
+            return Err(Refusal::field("above", "give either `position` or `above`"));
+        }
         let change = rest::UpdateRole {
             name: Some(name),
             permissions: Some(permissions),
@@ -101,17 +105,21 @@ impl Roles {
             needs_second_factor: false,
             self_assignable: false,
         };
+        let created = |state: &State| -> Result<Role, Refusal> {
+            let below = above.map(|role| managed(state, role)).transpose()?.map_or(0, |role| role.position);
+            changed(state, &Role { position: below + 1, ..blank.clone() }, &change)
+        };
         let decide = |state: &State| {
             state.actor.require(Permissions::MANAGE_ROLES, "manage roles")?;
-            let (role, mut policy) = (changed(state, &blank, &change)?, state.policy().clone());
+            let (role, mut policy) = (created(state)?, state.policy().clone());
             if policy.roles.len() >= ROLES_MAX {
                 let message = format!("a community has at most {ROLES_MAX} roles: delete one first");
                 return Err(Refusal::new(ErrorCode::Conflict, message));
             }
             if position.is_none() {
-                // Once the others have moved up, any role is above the new one.
+                // Once the others have moved up, the actor's role is above the new one.
                 state.actor.check_above(u32::from(state.actor.assigned_roles().next().is_none()))?;
-                free_lowest_position(&mut policy.roles);
+                free_position(&mut policy.roles, role.position);
             }
             let audit = state.audit("role.created").about(&id, &role.name).with_values(&json!(role));
             let mut effects = Vec::from_iter(self_assignable::effect(state, &blank, &role));
@@ -125,7 +133,7 @@ impl Roles {
                 audience: Audience::Members { may_hide: false },
             }))
         };
-        changed(&self.shared.audited_change(action, action.by, &decide).await?, &blank, &change)
+        created(&self.shared.audited_change(action, action.by, &decide).await?)
     }
 
     /// Changes a role.
@@ -372,9 +380,10 @@ fn free_name(state: &State, id: RoleId, name: String) -> Result<String, Refusal>
     Ok(name)
 }
 
-/// Frees position 1 by moving up as few roles as possible, so that positions chosen with gaps stay as they are.
-fn free_lowest_position(roles: &mut [Role]) {
-    let gap =
-        (1..=u32::MAX).find(|position| roles.iter().all(|role| role.position != *position)).unwrap_or(u32::MAX);
-    roles.iter_mut().filter(|role| role.position < gap).for_each(|role| role.position += 1);
+/// Frees a position by moving up as few roles as possible, so that positions chosen with gaps stay as they are.
+fn free_position(roles: &mut [Role], wanted: u32) {
+    let gap = (wanted..=u32::MAX)
+        .find(|position| roles.iter().all(|role| role.position != *position))
+        .unwrap_or(u32::MAX);
+    roles.iter_mut().filter(|role| (wanted..gap).contains(&role.position)).for_each(|role| role.position += 1);
 }

@@ -83,3 +83,23 @@ async fn imported_message_uses_original_time() {
     assert_eq!(scene.search(&ada, &typed("with:bob")).await.body["hints"][0]["field"], "q");
     assert_eq!(newest.body.get("hints"), None);
 }
+
+#[tokio::test]
+async fn nickname_finds_mentions_and_messages_in_its_community() {
+    let scene = Scene::new().await;
+    let (ada, bob) = (scene.world.register("ada").await, scene.world.register("bob").await);
+    for (name, nickname) in [("Lab", "Kestrel Петров"), ("Den", "Owl")] {
+        let (community, room) = scene.community(&ada, name).await;
+        scene.join(&bob, &community).await;
+        scene.say(&ada, &room, &format!("ask <@{}> now", bob["user"]["id"].as_str().expect("an id"))).await;
+        scene.say(&bob, &room, "here").await;
+        let member = format!("/v1/communities/{community}/members/@me");
+        scene.send_request(&bob, "PATCH", &member, json!({"nickname": nickname})).await;
+    }
+    for q in ["kestrel", "@Kestrel", "kest*", "петров", "\"ask kestrel петров now\"", "owl"] {
+        assert_eq!(found(&scene, &ada, q).await, 1, "{q}");
+    }
+    for q in ["bob", "from:петров", "from:owl", "mentions:kestrel"] {
+        assert_eq!(found(&scene, &ada, q).await, 2, "{q}");
+    }
+}

@@ -1,10 +1,11 @@
 //! Starting a claim: by a personal link from the owner, or by a request that the owner accepts.
 
-use hubbub_actors::{Caller, answer::OrUnavailable as _, briefs::user_brief};
+use hubbub_actors::{Caller, answer::OrUnavailable as _, briefs::user_brief, name_index::NameQuery};
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
     ids::{CommunityId, EntryId, UserId},
     limits::{CLAIM_REQUESTS_MAX, PAGE_MAX, REASON_CHARS_MAX},
+    names::loosely_folded,
     permissions::Permissions,
     push::Push,
     rest,
@@ -28,6 +29,8 @@ use crate::{
 
 /// How long a link is valid: 30 days.
 const LINK_MS: i64 = 30 * 24 * 3_600 * 1_000;
+/// Imported people that are read at once to compare their names.
+const COMPARED_AT_ONCE: usize = 2_000;
 
 fn unknown_link() -> Refusal {
     Refusal::new(
@@ -69,13 +72,45 @@ impl ImportedPeople {
         let context = self.shared.context(action.by, action.community).await?;
         context.require(Permissions::NONE, "see the members")?;
         let mut people = Vec::new();
-        for (name, mut user) in
-            self.shared.env.store.imported_people(action.community, part, after, limit).await.or_unavailable()?
-        {
+        let found = self.named_people(action.community, part, after, limit).await?;
+        let ids: Vec<UserId> = found.iter().map(|(_, user)| user.id).collect();
+        self.shared.metadata_cache.read_ahead(&ids).await;
+        for (name, mut user) in found {
             user.email.take_if(|_| !context.is_owner());
-            people.push(self.rest_person(name, user).await?);
+            let shown = self.shared.metadata_cache.user_brief(action.by, &user).await?;
+            people.push(rest::ImportedPerson { user: shown, ..self.rest_person(name, user).await? });
         }
         Ok(people)
+    }
+
+    /// People are found by any part of their names in the archive, and by their nicknames.
+    async fn named_people(
+        &self,
+        community: CommunityId,
+        part: &str,
+        mut after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<(String, metadata::User)>, Refusal> {
+        let (store, metadata_cache) = (&self.shared.env.store, &self.shared.metadata_cache);
+        if part.is_empty() {
+            return store.imported_people(community, after, limit).await.or_unavailable();
+        }
+        let (query, part, mut found) = (NameQuery::new(part), loosely_folded(part), Vec::new());
+        let named = metadata_cache
+            .with_names(community, |names| names.best_with_nickname(&query, COMPARED_AT_ONCE))
+            .await?;
+        loop {
+            let page = store.imported_people(community, after, COMPARED_AT_ONCE).await.or_unavailable()?;
+            after = page.get(COMPARED_AT_ONCE - 1).map(|(_, user)| user.id);
+            found.extend(page.into_iter().filter(|(name, user)| {
+                named.contains(&user.id)
+                    || [name, &user.display].iter().any(|name| loosely_folded(name).contains(&part))
+            }));
+            if after.is_none() || found.len() >= limit {
+                found.truncate(limit);
+                return Ok(found);
+            }
+        }
     }
 
     /// Creates claim links, replacing earlier ones: for `person`, or for a page of the people who may be expected to
@@ -94,7 +129,7 @@ impl ImportedPeople {
         let (store, community) = (&self.shared.env.store, action.community);
         let mut people = match person {
             Some(person) => vec![self.imported_person(community, person).await?],
-            None => store.imported_people(community, "", after, PAGE_MAX).await.or_unavailable()?,
+            None => store.imported_people(community, after, PAGE_MAX).await.or_unavailable()?,
         };
         let next = people.last().filter(|_| people.len() == PAGE_MAX).map(|(_, user)| user.id.to_string());
         people.retain(|(_, user)| user.claimed_by.is_none() && (person.is_some() || !user.bot && !user.disabled));

@@ -12,6 +12,7 @@ use hubbub_protocol::{
     automod::AutomodAction,
     error::{ErrorCode, Refusal},
     ids::UserId,
+    names,
     permissions::Permissions,
 };
 use hubbub_storage::{
@@ -71,19 +72,29 @@ impl Members {
         Ok(())
     }
 
-    /// Checks a change of a user's profile, also against the automod rules of all their communities. Returns the effect
-    /// that stores it, unless it changes nothing.
+    /// Checks a change of a user's profile and display name against the automod rules of all their communities.
+    /// Returns the effect that stores the profile, unless that does not change.
     ///
     /// # Errors
     /// `bad_request`, `blocked_by_automod`, `not_found`, `unavailable`.
-    pub async fn check_profile(&self, user: UserId, change: Profile) -> Result<Option<Effect>, Refusal> {
-        if change == Profile::default() {
+    pub async fn check_profile(
+        &self,
+        user: UserId,
+        display: Option<&str>,
+        change: Profile,
+    ) -> Result<Option<Effect>, Refusal> {
+        if change == Profile::default() && display.is_none() {
             return Ok(None);
         }
         let (metadata_cache, change) = (&self.shared.metadata_cache, checked_profile(change)?);
         let account = metadata_cache.user(user).await?.ok_or_else(|| Refusal::not_found("user"))?;
         let Profile { bio, pronouns, .. } = &account.profile;
-        for (field, before, after) in [("bio", bio, &change.bio), ("pronouns", pronouns, &change.pronouns)] {
+        let display = display.map(|display| names::checked("display", display.trim().to_owned())).transpose()?;
+        for (field, before, after) in [
+            ("display", &Some(account.display.clone()), &display),
+            ("bio", bio, &change.bio),
+            ("pronouns", pronouns, &change.pronouns),
+        ] {
             let Some(text) = after.as_ref().filter(|text| !text.is_empty() && before != after) else { continue };
             for community in metadata_cache.communities_of(user).await? {
                 let Some(author) = metadata_cache.context(user, community.id).await? else { continue };
@@ -91,7 +102,7 @@ impl Members {
                 self.screen(&author, field, text, AutomodAction::Block).await?;
             }
         }
-        Ok(Some(Effect::UpdateProfile(user, Box::new(change))))
+        Ok((change != Profile::default()).then(|| Effect::UpdateProfile(user, Box::new(change))))
     }
 
     /// The profile of `user` without the texts that automod blocks in a community shared with `viewer`. A text may be
@@ -108,10 +119,7 @@ impl Members {
                 && let Some(screening) = self.screening(&author).await?
             {
                 for text in [&mut profile.bio, &mut profile.pronouns] {
-                    let violation = text.as_ref().and_then(|text| screening.check(screening.room, text, 1));
-                    if violation.is_some_and(|violation| violation.action != AutomodAction::Alert) {
-                        *text = None;
-                    }
+                    text.take_if(|text| screening.policy.blocks(Some(&*screening.member), text));
                 }
             }
         }

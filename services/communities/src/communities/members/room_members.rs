@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hubbub_actors::{
     Caller,
     answer::OrUnavailable as _,
+    name_index::NameQuery,
     peers::{MetadataChange, wire::Scope},
 };
 use hubbub_protocol::{
@@ -22,7 +23,7 @@ use serde_json::json;
 use super::Members;
 
 impl Members {
-    /// Members of a room by user id after `after`, at most `limit`, whose names begin with `prefix`:
+    /// Members of a room by user id after `after`, at most `limit`, whom `name` finds:
     /// its own, or those of its community.
     ///
     /// # Errors
@@ -33,7 +34,7 @@ impl Members {
         room: RoomId,
         after: Option<UserId>,
         limit: usize,
-        prefix: Option<&str>,
+        name: Option<&str>,
     ) -> Result<Vec<rest::Member>, Refusal> {
         let (metadata, _) = self.shared.room_metadata(caller, room).await?;
         let metadata = match metadata.parent {
@@ -44,12 +45,22 @@ impl Members {
         };
         match metadata.community {
             Some(community) if !metadata.own_membership() => {
-                self.members(caller, community, after, limit, prefix).await
+                self.members(caller, community, after, limit, name).await
             }
             _ => {
-                let read = self.shared.env.store.room_members(metadata.id, after, limit, prefix).await;
-                let users = read.or_unavailable()?;
-                self.shared.metadata_cache.read_ahead(&users.iter().map(|user| user.id).collect::<Vec<_>>()).await;
+                let users = match name.filter(|name| !name.is_empty()) {
+                    Some(name) => {
+                        let listed = self.shared.env.store.participants(&[metadata.id]).await.or_unavailable()?;
+                        let later: Vec<UserId> =
+                            listed.into_values().flatten().filter(|user| Some(*user) > after).collect();
+                        self.named_among(caller, metadata.community, later, &NameQuery::new(name)).await?
+                    }
+                    None => {
+                        let page = self.shared.env.store.room_members(metadata.id, after, limit).await;
+                        page.or_unavailable()?.into_iter().map(|user| user.id).collect()
+                    }
+                };
+                let users = self.shared.metadata_cache.accounts(&users[..users.len().min(limit)]).await?;
                 let policy = match metadata.community {
                     Some(community) => self.shared.metadata_cache.policy(community).await?.policy.clone(),
                     None => Arc::default(),

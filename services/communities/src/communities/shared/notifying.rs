@@ -35,7 +35,7 @@ impl Shared {
 
     /// Pushes all of a user's nicknames to their devices. If they cannot be read now, the next `sync` has them.
     pub(crate) async fn push_nicknames(&self, user: UserId) {
-        if let Ok(nicknames) = self.metadata_cache.nicknames(user, user).await {
+        if let Ok(nicknames) = self.metadata_cache.nicknames(user).await {
             self.notifier.push_user_field(&[user], "nicknames", serde_json::json!(nicknames));
         }
     }
