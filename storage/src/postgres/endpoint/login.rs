@@ -116,7 +116,7 @@ fn permit(parameters: &Parameters, method: &str, is_bound: bool) -> Result<(), s
     }
     if parameters.is("channel_binding", "require") && !is_bound {
         return Err(refusal(
-            "`channel_binding=require` needs TLS and a server that offers SCRAM-SHA-256-PLUS: set that up, or remove it",
+            "`channel_binding=require` needs TLS and a server with SCRAM-SHA-256-PLUS: set that up, or remove it",
         ));
     }
     Ok(())
