@@ -57,6 +57,18 @@ impl Metrics {
         Ok(Self(registry))
     }
 
+    /// The metrics of a node that does not serve yet, in Prometheus' text format.
+    ///
+    /// # Errors
+    /// As [`Metrics::text`].
+    pub fn while_waiting(stands_by: bool) -> Result<Vec<u8>, prometheus::Error> {
+        let mut page = page::Page::default();
+        page.flag(catalog::WAITING, &[], true);
+        page.flag(catalog::REGION_STANDING_BY, &[], stands_by);
+        page.count(catalog::INFO, &[env!("CARGO_PKG_VERSION")], 1);
+        TextEncoder::new().encode_to_string(&page.into_families()).map(String::into_bytes)
+    }
+
     /// The current values, in Prometheus' text format.
     ///
     /// # Errors

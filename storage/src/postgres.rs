@@ -28,6 +28,7 @@ mod coalesce;
 mod database;
 mod diagnosis;
 mod effects;
+mod endpoint;
 mod failure;
 mod history;
 mod hosts;
@@ -58,7 +59,7 @@ use self::{coalesce::PageCoalescer, diagnosis::with_diagnosis, failure::WorkErro
 use crate::{append::AppendBatch, error::StoreError, witness::Witness};
 
 pub(crate) use blank::blank;
-pub use replication::{ConnectError, Server, ServerState};
+pub use replication::{ConnectError, Progress, Server, ServerState};
 pub(crate) use rows::stored_text;
 pub use url::PostgresUrl;
 pub use version::SCHEMA_VERSION;

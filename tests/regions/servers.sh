@@ -1,12 +1,8 @@
 # shellcheck shell=bash disable=SC2154
-# The two regions, each a network namespace with one address for each of its three zones, a bucket and three nodes.
-# The east has a database in each zone, under Patroni; the west has one, managed by hand. Clients and their balancer are
-# outside both.
+# The two regions, each a network namespace with one address for each of its three zones, two databases, a bucket and
+# three nodes. Clients and their balancer are outside both. The databases' settings and layout come from the runbook.
 
 declare -A network=([east]=10.90.1 [west]=10.90.2) other=([east]=west [west]=east)
-declare -A databases=([east]="10.90.1.1,10.90.1.2,10.90.1.3" [west]=10.90.2.1)
-PATH="$RIG/patroni/bin:$RIG/patroni/usr/bin:$PATH"
-export PYTHONPATH="$RIG/patroni" PATRONICTL_CONFIG_FILE="$PWD/patroni-1.yaml"
 
 # within REGION COMMAND...
 within() { nsenter --net="/run/netns/$1" "${@:2}" 9>&-; }
@@ -31,6 +27,7 @@ start_network() {
     ip link add "$region" up type veth peer eth0 netns "$region"
     ip address add "${network[$region]}.254/24" dev "$region"
     for zone in 1 2 3; do ip -n "$region" address add "${network[$region]}.$zone/24" dev eth0; done
+    for zone in 1 2; do echo "${network[$region]}.$zone db$zone.$region" >>hosts; done
     ip -n "$region" link set lo up
     ip -n "$region" link set eth0 up
     eventually ip link set "wan-$region" netns "$region"
@@ -48,63 +45,34 @@ start_balancer() {
   spawn haproxy haproxy -f haproxy.cfg
 }
 
-# start_patroni ZONE
-start_patroni() {
-  local address="${network[east]}.$1"
-  cat >"patroni-$1.yaml" <<END
-scope: east
-name: zone-$1
-etcd3: {host: "127.0.0.1:2379"}
-restapi: {listen: "$address:8008", connect_address: "$address:8008"}
-watchdog: {mode: "off"}
-bootstrap:
-  initdb: [{encoding: UTF8}, data-checksums, no-sync]
-  dcs:
-    synchronous_mode: true
-    ttl: 20
-    loop_wait: 2
-    retry_timeout: 8
-    postgresql: {use_pg_rewind: true, parameters: {wal_keep_size: 1GB}}
-postgresql:
-  listen: "$address:5432"
-  connect_address: "$address:5432"
-  data_dir: $PWD/postgres/east-$1
-  pgpass: $PWD/postgres/pgpass-$1
-  parameters: {unix_socket_directories: ""}
-  authentication: {superuser: {username: postgres}, replication: {username: replicator, password: replicator}}
-  pg_hba: [host all hubbub all scram-sha-256, host all all all trust, host replication all all trust]
-END
-  spawn "patroni-$1" within east "${as_postgres[@]}" patroni "patroni-$1.yaml"
+# on MACHINE USER COMMAND...: runs it on a database's machine, such as db1.east, which has its own folders for PostgreSQL.
+on() {
+  # shellcheck disable=SC2016
+  HUBBUB_CONFIG="$PWD/$1/hubbub.toml" within "${1#*.}" unshare --mount bash -ec '
+    for folder in etc var/lib var/log run; do
+      install -d -o postgres -g postgres "$1/$folder"
+      mount --bind --mkdir "$1/$folder" "/$folder/postgresql"
+    done
+    exec setpriv --reuid "$2" --regid "$2" --init-groups "${@:3}"' on "$@"
 }
 
-primary_of_east() {
-  database --dbname "host=${databases[east]} target_session_attrs=primary connect_timeout=2" "$@"
+# sql MACHINE STATEMENTS
+sql() { on "$1" postgres psql --no-align --tuples-only --quiet --set ON_ERROR_STOP=1 <<<"$2"; }
+
+start_database() { on "$1" postgres pg_ctlcluster "$version" main start; }
+
+# install_database MACHINE [LINE]: as Debian's package does, with its TLS key. The line is added to pg_hba.conf.
+install_database() {
+  local settings="$1/etc/$version/main"
+  on "$1" root pg_createcluster "$version" main --port 5432 -- --no-sync >>"log/$1"
+  ln -s "../$1/var/log/postgresql-$version-main.log" "log/$1-server"
+  block "Every database" 1 | for_region "${1#*.}" | sed "s/db1\./${1%.*}./" >"$settings/conf.d/hubbub.conf"
+  { block "Every database" 2 && echo "${2:-}"; } >>"$settings/pg_hba.conf"
+  block "The nodes" | for_region "${1#*.}" | install -o postgres -m 600 /dev/stdin "$1/hubbub.toml"
+  start_database "$1"
 }
 
-has_synchronous_standby() { prints '^sync$' primary_of_east --command "SELECT sync_state FROM pg_stat_replication"; }
-
-count_following_in_east() {
-  within east patronictl list --format json | jq '(map(.TL) | max) as $latest | map(select(.State == "streaming" and .TL == $latest)) | length'
-}
-
-start_east_databases() {
-  local zone
-  install -d -o postgres postgres
-  spawn etcd within east etcd --data-dir etcd
-  eventually within east curl --fail http://127.0.0.1:2379/health
-  for zone in 1 2 3; do start_patroni "$zone"; done
-  eventually has_synchronous_standby
-}
-
-store_of() { echo "postgres://hubbub:password@${databases[$1]}/hubbub"; }
-
-start_west_database() {
-  within west "${as_postgres[@]}" pg_basebackup --dbname "$(store_of east)?target_session_attrs=primary" \
-    --pgdata postgres/west --write-recovery-conf --checkpoint fast
-  printf '%s\n' "listen_addresses = '${databases[west]}'" "unix_socket_directories = ''" "wal_keep_size = 1GB" \
-    "wal_log_hints = on" >postgres/west/postgresql.conf
-  within west "${as_postgres[@]}" "$(command -v pg_ctl)" start --pgdata "$PWD/postgres/west" --log postgres/west.log --silent
-}
+make_standby() { on "$1" postgres bash -ec "$(block "The standbys" | sed "s/UPSTREAM/$(upstream_of "$1")/")"; }
 
 # copy_bucket FROM: to the other region, as a provider's replication would.
 copy_bucket() {
@@ -113,8 +81,8 @@ copy_bucket() {
     ":s3,$options,endpoint='http://${network[${other[$1]}]}.1:9000':chat"
 }
 
-# node REGION ZONE ARGUMENT...: runs `hubbub` on that node's machine.
-node() { within "$1" hubbub --data-dir "$1-$2" --config "$1-$2.toml" "${@:3}"; }
+# node REGION ZONE COMMAND: runs a shell command on that node's machine.
+node() { HUBBUB_DATA_DIR="$1-$2" HUBBUB_CONFIG="$1-$2.toml" within "$1" bash -ec "$3"; }
 
 # start_nodes REGION: with its bucket.
 start_nodes() {
@@ -125,19 +93,15 @@ start_nodes() {
     address="${network[$1]}.$zone"
     install -m 600 /dev/stdin "$1-$zone.toml" <<END
 listen = {public = "$address:8080", admin = "$address:8081"}
-store.url = "$(store_of "$1")"
 auth.registration = "open"
 edge.rate_limits = false
 files = {url = "s3://chat/files", endpoint = "http://${network[$1]}.1:9000", access_key = "hubbub", secret_key = "bucket-key"}
-[cluster]
-secret = "the secret of both regions"
+$(block "The nodes" | for_region "$1")
 name = "$1-$zone"
 advertise = "$address:7400"
 listen = "$address:7400"
 zone = "zone-$zone"
-region = "$1"
-other_region = "$(store_of "${other[$1]}")"
 END
-    spawn "$1-$zone" node "$1" "$zone" serve
+    spawn "$1-$zone" node "$1" "$zone" "hubbub serve"
   done
 }

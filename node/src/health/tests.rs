@@ -60,7 +60,7 @@ async fn starting_and_stopping_node_reports_reason() {
     let reasons = readiness.findings(false).await.reasons;
     assert_eq!((reasons.len(), reasons[0].as_str()), (2, "the node is stopping: nobody knows it"));
     let answer = metrics(State(readiness)).await;
-    assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
+    assert_eq!(answer.status(), StatusCode::OK);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,14 +1,17 @@
 //! One server of a replicated database: what role it has, and the steps of a switch between regions.
 
+mod progress;
+
 use std::time::Duration;
 
 use sqlx::{AssertSqlSafe, Executor as _, PgConnection, Row as _};
 use tokio::time::{sleep, timeout};
 
+pub use self::progress::Progress;
 use super::{
     PostgresUrl,
-    failure::{is_transient, open_failed},
-    session::{CONNECT_TIMEOUT, no_answer},
+    failure::{code, is_transient, open_failed},
+    session::no_answer,
 };
 use crate::error::StoreError;
 
@@ -26,11 +29,14 @@ const EVENTS: &str = "SELECT coalesce(sum(head), 0)::bigint FROM shard_fence";
 const SECRET: &str = "SELECT bytes FROM secret WHERE name = $1";
 const PUT_SECRET: &str =
     "INSERT INTO secret (name, bytes) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET bytes = $2";
-const WAL: &str = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() \
-     ELSE pg_current_wal_flush_lsn() END - '0/0')::bigint";
 const MAY_PROMOTE: &str = "SELECT has_function_privilege('pg_promote(boolean, integer)', 'execute')";
-const LACKS_STANDBY: &str =
-    "SELECT current_setting('synchronous_standby_names') <> '' AND NOT EXISTS (SELECT FROM pg_stat_replication)";
+/// A slot that has lost its log cannot be used again.
+const DROP_SLOT: &str = "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots \
+     WHERE slot_name = $1 AND slot_type = 'physical' AND wal_status = 'lost' AND NOT active";
+const CREATE_SLOT: &str = "SELECT pg_create_physical_replication_slot($1::name) \
+     WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = $1)";
+/// The errors of a managed server for functions of the log: forbidden, missing, unsupported, or switched off.
+const HIDDEN: [&str; 4] = ["42501", "42883", "0A000", "55000"];
 const DATABASE: &str = "SELECT quote_ident(current_database())";
 const NOW: &str = "SELECT clock_timestamp()::text";
 /// Ends this user's other sessions that began before `$1`.
@@ -68,6 +74,8 @@ pub struct ServerState {
 pub struct Server {
     url: PostgresUrl,
     connection: PgConnection,
+    /// Whether it has refused to show its progress, and is not asked again.
+    hides_progress: bool,
 }
 
 async fn within<T>(
@@ -85,9 +93,9 @@ impl Server {
     /// [`ConnectError`].
     pub async fn connect(url: &PostgresUrl) -> Result<Self, ConnectError> {
         let hosts = url.options().without_logging();
-        match timeout(CONNECT_TIMEOUT, Box::pin(hosts.connect_to_best())).await.unwrap_or_else(|_| Err(no_answer()))
+        match timeout(hosts.timeout(), Box::pin(hosts.connect_to_best())).await.unwrap_or_else(|_| Err(no_answer()))
         {
-            Ok((connection, _)) => Ok(Self { url: url.clone(), connection }),
+            Ok((connection, _)) => Ok(Self { url: url.clone(), connection, hides_progress: false }),
             Err(error) => Err(ConnectError { error: open_failed(url, &error), is_away: is_transient(&error) }),
         }
     }
@@ -118,13 +126,43 @@ impl Server {
         within(STATEMENT_TIMEOUT, &self.url, read).await
     }
 
-    /// How many bytes of the write-ahead log it has written, or as a standby replayed.
+    /// Its place in replication.
     ///
     /// # Errors
     /// [`StoreError::Open`].
-    pub async fn wal_position(&mut self) -> Result<u64, StoreError> {
-        let row = within(STATEMENT_TIMEOUT, &self.url, sqlx::query(WAL).fetch_one(&mut self.connection)).await?;
-        Ok(row.get::<Option<i64>, _>(0).unwrap_or(0).cast_unsigned())
+    pub async fn progress(&mut self) -> Result<Progress, StoreError> {
+        let (connection, is_hidden) = (&mut self.connection, &mut self.hides_progress);
+        let read = async {
+            if !*is_hidden {
+                match Progress::read(connection).await {
+                    Err(error) if HIDDEN.contains(&code(&error)) => *is_hidden = true,
+                    read => return read,
+                }
+            }
+            Ok(Progress::default())
+        };
+        within(STATEMENT_TIMEOUT, &self.url, read).await
+    }
+
+    /// The id of the process that serves this connection, on the server's machine.
+    ///
+    /// # Errors
+    /// [`StoreError::Open`].
+    pub async fn process(&mut self) -> Result<i32, StoreError> {
+        let read = sqlx::query("SELECT pg_backend_pid()").fetch_one(&mut self.connection);
+        Ok(within(STATEMENT_TIMEOUT, &self.url, read).await?.get(0))
+    }
+
+    /// Makes sure that a standby can use the replication slot `name`. A new slot keeps no log until one does.
+    ///
+    /// # Errors
+    /// [`StoreError::Open`].
+    pub async fn renew_slot(&mut self, name: &str) -> Result<(), StoreError> {
+        for statement in [DROP_SLOT, CREATE_SLOT] {
+            within(STATEMENT_TIMEOUT, &self.url, sqlx::query(statement).bind(name).execute(&mut self.connection))
+                .await?;
+        }
+        Ok(())
     }
 
     /// Whether this user may call [`Server::promote`].
@@ -132,21 +170,8 @@ impl Server {
     /// # Errors
     /// [`StoreError::Open`].
     pub async fn may_promote(&mut self) -> Result<bool, StoreError> {
-        self.query_flag(MAY_PROMOTE).await
-    }
-
-    /// Whether its commits would wait for a synchronous standby, although none follows it.
-    ///
-    /// # Errors
-    /// [`StoreError::Open`].
-    pub async fn lacks_standby(&mut self) -> Result<bool, StoreError> {
-        self.query_flag(LACKS_STANDBY).await
-    }
-
-    async fn query_flag(&mut self, question: &'static str) -> Result<bool, StoreError> {
-        Ok(within(STATEMENT_TIMEOUT, &self.url, sqlx::query(question).fetch_one(&mut self.connection))
-            .await?
-            .get(0))
+        let read = sqlx::query(MAY_PROMOTE).fetch_one(&mut self.connection);
+        Ok(within(STATEMENT_TIMEOUT, &self.url, read).await?.get(0))
     }
 
     /// Makes a standby the primary, and waits for that.
@@ -190,10 +215,15 @@ impl Server {
     }
 
     async fn alter(&mut self, change: &str, secret: Option<(&str, &[u8])>) -> Result<(), StoreError> {
+        let lacks_standby = self.progress().await?.lacks_standby();
         let connection = &mut self.connection;
         let alter = async {
             let database: String = sqlx::query(DATABASE).fetch_one(&mut *connection).await?.get(0);
             connection.execute("BEGIN READ WRITE").await?;
+            if lacks_standby {
+                // The commit would hang, and take effect whenever the standby returns.
+                connection.execute("SET LOCAL synchronous_commit = local").await?;
+            }
             connection.execute(AssertSqlSafe(format!("ALTER DATABASE {database} {change}"))).await?;
             if let Some((name, value)) = secret {
                 sqlx::query(PUT_SECRET).bind(name).bind(value).execute(&mut *connection).await?;

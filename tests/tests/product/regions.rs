@@ -1,5 +1,7 @@
 //! Two regions on one machine, with one node each. `tests/regions/run` adds distance, Patroni and a bucket.
 
+mod databases;
+
 use std::{
     io,
     process::{Child, Command, Output, Stdio},
@@ -42,6 +44,22 @@ async fn waits(node: &Node, reason: &str) {
     .await;
 }
 
+/// Regression: both answers were 503, so HubbubDown fired, and Kubernetes could not upgrade the region.
+async fn stands_by(node: &Node) {
+    let log = node.log();
+    let (_, rest) = log.split_once("health and metrics on http://").expect("it has logged its address");
+    let admin: String = rest.chars().take_while(|letter| "0123456789.:".contains(*letter)).collect();
+    for (path, status, words) in [
+        ("/metrics", 200, "hubbub_region_standing_by 1"),
+        ("/readyz?exclude=store,region", 200, "its region to become active"),
+        ("/readyz?exclude=store", 503, "its region to become active"),
+    ] {
+        let answer = reqwest::get(format!("http://{admin}{path}")).await.expect("it listens");
+        assert_eq!(answer.status().as_u16(), status, "{path}");
+        assert!(answer.text().await.expect("a body").contains(words), "{path}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn planned_switch_keeps_messages_and_sessions() {
     Box::pin(switch_regions(false)).await;
@@ -65,6 +83,7 @@ async fn switch_regions(with_disaster: bool) {
     let (east, mut west) = (east_place.start(), west_place.start());
     east.ready().await;
     waits(&west, "its region to become active").await;
+    stands_by(&west).await;
     let (ada, room) = founder(&east).await;
     let first = say(&east, &ada, room, "in the east").await;
 

@@ -7,18 +7,17 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use hubbub_base::{config::NodeConfig, failure::Failure, output};
 use hubbub_operations::regions::{
-    Observation, Regions,
+    Database, Regions, Survey, most_advanced,
     rejoin::{Rejoin, Rejoined},
-    switch::{Switch, Switched},
+    switch::{Loss, Outcome, Switch, Switched},
 };
-use hubbub_storage::{PostgresUrl, StoreError, postgres::Server};
 use serde_json::json;
 
 pub(super) const EXAMPLES: &str = "Examples:
   hubbub region status
   hubbub region switch
   hubbub region switch --fenced
-  hubbub region rejoin --pgdata /var/lib/postgresql/data";
+  hubbub region rejoin --pgdata /var/lib/postgresql/15/main";
 
 /// Options of `region`.
 #[derive(Debug, Args)]
@@ -34,18 +33,22 @@ pub struct Region {
 /// What to do.
 #[derive(Debug, Subcommand)]
 pub enum RegionCommand {
-    /// Show the databases of both regions, and what a disaster would cost now.
+    /// Show each database server of both regions, whether it follows, and what a disaster would cost now.
     Status,
     /// Make this region the active one. Nothing is lost if the other region's database can be reached.
     Switch {
         /// After a disaster: you have switched off the other region's database, or all of its nodes.
         #[arg(long)]
         fenced: bool,
-        /// A shell command that promotes this region's standby, if Patroni or an operator manages it.
+        /// Go on although a server of this region that cannot be asked may have more than the others.
+        #[arg(long, requires = "fenced")]
+        skip_unreachable: bool,
+        /// A shell command that promotes this region's standby, if Patroni or an operator manages it. The variables
+        /// STANDBY_HOST and STANDBY_PORT name the most advanced one.
         #[arg(long, value_name = "COMMAND")]
         promote_command: Option<String>,
     },
-    /// Make this region's database a standby of the active region's.
+    /// Make a database server of this region follow the active primary, and wait until it has caught up.
     Rejoin(How),
 }
 
@@ -53,7 +56,7 @@ pub enum RegionCommand {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
 pub struct How {
-    /// PostgreSQL's data directory on this machine. It is moved aside, and replaced by a copy.
+    /// PostgreSQL's data directory on this machine. Unless its server follows, it is moved aside and replaced by a copy.
     #[arg(long, value_name = "DIR")]
     pub pgdata: Option<PathBuf>,
     /// A shell command that does it, if Patroni or an operator manages the database.
@@ -73,16 +76,19 @@ impl Region {
         };
         let (json, text) = match &self.command {
             RegionCommand::Status => status(&regions).await?,
-            RegionCommand::Switch { fenced, promote_command } => {
-                let switch = Switch { is_fenced: *fenced, promote_command: promote_command.as_deref(), data_dir };
+            RegionCommand::Switch { fenced, skip_unreachable, promote_command } => {
+                let switch = Switch {
+                    is_fenced: *fenced,
+                    skips_unreachable: *skip_unreachable,
+                    promote_command: promote_command.as_deref(),
+                    data_dir,
+                };
                 let switched = Box::pin(switch.run(&regions, &config.store)).await?;
                 (json!(switched), switched_text(&regions.name, &switched))
             }
             RegionCommand::Rejoin(How { pgdata, command }) => {
                 let by_command = Rejoin::Command(command.as_deref().unwrap_or_default());
-                let rejoined =
-                    Box::pin(pgdata.as_deref().map_or(by_command, Rejoin::Copy).run(&regions, &config.cluster))
-                        .await?;
+                let rejoined = Box::pin(pgdata.as_deref().map_or(by_command, Rejoin::Copy).run(&regions)).await?;
                 (json!(rejoined), rejoined_text(&regions.name, &rejoined))
             }
         };
@@ -94,72 +100,96 @@ impl Region {
     }
 }
 
-async fn observe(url: &PostgresUrl) -> Result<Option<Observation>, Failure> {
-    let Ok(mut server) = Server::connect(url).await else { return Ok(None) };
-    match Observation::of(&mut server).await {
-        Err(StoreError::Damaged(damage)) => Err(Failure::Damaged(format!("{url}: {damage}"))),
-        observed => Ok(observed.ok()),
-    }
-}
-
 async fn status(regions: &Regions) -> Result<(serde_json::Value, String), Failure> {
-    let (own, other) = tokio::try_join!(observe(&regions.own), observe(&regions.other))?;
-    let records = own.iter().chain(&other).filter_map(|seen| seen.active.as_ref());
+    let survey = Survey::take(regions).await;
+    survey.check_records()?;
+    let records = survey.all().filter_map(|database| database.seen()?.active.as_ref());
     let active = records.max_by_key(|active| active.generation).map(|active| &active.region);
-    let behind = match (&own, &other) {
-        (Some(one), Some(two)) if one.is_standby != two.is_standby => {
-            let (standby, primary) = if one.is_standby { (one, two) } else { (two, one) };
-            Some(primary.events.saturating_sub(standby.events))
-        }
-        _ => None,
-    };
-    let role = |seen: &Option<Observation>| match seen {
-        None => "unreachable",
-        Some(seen) if seen.is_standby => "standby",
-        Some(seen) if seen.is_read_only => "fenced",
-        Some(_) => "primary",
-    };
-    let row = |region: &str, url: &PostgresUrl, seen: &Option<Observation>| {
-        let events = seen.as_ref().map(|seen| seen.events.to_string());
-        let until = seen.as_ref().and_then(|seen| seen.current_to).map(|at| at.to_string());
-        vec![
-            region.to_owned(),
-            url.to_string(),
-            role(seen).to_owned(),
-            events.unwrap_or_default(),
-            until.unwrap_or_default(),
-        ]
-    };
-    let rows = [row(&regions.name, &regions.own, &own), row("(other)", &regions.other, &other)];
-    let table = output::table(&["REGION", "DATABASE", "ROLE", "EVENTS", "CURRENT TO"], &rows);
-    let cost = behind.map_or_else(
-        || "no standby is known to follow it".to_owned(),
+    let (mut rows, mut servers, mut troubles) = (Vec::new(), Vec::new(), Vec::new());
+    for database in survey.all() {
+        let (is_own, seen, trouble) = (survey.is_own(database), database.seen(), survey.trouble(database));
+        let (events, current_to) = (seen.map(|seen| seen.events), seen.and_then(|seen| seen.current_to));
+        let is_primary = trouble.is_none() && seen.is_some_and(|seen| !seen.is_standby);
+        let follows = (survey.primary().is_some() && !is_primary).then_some(trouble.is_none());
+        rows.push(vec![
+            if is_own { regions.name.clone() } else { "(other)".to_owned() },
+            database.to_string(),
+            database.role().to_owned(),
+            events.map(|events| events.to_string()).unwrap_or_default(),
+            current_to.map(|at| at.to_string()).unwrap_or_default(),
+            follows.map_or("", |follows| if follows { "yes" } else { "no" }).to_owned(),
+        ]);
+        servers.push(json!({
+            "database": database.to_string(), "own": is_own, "role": database.role(), "events": events,
+            "current_to": current_to, "follows": follows, "trouble": trouble,
+        }));
+        troubles.extend(trouble);
+    }
+    let table = output::table(&["REGION", "DATABASE", "ROLE", "EVENTS", "CURRENT TO", "FOLLOWS"], &rows);
+    let cost = survey.lag.events.map_or_else(
+        || "no standby is known to follow it, so what a disaster would lose is unknown".to_owned(),
         |events| format!("the standby lacks {events} events"),
     );
-    let text = format!("{}\nactive region: {}; {cost}", table.trim_end(), active.map_or("unknown", String::as_str));
+    if !troubles.is_empty() && survey.primary().is_some() {
+        troubles.push("Start each such server, or run `hubbub region rejoin` for it.".to_owned());
+    }
+    let summary = format!("active region: {}; {cost}", active.map_or("unknown", String::as_str));
+    let text = [vec![table.trim_end().to_owned(), summary], troubles].concat().join("\n");
+    let role = |region: &[Database]| most_advanced(region).map_or("unreachable", |(database, _)| database.role());
     let json = json!({
-        "region": regions.name, "active": active, "own": role(&own), "other": role(&other), "unreplicated_events": behind,
+        "region": regions.name, "active": active, "own": role(&survey.own), "other": role(&survey.other),
+        "unreplicated_events": survey.lag.events, "servers": servers,
     });
     Ok((json, text))
 }
 
-fn switched_text(region: &str, switched: &Switched) -> String {
-    let next = "Its nodes start serving now. Next, run `hubbub doctor` here, and `hubbub region rejoin` in the other region.";
-    match switched {
-        Switched::AlreadyActive => format!("`{region}` is the active region already."),
-        Switched::Planned => format!("`{region}` is the active region, and nothing was lost.\n{next}"),
-        Switched::Disaster { lost_events, complete_until } => {
-            let until = complete_until.map_or_else(|| "the last replication".to_owned(), |at| at.to_string());
-            format!(
-                "`{region}` is the active region. What was acknowledged after {until} may be lost: at least {lost_events} \
-                 events. Clients are told as after a restore.\n{next}"
-            )
-        }
-    }
+fn to_rejoin(servers: &[String]) -> impl Iterator<Item = String> {
+    servers.iter().map(|server| format!("{server} does not follow: run `hubbub region rejoin` for it."))
 }
 
-fn rejoined_text(region: &str, Rejoined { lost_events, kept_in }: &Rejoined) -> String {
-    let lost = lost_events.map(|events| format!(" It had {events} events that the active region lacks."));
-    let kept = kept_in.as_ref().map(|folder| format!(" Its old data is in {}.", folder.display()));
-    format!("The database of `{region}` is a standby.{}{}", lost.unwrap_or_default(), kept.unwrap_or_default())
+fn switched_text(region: &str, Switched { outcome, primary, unreachable, not_following }: &Switched) -> String {
+    let next = format!(
+        "Its nodes start serving now, on {primary}. Next, run `hubbub doctor` here, and `hubbub region rejoin` for each \
+         database of the other region."
+    );
+    let mut risk = "";
+    let mut lines = vec![match outcome {
+        Outcome::AlreadyActive => format!("`{region}` is the active region already."),
+        Outcome::Planned => format!("`{region}` is the active region, and nothing was lost.\n{next}"),
+        Outcome::Disaster { lost_events, loss, complete_until } => {
+            risk = ", and may have some of what is lost";
+            let until = complete_until.map_or_else(|| "the last replication".to_owned(), |at| at.to_string());
+            let count = match (loss, lost_events) {
+                (Loss::Counted, _) => format!("{lost_events} events"),
+                (Loss::Unknown, 0) => "the number of events is unknown".to_owned(),
+                (Loss::Unknown, _) => format!("at least {lost_events} events, and the full number is unknown"),
+            };
+            format!(
+                "`{region}` is the active region. What was acknowledged after {until} may be lost: {count}. Clients are \
+                 told as after a restore.\n{next}"
+            )
+        }
+    }];
+    lines.extend(
+        unreachable
+            .iter()
+            .map(|server| format!("{server} is unreachable{risk}: start it, and see `hubbub region status`.")),
+    );
+    lines.extend(to_rejoin(not_following));
+    lines.join("\n")
+}
+
+fn rejoined_text(region: &str, Rejoined { lost_events, kept_in, following, not_following }: &Rejoined) -> String {
+    let follows = |server: &String| format!("{server} in `{region}` is a standby that streams and has caught up.");
+    let mut lines: Vec<String> = following.iter().map(follows).collect();
+    match lost_events {
+        Some(events) => lines.push(format!("It had {events} events that the active region lacks.")),
+        None if kept_in.is_some() => {
+            lines.push("Whether it had events that the primary lacks is unknown.".to_owned())
+        }
+        None => {}
+    }
+    lines.extend(kept_in.iter().map(|folder| format!("Its old data is in {}.", folder.display())));
+    lines.extend(to_rejoin(not_following));
+    lines.join("\n")
 }

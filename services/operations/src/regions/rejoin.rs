@@ -1,166 +1,226 @@
-//! Makes the passive region's database a standby of the active one.
+//! Makes a database server a standby of the active region's primary.
+//!
+//! # Invariant
+//!
+//! Success means that the server streams, and has all that the primary had at some moment during the command.
 
 use std::{
-    fs,
-    os::unix::fs::{MetadataExt as _, chown},
     path::{Path, PathBuf},
-    process::Stdio,
     time::Duration,
 };
 
-use hubbub_base::{clock::SystemClock, config::ClusterSettings, failure::Failure};
-use hubbub_protocol::ports::Clock as _;
+use futures_util::future::join_all;
+use hubbub_base::failure::Failure;
+use hubbub_storage::PostgresUrl;
 use serde::Serialize;
-use tokio::{
-    process::Command,
-    time::{Instant, sleep},
-};
+use tokio::time::{Instant, sleep};
 
 use super::{
-    active::Regions,
-    switch::{reach, run_shell},
+    active::{Observation, Regions},
+    conninfo::Conninfo,
+    database::{Database, answered, no_answer},
+    pgdata::Pgdata,
+    survey::Survey,
+    switch::run_shell,
 };
 
-/// How long the new standby may take to start and to catch up.
+/// How long standbys may take to catch up while they advance.
 const STANDBY_TIMEOUT: Duration = Duration::from_secs(600);
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The files of a data directory that describe its server, not its data.
-const SERVER_FILES: [&str; 6] =
-    ["postgresql.conf", "pg_hba.conf", "pg_ident.conf", "postmaster.opts", "server.crt", "server.key"];
+/// How long a standby may stand still before it is copied anew. PostgreSQL reconnects every 5 s.
+const STALL_BEFORE_COPY: Duration = Duration::from_secs(6);
+/// How long a new standby may stand still before the command fails: several of Patroni's rounds of 10 s.
+const STALL_TIMEOUT: Duration = Duration::from_secs(45);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// How the database becomes a standby.
+/// How a database becomes a standby.
 #[derive(Debug, Clone, Copy)]
 pub enum Rejoin<'a> {
-    /// This data directory of PostgreSQL is moved aside, and replaced by a copy of the active region's.
+    /// This data directory of PostgreSQL is moved aside, and replaced by a copy.
     Copy(&'a Path),
-    /// Runs a shell command, for an externally managed database.
+    /// Runs a shell command for all of the region's servers, which something else manages.
     Command(&'a str),
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Rejoined {
-    /// The events that only this region had; `None` if its database was not running.
+    /// The events that only the replaced data had; `None` if that is unknown, or nothing was replaced.
     pub lost_events: Option<u64>,
     /// Where the old data directory is now.
     pub kept_in: Option<PathBuf>,
+    /// The servers that were seen to stream and to catch up.
+    pub following: Vec<String>,
+    /// This region's other servers that did not follow.
+    pub not_following: Vec<String>,
 }
 
 impl Rejoin<'_> {
-    /// Returns once this region's database is a standby that has caught up.
+    /// Returns once the servers in question stream and have caught up.
     ///
     /// # Errors
-    /// [`Failure::Refused`] unless the other region is active; otherwise a sentence with the remedy.
-    pub async fn run(self, regions: &Regions, config: &ClusterSettings) -> Result<Rejoined, Failure> {
-        let (other, own) = tokio::join!(reach(&regions.other), reach(&regions.own));
-        let ((_, other), own) = (other?, own.ok().map(|(_, own)| own));
-        let is_later = own.as_ref().is_none_or(|own| own.generation() <= other.generation());
-        let active = other.active.as_ref().filter(|active| active.region != regions.name);
-        let Some(active) = active.filter(|_| !other.is_read_only && is_later) else {
-            return Err(Failure::Refused(format!(
-                "{} is not the database of the active region, so nothing was changed: run this in the region that is not \
-                 active",
-                regions.other
-            )));
+    /// [`Failure::Refused`] for the active primary, or if there is none; otherwise a sentence with the remedy.
+    pub async fn run(self, regions: &Regions) -> Result<Rejoined, Failure> {
+        let survey = Survey::take(regions).await;
+        let active = survey.primary().filter(|(database, seen)| {
+            !seen.is_read_only && seen.active.is_some() && seen.names(&regions.name) == survey.is_own(database)
+        });
+        let Some(primary) = active else {
+            let refusal = || {
+                Failure::Refused(
+                "no server answers as the primary of the active region, so nothing was changed: start it, or finish \
+                 `hubbub region switch`; `hubbub region status` shows all servers".to_owned(),
+            )
+            };
+            return Err(no_answer(&survey.other).map_or_else(refusal, Failure::from));
         };
-        let mut rejoined = Rejoined { lost_events: None, kept_in: None };
-        if own.as_ref().is_some_and(|own| own.is_standby && own.active == other.active) {
-            return Ok(rejoined);
-        }
-        rejoined.lost_events = own.map(|own| own.events.saturating_sub(active.events));
         match self {
-            Self::Copy(pgdata) => rejoined.kept_in = Some(copy(pgdata, &config.other_region).await?),
-            Self::Command(command) => run_shell("--command", command).await?,
+            Self::Copy(path) => Box::pin(by_copy(path, regions, &survey, primary)).await,
+            Self::Command(command) => Box::pin(by_command(command, &survey, primary)).await,
         }
-        let deadline = Instant::now() + STANDBY_TIMEOUT;
-        while !reach(&regions.own).await.is_ok_and(|(_, own)| own.is_standby && own.active == other.active) {
-            if Instant::now() >= deadline {
-                return Err(Failure::Failed(format!(
-                    "{} does not follow {}: see its log",
-                    regions.own, regions.other
-                )));
-            }
-            sleep(POLL_INTERVAL).await;
-        }
-        Ok(rejoined)
     }
 }
 
-/// Replaces `pgdata` by a copy of the server at `source`, and starts it. Returns where the old one is.
-async fn copy(pgdata: &Path, source: &str) -> Result<PathBuf, Failure> {
-    let pgdata = fs::canonicalize(pgdata).map_err(|error| Failure::unread(pgdata, &error))?;
-    let started_by = pgdata.join("postmaster.opts");
-    let started_by = fs::read_to_string(&started_by).map_err(|error| Failure::unread(&started_by, &error))?;
-    // Distributions keep PostgreSQL's programs off the search path.
-    let programs = started_by.split_whitespace().next().map(Path::new).and_then(Path::parent);
-    let owner = fs::metadata(&pgdata).map_err(|error| Failure::unread(&pgdata, &error))?;
-    let program = |name: &str| {
-        let mut program = Command::new(programs.map_or_else(|| name.into(), |programs| programs.join(name)));
-        if rustix::process::geteuid().is_root() {
-            program.uid(owner.uid()).gid(owner.gid()).current_dir("/");
+async fn by_command(
+    command: &str,
+    survey: &Survey,
+    (primary, state): (&Database, &Observation),
+) -> Result<Rejoined, Failure> {
+    if survey.is_own(primary) {
+        return Err(Failure::Refused(
+            "this is the active region, so nothing was changed: run this in the region that is not active"
+                .to_owned(),
+        ));
+    }
+    let mut rejoined =
+        Rejoined { following: survey.own.iter().map(ToString::to_string).collect(), ..Rejoined::default() };
+    if !survey.own.iter().all(|database| database.follows(state)) {
+        rejoined.lost_events = answered(&survey.own).filter_map(|(_, seen)| lost_events(seen, state)).max();
+        run_shell("--command", command, &[]).await?;
+        if let Some(why) = stalls(survey.own.clone(), primary, STALL_TIMEOUT).await? {
+            return Err(Failure::Failed(format!("{why}. See its log, and run this again")));
         }
-        program
+    }
+    Ok(rejoined)
+}
+
+async fn by_copy(
+    path: &Path,
+    regions: &Regions,
+    survey: &Survey,
+    (primary, state): (&Database, &Observation),
+) -> Result<Rejoined, Failure> {
+    let pgdata = Pgdata::open(path).await?;
+    let listed = survey.all().filter(|database| database.seen().is_some()).map(|database| database.url.clone());
+    let before = find(&pgdata, listed.collect(), regions).await;
+    let (name, seen) = (before.as_ref().map(ToString::to_string), before.as_ref().and_then(Database::seen));
+    let is_this = |database: &Database| Some(database.to_string()) == name;
+    if seen.is_some_and(|seen| seen.is_same_primary(state) || seen.era() > state.era()) {
+        return Err(Failure::Refused(format!(
+            "{} holds the database of the active region, so nothing was changed: run this for the other servers",
+            path.display()
+        )));
+    }
+    if survey.other.iter().any(is_this) {
+        return Err(Failure::Refused(format!(
+            "{} belongs to a server in `cluster.other_region`, so nothing was changed: use that region's configuration",
+            path.display()
+        )));
+    }
+    let report = |this: &Database| {
+        let troubled = survey.own.iter().filter(|database| survey.trouble(database).is_some());
+        let this = this.to_string();
+        let not_following = troubled.map(ToString::to_string).filter(|other| *other != this).collect();
+        Rejoined { following: vec![this], not_following, ..Rejoined::default() }
     };
-    let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", pgdata.display()));
-    let (fresh, kept) = (beside("rejoining"), beside(&format!("before-{}", SystemClock.now().0 / 1_000)));
-    let moved = |error: std::io::Error| Failure::Failed(format!("cannot replace {}: {error}", pgdata.display()));
-
-    // Left by an interrupted run. If it cannot be removed, the copy fails and says why.
-    let _ = fs::remove_dir_all(&fresh);
-    let (source, password) = without_password(source);
-    let mut backup = program("pg_basebackup");
-    backup.args(["--write-recovery-conf", "--checkpoint=fast", "--no-password", "-d", &source, "-D"]).arg(&fresh);
-    run(backup.envs(password.map(|password| ("PGPASSWORD", password)))).await?;
-    for name in SERVER_FILES.iter().filter(|name| pgdata.join(name).exists()) {
-        fs::copy(pgdata.join(name), fresh.join(name)).map_err(moved)?;
-        chown(fresh.join(name), Some(owner.uid()), None).map_err(moved)?;
-    }
-    let status = program("pg_ctl").arg("status").arg("-D").arg(&pgdata).stdout(Stdio::null()).status().await;
-    if status.is_ok_and(|status| status.success()) {
-        run(program("pg_ctl").args(["stop", "-m", "fast", "-D"]).arg(&pgdata)).await?;
-    }
-    fs::rename(&pgdata, &kept).and_then(|()| fs::rename(&fresh, &pgdata)).map_err(moved)?;
-    // Unlike `start`, this uses the options of the last start.
-    run(program("pg_ctl").args(["restart", "-l"]).arg(pgdata.join("rejoin.log")).arg("-D").arg(&pgdata)).await?;
-    Ok(kept)
-}
-
-async fn run(command: &mut Command) -> Result<(), Failure> {
-    let name = Path::new(command.as_std().get_program()).display().to_string();
-    match command.stdin(Stdio::null()).stdout(Stdio::null()).output().await {
-        Ok(ended) if ended.status.success() => Ok(()),
-        Ok(ended) => Err(Failure::Failed(format!(
-            "{name} has failed; run this as root or PostgreSQL's user, with a `cluster.other_region` whose user has REPLICATION: {}",
-            String::from_utf8_lossy(&ended.stderr).trim()
-        ))),
-        Err(error) => {
-            Err(Failure::Failed(format!("cannot run {name}: run this on the database's machine ({error})")))
+    // A standby that will need a synchronous standby once it is promoted must be followed by one beforehand.
+    let neighbour = answered(&survey.own)
+        .filter(|(database, _)| !survey.is_own(primary) && !is_this(database) && database.follows(state))
+        .filter(|(_, seen)| seen.progress.synchronous_wanted > 0)
+        .max_by_key(|(_, seen)| seen.progress.followers);
+    if let (Some(this), Some(seen)) = (&before, seen) {
+        let is_misplaced = seen.progress.lacks_standby()
+            && seen.progress.followers == 0
+            && neighbour.is_some_and(|(_, neighbour)| neighbour.progress.lacks_standby());
+        let may_follow = seen.is_standby && seen.era() == state.era() && !is_misplaced;
+        if may_follow && stalls(vec![this.clone()], primary, STALL_BEFORE_COPY).await?.is_none() {
+            return Ok(report(this));
         }
     }
-}
-
-/// Splits the password off a URL, since every user of a machine can read a command line.
-fn without_password(url: &str) -> (String, Option<String>) {
-    let split = || {
-        let (scheme, rest) = url.split_once("://")?;
-        let at = rest[..rest.find(['/', '?']).unwrap_or(rest.len())].rfind('@')?;
-        let (user, password) = rest[..at].split_once(':')?;
-        let password = percent_encoding::percent_decode_str(password).decode_utf8_lossy().into_owned();
-        Some((format!("{scheme}://{user}{}", &rest[at..]), Some(password)))
+    let kept = if let Some((neighbour, _)) = neighbour {
+        pgdata.replace(&neighbour.url, Conninfo::of(&neighbour.url)).await?
+    } else {
+        let mut successors = if survey.is_own(primary) { regions.own.servers() } else { regions.other.servers() };
+        successors.retain(|url| url.to_string() != primary.to_string());
+        pgdata.replace(&primary.url, Conninfo::of(&primary.url).or_primary_among(&successors)).await?
     };
-    split().unwrap_or_else(|| (url.to_owned(), None))
+    let failed = |why: &str| {
+        let (path, kept, log) = (path.display(), kept.display(), pgdata.log());
+        Failure::Failed(format!("{path} was copied, and its old data is in {kept}; but {why}. {log}"))
+    };
+    let Some(this) = find(&pgdata, regions.own.servers(), regions).await else {
+        return Err(failed(
+            "its server cannot be asked: list it in `store.url`, and admit the user in its pg_hba.conf",
+        ));
+    };
+    if let Some(why) = stalls(vec![this.clone()], primary, STALL_TIMEOUT).await? {
+        return Err(failed(&why));
+    }
+    Ok(Rejoined {
+        lost_events: seen.and_then(|seen| lost_events(seen, state)),
+        kept_in: Some(kept),
+        ..report(&this)
+    })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// The server of `pgdata`, if it answers: one of `listed`, or else at its own address, as when they name a proxy.
+async fn find(pgdata: &Pgdata, listed: Vec<PostgresUrl>, regions: &Regions) -> Option<Database> {
+    let matches = join_all(listed.iter().map(|url| pgdata.is_served_at(url))).await;
+    let url = match listed.into_iter().zip(matches).find(|(_, is_match)| *is_match) {
+        Some((url, _)) => url,
+        None => pgdata.local_url(&regions.own).await?,
+    };
+    Some(Box::pin(Database::ask(url)).await).filter(|database| database.seen().is_some())
+}
 
-    #[test]
-    fn password_is_kept_off_the_command_line() {
-        let split = without_password("postgres://ada:a%2Fb+c@one,two:6000/chat?sslmode=require");
-        assert_eq!(
-            split,
-            ("postgres://ada@one,two:6000/chat?sslmode=require".to_owned(), Some("a/b+c".to_owned()))
-        );
-        assert_eq!(without_password("postgres://ada@one:1/chat"), ("postgres://ada@one:1/chat".to_owned(), None));
+/// The events that a server had beyond the last switch. Unknown for one that has left the primary at another time.
+fn lost_events(seen: &Observation, primary: &Observation) -> Option<u64> {
+    let active = primary.active.as_ref()?;
+    // A switch takes two generations: one for the fence, and one for the new region.
+    let left_at_switch = seen.era() < primary.era() && seen.generation() + 2 >= active.generation;
+    left_at_switch.then(|| seen.events.saturating_sub(active.events))
+}
+
+/// Waits until all `standbys` have the primary's present state. Returns why not, once none has advanced for `patience`.
+async fn stalls(
+    mut standbys: Vec<Database>,
+    primary: &Database,
+    patience: Duration,
+) -> Result<Option<String>, Failure> {
+    let state = Box::pin(Database::ask(primary.url.clone())).await.answer.map_err(|why| Failure::from(&why))?;
+    let (begun, mut advanced, mut before) = (Instant::now(), Instant::now(), Vec::new());
+    loop {
+        join_all(standbys.iter_mut().map(Database::ask_again)).await;
+        let troubles: Vec<String> = standbys.iter().filter_map(|standby| standby.trouble(&state)).collect();
+        if troubles.is_empty() {
+            return Ok(None);
+        }
+        let position = |seen: &Observation| {
+            (seen.is_standby && seen.era() == state.era())
+                .then_some(seen.progress.applied.min(state.progress.applied))
+        };
+        let positions: Vec<_> = standbys.iter().map(|standby| standby.seen().map(position)).collect();
+        // A server is off while its manager rewinds or copies it.
+        if positions != before || positions.contains(&None) {
+            (advanced, before) = (Instant::now(), positions);
+        }
+        if advanced.elapsed() >= patience {
+            return Ok(Some(troubles.join("; ")));
+        }
+        if begun.elapsed() >= STANDBY_TIMEOUT {
+            let (seconds, troubles) = (STANDBY_TIMEOUT.as_secs(), troubles.join("; "));
+            return Err(Failure::Failed(format!(
+                "after {seconds} s, {troubles}. See its log, or run this again to wait longer"
+            )));
+        }
+        sleep(POLL_INTERVAL).await;
     }
 }
