@@ -148,7 +148,9 @@ async fn slack_keeps_bracketed_link_and_voice() {
 async fn removed_author_is_no_member_of_private_group() {
     let sea = Sea::new().await;
     let says = |name: &str, id: &str| json!({"from": name, "from_id": id, "text": "hi"});
-    let does = |action: &str, names: &[&str]| json!({"type": "service", "actor": "Ana", "actor_id": "user1", "action": action, "members": names});
+    let does = |action: &str, names: &[&str]| -> Value {
+        json!({"type": "service", "actor": "Ana", "actor_id": "user1", "action": action, "members": names})
+    };
     let messages = [
         says("Bob", "user2"),
         says("Cyd", "user3"),

@@ -158,7 +158,7 @@ impl Mailer {
                     message.seq > read(room) && message.by != user && !message.deleted && is_due(quoted);
                 if is_missed && store.blockers(&[user], message.by).await.or_unavailable()?.is_empty() {
                     let url = format!("{origin}/rooms/{room}/{}", message.seq);
-                    let quote = self.quote(message.by, None, &message.text, url).await?;
+                    let quote = self.quote(message.by, room, None, &message.text, url).await?;
                     quotes.push((quoted, language.with_files(quote, &message.files)));
                 }
             }
@@ -168,21 +168,28 @@ impl Mailer {
             let quoted = (ts, message.room, message.seq);
             if unread && is_due(quoted) && quotes.len() < QUOTES_MAX && !conversations.contains(&message.room) {
                 let url = format!("{origin}/rooms/{}/{}", message.room, message.seq);
-                let quote = self.quote(message.by, Some(&room_name), &message.text, url).await?;
+                let quote = self.quote(message.by, message.room, Some(&room_name), &message.text, url).await?;
                 quotes.push((quoted, language.with_files(quote, &message.files)));
             }
         }
         Ok(quotes)
     }
 
-    async fn quote(&self, by: UserId, room: Option<&str>, text: &str, url: String) -> Result<Quote, Refusal> {
+    async fn quote(
+        &self,
+        by: UserId,
+        place: RoomId,
+        room: Option<&str>,
+        text: &str,
+        url: String,
+    ) -> Result<Quote, Refusal> {
         let named = markdown::named_in(text)
             .into_iter()
             .filter_map(|named| if let Named::User(user) = named { Some(user) } else { None });
-        let people =
-            self.hub.store().users(&named.take(20).chain([by]).collect::<Vec<_>>()).await.or_unavailable()?;
-        let display =
-            |id: UserId| people.iter().find(|person| person.id == id).map(|person| person.display.clone());
+        let (metadata_cache, people) = (self.hub.metadata_cache(), named.take(20).chain([by]).collect::<Vec<_>>());
+        let community = metadata_cache.room(place).await?.and_then(|room| room.community);
+        let people = metadata_cache.appearances(community, &people).await?;
+        let display = |id: UserId| people.iter().find(|person| person.user == id).map(|person| person.name());
         let plain =
             markdown::plain_text(text, |named| if let Named::User(user) = named { display(user) } else { None });
         let mut text: String = plain.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -264,7 +264,6 @@ export class Api {
         }
         const answer = parse(text);
         if (!response.ok) throw Refusal.of(answer, response);
-        // The answer to a GET must have a body.
         const needsBody = method === "GET" && response.status !== 204;
         if (answer === undefined || (answer === null && needsBody)) throw Refusal.nonsense();
         return answer as T;

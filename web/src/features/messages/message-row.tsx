@@ -9,6 +9,7 @@ import { momentOf, timeOf } from "@/lib/format.ts";
 import { text } from "@/lib/text/core.ts";
 import { Attachments } from "@/parts/files/attachments.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
+import { NameMarks } from "@/parts/person/name-marks.tsx";
 import { Name } from "@/parts/person/person-name.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { useNameColour } from "@/parts/roles/name-colours.ts";
@@ -100,6 +101,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
                             >
                                 <Name name={name} />
                             </button>
+                            <NameMarks id={by} />
                             {user?.bot && <small>Bot</small>}
                             {user?.imported && <small>{text("people.imported")}</small>}
                             <time dateTime={ts}>{time}</time>
@@ -177,7 +179,7 @@ function Content({ room, message, isFirst, isEditing, isInThread }: MessageRowPr
                     />
                 </Boundary>
             )}
-            {!deleted && message.forwarded && <ForwardedFrom room={room} from={message.forwarded} />}
+            {!deleted && message.forwarded && <ForwardedFrom message={message} from={message.forwarded} />}
             {!message.poll && words}
             {message.text.includes("://") && <LinkPreviews message={message} />}
             {message.files.length > 0 && <Attachments room={room} files={message.files} />}
