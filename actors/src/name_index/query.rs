@@ -11,7 +11,8 @@ const FILTERED_CHARS: usize = 3;
 
 /// Whether a character is of a script without spaces, in which a word may begin anywhere.
 const fn is_unspaced(char: char) -> bool {
-    matches!(char, '\u{e00}'..='\u{1112}' | '\u{1780}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
+    matches!(char, '\u{e00}'..='\u{1112}' | '\u{1780}'..='\u{17ff}')
+        || matches!(char, '\u{2e80}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 
 /// The rest of `text` from each place at which a word begins.

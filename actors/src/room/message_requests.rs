@@ -18,8 +18,8 @@ use crate::{
 const ATTEMPTS_MAX: usize = 10;
 
 impl Rooms {
-    /// Accepts or declines a conversation that is a request to `user`; any other stays as it is. Declining also declines
-    /// the other open requests of its sender.
+    /// Accepts or declines a conversation that is a request to `user`; any other stays as it is. Declining also
+    /// declines the other open requests of its sender.
     ///
     /// # Errors
     /// `not_found`, `not_member`, `busy`, `unavailable`.

@@ -11,7 +11,15 @@ import type { Presence, RoomId, User, UserId } from "./types.ts";
 const LOOKUP_BATCH_MAX = 100;
 /** The fields of an account that views show. */
 const fingerprintOf = (user: User) =>
-    JSON.stringify([user.name, user.display, user.avatar, user.nicknames, user.imported]);
+    JSON.stringify([
+        user.name,
+        user.display,
+        user.avatar,
+        user.nicknames,
+        user.imported,
+        user.staff_in,
+        user.namesake_in,
+    ]);
 /** The protocol's limit for one `watch`. */
 const WATCHED_MAX = 200;
 const WATCH_AFTER_MS = 200;
@@ -53,6 +61,12 @@ export class People {
         this.waiting.push(user);
         // People drawn in the same frame are looked up in one request.
         if (this.waiting.length === 1) queueMicrotask(() => this.lookUp());
+    }
+
+    /** Looks a person up again. */
+    refresh(user: UserId): void {
+        this.fresh.delete(user);
+        this.need(user);
     }
 
     /** Whether the person was read since the client started. */

@@ -35,7 +35,15 @@ export class Pushes {
                 const user = this.state.users.get(push.user);
                 const { [push.community]: _, ...nicknames } = user?.nicknames ?? {};
                 if (push.nickname) nicknames[push.community] = push.nickname;
-                if (user) this.people.learn([{ ...user, nicknames }]);
+                if (!user) break;
+                this.people.learn([{ ...user, nicknames }]);
+                // Those with the old or the new name may have lost or gained a namesake.
+                const names = [user.nicknames?.[push.community] ?? user.display, push.nickname ?? user.display];
+                for (const id of this.state.users.keys()) {
+                    const other = this.state.users.get(id);
+                    if (other && names.includes(other.nicknames?.[push.community] ?? other.display))
+                        this.people.refresh(id);
+                }
                 break;
             }
             case "unread":

@@ -11,7 +11,7 @@ import { text } from "@/lib/text/text.ts";
 import { Attachments } from "@/parts/files/attachments.tsx";
 import { Markdown } from "@/parts/markdown/markdown.tsx";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
-import { PersonName } from "@/parts/person/person-name.tsx";
+import { AuthorName } from "@/parts/roles/author-name.tsx";
 import css from "./answer.module.css";
 import { timeOfEntry } from "./entries.ts";
 import { acceptAction, OpenPost } from "./open-post.ts";
@@ -35,7 +35,7 @@ export function AcceptedAnswer({ message }: { message: Message }) {
             <p className={css.author}>
                 <PersonAvatar id={by} size={24} />
                 <b>
-                    <PersonName id={by} />
+                    <AuthorName id={by} />
                 </b>
                 <time dateTime={ts}>{shortMomentOf(ts)}</time>
             </p>

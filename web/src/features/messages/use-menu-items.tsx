@@ -28,7 +28,7 @@ import { startEditing } from "@/lib/editing.ts";
 import { jumpers } from "@/lib/jump.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
-import { authorSanctions } from "@/parts/moderation/sanctions.tsx";
+import { useAuthorSanctions } from "@/parts/moderation/sanctions.tsx";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { markUnread } from "@/parts/room/sync-marks.ts";
 import { attempt } from "@/ui/attempt.ts";
@@ -67,6 +67,7 @@ export function useMenuItems(message: Message, list: RoomId): (Item | null)[] {
     const post = useContext(OpenPost);
     const accept = acceptAction(post, message);
     const community = client.state.rooms.get().get(post?.forum ?? parentOf(room) ?? room)?.community;
+    const sanctions = useAuthorSanctions(message, community);
     const isSelecting = selectingIn.get() === room;
     const size = 16;
     const open = (kind: "delete" | "move" | "edits" | "reactions") => () => openedTool.set({ kind, room, seq });
@@ -180,7 +181,7 @@ export function useMenuItems(message: Message, list: RoomId): (Item | null)[] {
                 run: open("delete"),
             },
         ],
-        authorSanctions(message, community),
+        sanctions,
     ];
     const filled = groups
         .map((group) => group.filter((item): item is Item => Boolean(item)))

@@ -8,6 +8,7 @@ import { usePermissions } from "@/lib/permissions.ts";
 import { useRoomMetadata } from "@/lib/room-metadata.ts";
 import { routes } from "@/lib/routes.ts";
 import { text } from "@/lib/text/text.ts";
+import { StaffMark } from "@/parts/person/name-marks.tsx";
 import { showPerson } from "@/parts/person/show-person.ts";
 import { colourOf } from "@/parts/roles/colours.ts";
 import { useRoles } from "@/parts/roles/use-roles.ts";
@@ -133,7 +134,9 @@ function Member({ user, community, colour, isImported, hasNamesake }: MemberProp
     const isOwner = useCommunities().get(community)?.owner === user.id;
     const status = presence?.status ?? "offline";
     const words = [
-        isImported ? text("claims.imported") : hasNamesake && `@${user.name}`,
+        isImported
+            ? text("claims.imported")
+            : (hasNamesake || user.namesake_in?.includes(community)) && `@${user.name}`,
         presence?.emoji,
         presence?.text,
     ]
@@ -154,6 +157,7 @@ function Member({ user, community, colour, isImported, hasNamesake }: MemberProp
                 </b>
                 {words && <small>{words}</small>}
             </span>
+            {!isOwner && user.staff_in?.includes(community) && <StaffMark />}
             {isOwner && <Crown size={14} aria-label={text("people.owner")} />}
         </button>
     );

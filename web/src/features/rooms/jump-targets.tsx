@@ -92,14 +92,15 @@ function useRoomTargets(hasQuery: boolean): Target[] {
             const at = recent.indexOf(room.id);
             const isOpen = location.pathname.startsWith(routes.room(room.id));
             const [other] = room.kind === "dm" ? room.people : [];
-            const username = other && client.state.users.get(other)?.name;
+            const person = other ? client.state.users.get(other) : null;
+            const username = person?.name;
             const likelihood = 2 + (at >= 0 ? Math.max(0, 18 - at) : 0) + (isUnread(room) ? 6 : 0);
             // The open room ranks low, unless it is a conversation: a typed name most likely means that person.
             const whenOpen = hasQuery && isConversation(room) ? 27 : 1;
             return {
                 key: other ?? room.id,
                 name: isConversation(room) ? nameOfRoom(room) : room.name,
-                words: username ?? "",
+                words: otherNames(username ?? "", person?.nicknames),
                 icon: <RoomIcon room={room} />,
                 note: username ? `@${username}` : (communities.get(room.community ?? "")?.name ?? ""),
                 isUnread: isUnread(room),
@@ -111,6 +112,9 @@ function useRoomTargets(hasQuery: boolean): Target[] {
     }, [rooms, communities, hasQuery]);
 }
 
+/** What finds a person besides their display name, the account name first. */
+const otherNames = (name: string, nicknames: Person["nicknames"] = {}) => [name, ...Object.values(nicknames)].join(" ");
+
 /** People without a conversation. Authors in the open room rank higher. */
 function peopleTargets(people: readonly Person[]): Target[] {
     const me = client.state.me.get()?.id;
@@ -118,10 +122,10 @@ function peopleTargets(people: readonly Person[]): Target[] {
     const authors = new Set(view === "rooms" ? client.timelines.get(room).messages.map(({ by }) => by) : []);
     return people
         .filter(({ id }) => id !== me)
-        .map(({ id, name, display, isImported }) => ({
+        .map(({ id, name, display, nicknames, isImported }) => ({
             key: id,
             name: display,
-            words: name,
+            words: otherNames(name, nicknames),
             icon: <Avatar id={id} name={display} size={24} />,
             weight: authors.has(id) ? 10 : 3,
             // An imported author cannot answer, so there is no conversation to begin.

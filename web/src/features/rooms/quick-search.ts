@@ -51,7 +51,7 @@ export const isStrong = (query: string, target: Findable): boolean =>
 export const isCertain = (query: string, target: Findable): boolean =>
     target.standing === "familiar" && isStrong(query, target) && (!query.includes("@") || isUsername(query, target));
 
-const isUsername = (query: string, { words }: Findable) => plain(query).trim() === `@${words}`;
+const isUsername = (query: string, { words }: Findable) => plain(query).trim() === `@${words?.split(" ")[0]}`;
 
 /** The overall match score; 0 if any word of `query` does not match. */
 export function score(query: string, target: Findable): number {

@@ -8,7 +8,6 @@ import { text } from "@/lib/text/text.ts";
 import { FileNames } from "@/parts/files/file-names.tsx";
 import { EmojiText } from "@/parts/markdown/emoji-text.tsx";
 import { excerptOf } from "@/parts/markdown/excerpt.ts";
-import { PersonName } from "@/parts/person/person-name.tsx";
 import { AuthorName } from "@/parts/roles/author-name.tsx";
 import { Avatar } from "@/ui/avatar.tsx";
 import { IconButton } from "@/ui/button.tsx";
@@ -62,7 +61,7 @@ export const Hit = memo(function Hit({ hit, path, isShown, unfolded, onOpen }: H
                         <Accepted />
                         <span className={css.text}>
                             <b>
-                                <PersonName id={hit.answer.by} />
+                                <AuthorName id={hit.answer.by} />
                             </b>{" "}
                             <bdi>
                                 <EmojiText text={excerptOf(hit.answer.text, ANSWER_MAX, room)} />

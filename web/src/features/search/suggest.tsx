@@ -5,6 +5,7 @@ import { Calendar, History, Search } from "lucide-react";
 import type { ReactNode } from "react";
 import { client, nameAt } from "@/lib/client.ts";
 import { text } from "@/lib/text/text.ts";
+import { isFoundBy } from "@/parts/person/find-people.ts";
 import { nameOfRoom } from "@/parts/room/room-name.ts";
 import { inRoom, searchedRooms } from "@/parts/search/room-filter.ts";
 import { type Filter, OPERATORS, type Operator, writeFilter } from "@/parts/search/search-text.ts";
@@ -120,11 +121,7 @@ function knownPeople(prefix: string): User[] {
     const me = client.state.me.get()?.id;
     const people = [...client.state.users.keys()].flatMap((id) => client.state.users.get(id) ?? []);
     return people
-        .filter(
-            (user) =>
-                user.id !== me &&
-                (user.name.startsWith(prefix) || [user.display, nameAt(user)].some((name) => isCalled(name, prefix))),
-        )
+        .filter((user) => user.id !== me && isFoundBy(prefix, user))
         .sort((one, other) => Number(other.name === prefix) - Number(one.name === prefix));
 }
 

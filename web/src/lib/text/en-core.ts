@@ -55,6 +55,7 @@ export const coreEnglish = {
     "forward.fromThread": "Replied in a thread",
     "move.unreadable": "This message was moved to a place that you cannot read.",
 
+    "people.staff": "Staff",
     "people.imported": "imported",
 
     "rooms.rooms": "Rooms",

@@ -1,12 +1,15 @@
 /** What a moderator can do to a member, and the menu items that offer it. */
 
-import { type CommunityId, can, type Message, permissionsIn, type UserId } from "@hubbub/sdk";
+import { type CommunityId, can, type Message, permissionsIn, readMembers, type UserId } from "@hubbub/sdk";
 import { Gavel, Hourglass, TriangleAlert, UserRoundMinus } from "lucide-react";
 import type { ReactNode } from "react";
 import { client } from "@/lib/client.ts";
 import { DAY, HOUR, MINUTE } from "@/lib/duration.ts";
 import type { May } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
+import { useLoaded } from "@/lib/use-loaded.ts";
+import { type Hierarchy, type Holder, isGranted, outranks } from "@/parts/roles/hierarchy.ts";
+import { useHierarchy } from "@/parts/roles/use-roles.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 
 /** From the mildest to the strictest. All but the first are also the names of the permissions that they need. */
@@ -43,7 +46,7 @@ export interface SanctionItem {
     run: () => void;
 }
 
-/** The sanctions that the person has the permissions for. Rank is not considered, since it takes a request to know it. */
+/** The sanctions that the person has the permissions for, whatever the ranks. */
 export function sanctionItems(target: SanctionTarget): SanctionItem[] {
     const { community, user } = target;
     const { state } = client;
@@ -58,9 +61,36 @@ export function sanctionItems(target: SanctionTarget): SanctionItem[] {
     }));
 }
 
+/** Those of `items` that rank lets `actor` impose on `member`. */
+export function withinRank(items: SanctionItem[], hierarchy: Hierarchy, actor: Holder, member: Holder): SanctionItem[] {
+    // A warning goes by the mildest permission that the actor has.
+    const mildest = items.map(({ action }) => action).find((action) => action !== "warn");
+    return items.filter(
+        ({ action }) =>
+            outranks(hierarchy, actor, member, action === "warn" ? mildest : action) &&
+            !(action === "timeout" && isGranted(hierarchy, member, "administrator")),
+    );
+}
+
+/** The sanctions that will work on somebody whose membership is not known yet. Only moderators make a request. */
+export function useSanctions(target: SanctionTarget): SanctionItem[] {
+    const { community, user } = target;
+    const [items, hierarchy, me] = [sanctionItems(target), useHierarchy(community), client.state.me.get()?.id ?? ""];
+    const { value: members, refusal } = useLoaded(`${community} ${user} ${items.length}`, async () =>
+        items.length ? readMembers(client.api, community, [me, user]) : [],
+    );
+    // If the ranks cannot be read, the server still checks them.
+    if (!members) return refusal ? items : [];
+    const [actor, member] = [me, user].map((id) => members.find((one) => one.user.id === id));
+    // Somebody who has left can only be banned.
+    if (!member) return items.filter(({ action }) => action === "ban");
+    return withinRank(items, hierarchy, actor ?? { user: { id: me }, roles: [] }, member);
+}
+
 /** For the menu of a message: warn, time out or ban its author. Empty in a conversation. */
-export function authorSanctions(message: Message, community: CommunityId | null | undefined): SanctionItem[] {
-    if (!community) return [];
+export function useAuthorSanctions(message: Message, community: CommunityId | null | undefined): SanctionItem[] {
     const messages = message.deleted ? [] : [{ room: message.room, seq: message.seq, text: message.text }];
-    return sanctionItems({ community, user: message.by, messages }).filter(({ action }) => action !== "kick");
+    return useSanctions({ community: community ?? "", user: message.by, messages }).filter(
+        ({ action }) => action !== "kick",
+    );
 }

@@ -3,10 +3,11 @@ import { NotebookPen, Pencil, Shield } from "lucide-react";
 import { useMe } from "@/lib/client.ts";
 import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
+import { rankOf } from "@/parts/roles/hierarchy.ts";
 import { useRank } from "@/parts/roles/use-roles.ts";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import type { MenuItem } from "@/ui/menu.tsx";
-import { isModerator, type SanctionItem, sanctionItems } from "./sanctions.tsx";
+import { isModerator, type SanctionItem, sanctionItems, withinRank } from "./sanctions.tsx";
 
 export interface OfferedActions {
     history: MenuItem | false;
@@ -21,7 +22,7 @@ export interface OfferedActions {
 export function useMemberActions(community: CommunityId): (member: Member) => OfferedActions {
     const may = usePermissions({ community });
     const me = useMe()?.id;
-    const { outranks } = useRank(community);
+    const { hierarchy, actor, position, outranks } = useRank(community);
     return (member) => {
         const user = member.user.id;
         return {
@@ -31,19 +32,20 @@ export function useMemberActions(community: CommunityId): (member: Member) => Of
                     icon: <NotebookPen size={16} />,
                     run: () => openDialog({ kind: "member-history", community, user }),
                 },
-            roles: may("manageRoles") && {
-                label: text("roles.assign"),
-                icon: <Shield size={16} />,
-                run: () => openDialog({ kind: "roles", community, member }),
-            },
+            roles: may("manageRoles") &&
+                rankOf(hierarchy, member) <= position && {
+                    label: text("roles.assign"),
+                    icon: <Shield size={16} />,
+                    run: () => openDialog({ kind: "roles", community, member }),
+                },
             nickname: may("manageNames") &&
-                outranks(member) && {
+                outranks(member, "manageNames") && {
                     label: text("nickname.change"),
                     icon: <Pencil size={16} />,
                     run: () => openDialog({ kind: "nickname", community, member }),
                 },
             isSelectable: outranks(member) && (isModerator(may) || may("manageRoles")),
-            sanctions: outranks(member) ? sanctionItems({ community, user }) : [],
+            sanctions: withinRank(sanctionItems({ community, user }), hierarchy, actor, member),
         };
     };
 }

@@ -85,6 +85,8 @@ export function CardActions({ user, community, member, onChosen }: CardActionsPr
 function RenameButton({ community, member, onClick }: { community: CommunityId; member: Member; onClick: () => void }) {
     const { outranks } = useRank(community);
     return (
-        outranks(member) && <IconButton label={text("nickname.change")} icon={<Pencil size={16} />} onClick={onClick} />
+        outranks(member, "manageNames") && (
+            <IconButton label={text("nickname.change")} icon={<Pencil size={16} />} onClick={onClick} />
+        )
     );
 }

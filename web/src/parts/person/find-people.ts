@@ -1,4 +1,4 @@
-/** Looks members up by the beginning of their name. */
+/** Looks members up by the beginning of any word of their names. */
 
 import { type CommunityId, listMembers, type User } from "@hubbub/sdk";
 import { client } from "@/lib/client.ts";
@@ -18,9 +18,21 @@ export interface FoundPeople {
 /** Normalises a typed name for lookup: "@ana " becomes "ana". */
 export const nameIn = (typed: string): string => typed.trim().replace(/^@/, "");
 
+const plain = (name: string) => name.normalize("NFKD").replace(/\p{M}/gu, "").toUpperCase();
+
+function beginsWordOf(name: string, word: string): boolean {
+    for (let at = name.indexOf(word); at >= 0; at = name.indexOf(word, at + 1)) {
+        // In scripts without capitals, words are often written without spaces.
+        if (!/[\p{Lu}\p{N}]/u.test(name[at - 1] ?? "")) return true;
+    }
+    return false;
+}
+
 /** Whether the server would find this person for `word`, so that an earlier answer may still be shown. */
 export const isFoundBy = (word: string, { name, display, nicknames = {} }: User): boolean =>
-    [name, display, ...Object.values(nicknames)].some((one) => one.toLowerCase().startsWith(word.toLowerCase()));
+    plain(word)
+        .split(/\s+/)
+        .every((part) => [name, display, ...Object.values(nicknames)].some((one) => beginsWordOf(plain(one), part)));
 
 /** People who can answer come before imported authors, and an exact name before a longer one. */
 export function byMatch(word: string): (one: Person, other: Person) => number {

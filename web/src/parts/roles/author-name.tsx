@@ -3,6 +3,7 @@
 import { type CommunityId, readMembers, type UserId } from "@hubbub/sdk";
 import { useContext, useEffect } from "react";
 import { client, communityAt, SourceRoom } from "@/lib/client.ts";
+import { NameMarks } from "@/parts/person/name-marks.tsx";
 import { PersonName } from "@/parts/person/person-name.tsx";
 import { KEPT_MAX, LOOKUP_BATCH_MAX, learnMembers } from "./held-roles.ts";
 import { useNameColour } from "./name-colours.ts";
@@ -53,6 +54,7 @@ export function AuthorName({ id }: { id: UserId }) {
     return (
         <span style={{ color: useNameColour(id) }}>
             <PersonName id={id} />
+            <NameMarks id={id} />
         </span>
     );
 }

@@ -1,9 +1,10 @@
 /** The roles of a community, and who outranks whom. */
 
-import { type CommunityId, type Member, type Push, type Role, readMember } from "@hubbub/sdk";
+import { type CommunityId, type Member, type Push, type RightName, type Role, readMember } from "@hubbub/sdk";
 import { useEffect, useSyncExternalStore } from "react";
 import { client, useCommunities, useMe } from "@/lib/client.ts";
 import { useLoaded } from "@/lib/use-loaded.ts";
+import { type Hierarchy, type Holder, outranks, rankOf } from "./hierarchy.ts";
 
 const { lists } = client.state;
 
@@ -19,10 +20,17 @@ export const useSelfAssignableRoles = (id: CommunityId): readonly Role[] =>
 export const changesRanks = (push: Push, id: CommunityId | null | undefined): boolean =>
     push.ev === "sync" && !!push.lists?.some((list) => list.community === id && (list.roles || list.details));
 
+export const useHierarchy = (id: CommunityId): Hierarchy => ({
+    owner: useCommunities().get(id)?.owner,
+    roles: useRoles(id) ?? [],
+});
+
 export interface Rank {
+    hierarchy: Hierarchy;
+    actor: Holder;
     /** The position of the person's highest role that is not self-assignable; infinite for the owner. */
     position: number;
-    outranks: (member: Member) => boolean;
+    outranks: (member: Member, permission?: RightName) => boolean;
     /** The roles that the person's rank allows them to give. */
     lowerRoles: readonly Role[];
 }
@@ -30,23 +38,17 @@ export interface Rank {
 /** The person's rank. It only decides what is offered; the server checks every action. */
 export function useRank(id: CommunityId): Rank {
     const me = useMe()?.id ?? "";
-    const community = useCommunities().get(id);
-    const roles = useRoles(id) ?? [];
+    const hierarchy = useHierarchy(id);
     // The roles that the person holds are not pushed, but their permissions change with them.
     const { value: mine, reload } = useLoaded(id, () => readMember(client.api, id, me));
     useEffect(() => client.on("push", (push) => void (changesRanks(push, id) && reload())), [id, reload]);
-    const positionOf = (user: string, held: readonly string[] = []) =>
-        user === community?.owner
-            ? Number.POSITIVE_INFINITY
-            : (roles.find((role) => !role.self_assignable && held.includes(role.id))?.position ?? 0);
-    const position = positionOf(me, mine?.roles);
+    const actor = { roles: [], ...mine, user: { id: me } };
+    const position = rankOf(hierarchy, actor);
     return {
+        hierarchy,
+        actor,
         position,
-        // Among members without roles, the server also considers personal permissions.
-        outranks: ({ user, roles }) => {
-            const theirs = positionOf(user.id, roles);
-            return user.id !== me && (theirs === 0 || theirs < position);
-        },
-        lowerRoles: roles.filter((role) => role.id !== id && role.position < position),
+        outranks: (member, permission) => outranks(hierarchy, actor, member, permission),
+        lowerRoles: hierarchy.roles.filter((role) => role.id !== id && role.position < position),
     };
 }

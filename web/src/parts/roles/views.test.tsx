@@ -72,3 +72,17 @@ test("role that the server refuses is unticked again, with the reason", async ()
     await screen.findByText("You are timed out.");
     await screen.findByRole("checkbox", { checked: false });
 });
+
+test("namesakes show their account names, and only staff of this community have the mark", async () => {
+    node.people.push(
+        { ...user("Mia"), staff_in: ["c"], namesake_in: ["c"] },
+        { ...user("Eve"), nicknames: { c: "Mia" }, staff_in: ["other"], namesake_in: ["c"] },
+    );
+    const { container } = await show(
+        <SourceRoom value="r">
+            <AuthorName id="mia" />, <AuthorName id="eve" />
+        </SourceRoom>,
+    );
+    await waitFor(() => expect(container.textContent).toBe("Mia@mia, Mia@eve"));
+    expect(screen.getByRole("img", { name: "Staff" }).parentElement?.textContent).toBe("Mia@mia");
+});

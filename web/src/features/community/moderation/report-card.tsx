@@ -8,7 +8,7 @@ import { usePermissions } from "@/lib/permissions.ts";
 import { text } from "@/lib/text/text.ts";
 import { Actor } from "@/parts/moderation/actor.tsx";
 import { deletable } from "@/parts/moderation/follow-up.ts";
-import { isModerator, sanctionItems } from "@/parts/moderation/sanctions.tsx";
+import { isModerator, useSanctions } from "@/parts/moderation/sanctions.tsx";
 import { PersonAvatar } from "@/parts/person/person-avatar.tsx";
 import { openDialog } from "@/parts/room/open-dialog.ts";
 import { Button, IconButton } from "@/ui/button.tsx";
@@ -58,9 +58,13 @@ export function ReportCard({ community, reports, isBanned, onVerdict }: ReportCa
         };
     };
     const { remove, uphold, dismiss } = verdictsOn(reports);
-    const sanctions = isBanned
-        ? []
-        : sanctionItems({ community, user, messages: messagesOf(reports), reports: reports.map(({ id }) => id) });
+    const offered = useSanctions({
+        community,
+        user,
+        messages: messagesOf(reports),
+        reports: reports.map(({ id }) => id),
+    });
+    const sanctions = isBanned ? [] : offered;
     const [ban, timeout, warn, kick] = ["ban", "timeout", "warn", "kick"].map((one) =>
         sanctions.find(({ action }) => action === one),
     );

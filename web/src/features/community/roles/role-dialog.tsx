@@ -7,6 +7,7 @@ import type { Values } from "@/lib/use-form.ts";
 import { ReasonField } from "@/parts/moderation/fields.tsx";
 import { PermissionSwitch } from "@/parts/roles/permission-groups.tsx";
 import { GROUP_NAMES, GROUPS, type Group, hasPermission, namesOf } from "@/parts/roles/permissions.ts";
+import { useRank } from "@/parts/roles/use-roles.ts";
 import { Confirm } from "@/ui/confirm.tsx";
 import { Field } from "@/ui/field.tsx";
 import { Segments } from "@/ui/segments.tsx";
@@ -14,6 +15,7 @@ import { Switch } from "@/ui/switch.tsx";
 import { ColourField } from "./colour-field.tsx";
 import css from "./role-dialog.module.css";
 import { draftFrom, draftOf, type Preset, permissionsOf, presetsFor, type RoleDraft } from "./role-draft.ts";
+import { roleBelowNew } from "./role-order.ts";
 
 interface RoleDialogProps {
     community: CommunityId;
@@ -24,6 +26,7 @@ interface RoleDialogProps {
 
 export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
     const may = usePermissions({ community });
+    const { lowerRoles } = useRank(community);
     const isEveryone = role?.id === community;
     const isOwner = useCommunities().get(community)?.owner === useMe()?.id;
     const [draft, setDraft] = useState(() => draftOf(role));
@@ -44,7 +47,10 @@ export function RoleDialog({ community, role, onClose }: RoleDialogProps) {
         // Sent only if it changes: during an upgrade, the older nodes refuse this field.
         const self_assignable = draft.self_assignable === !!role?.self_assignable ? undefined : draft.self_assignable;
         const body = { ...settings, self_assignable, name: name.trim(), permissions };
-        if (!role) return createRole(client.api, community, { ...body, colour: colour || undefined }, reason);
+        if (!role) {
+            const above = roleBelowNew(lowerRoles, permissionsOf(draft))?.id;
+            return createRole(client.api, community, { ...body, above, colour: colour || undefined }, reason);
+        }
         const changes = isEveryone ? { permissions } : { ...body, colour, ...(isOwner && { needs_second_factor }) };
         return updateRole(client.api, community, role.id, changes, reason);
     };

@@ -1,4 +1,21 @@
 import type { Role } from "@hubbub/sdk";
+import { GROUPS, hasPermission, setOf } from "@/parts/roles/permissions.ts";
+
+const POWERS = setOf([...GROUPS.moderating, ...GROUPS.managing]);
+const powersOf = (set: bigint): bigint => (hasPermission(set, "administrator") ? POWERS : set & POWERS);
+
+/**
+ * The role above which a new one with these permissions belongs: it passes those with fewer powers, and no other.
+ * `roles` are the movable roles, highest first.
+ */
+export function roleBelowNew(roles: readonly Role[], permissions: bigint): Role | undefined {
+    const own = powersOf(permissions);
+    const others = roles.filter((role) => {
+        const theirs = powersOf(BigInt(role.permissions));
+        return theirs === own || (theirs & ~own) !== 0n;
+    });
+    return roles.find((role) => others.every((other) => role.position < other.position));
+}
 
 /**
  * The new positions that put `lower` directly above its neighbour `upper`. `roles` are the movable roles, highest

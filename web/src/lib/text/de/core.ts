@@ -66,6 +66,7 @@ export const core: Record<keyof typeof coreEnglish, string> = {
     "forward.fromThread": "Antwort in einem Thread",
     "move.unreadable": "Diese Nachricht wurde an einen Ort verschoben, den du nicht lesen kannst.",
 
+    "people.staff": "Team",
     "people.imported": "importiert",
 
     "rooms.rooms": "Räume",
