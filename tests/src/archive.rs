@@ -9,13 +9,10 @@ use std::{
 use flate2::read::MultiGzDecoder;
 use serde_json::{Value, json};
 
-/// The folder of real archives and files, for the tests in `tests/heavy corpora`.
-///
-/// # Panics
-/// Without `$HUBBUB_CORPORA`.
+/// The folder of real archives and files, if one is named. `tests/heavy corpora` insists on it.
 #[must_use]
-pub fn corpora() -> PathBuf {
-    std::env::var_os("HUBBUB_CORPORA").expect("HUBBUB_CORPORA names the corpora: see CONTRIBUTING.md").into()
+pub fn corpora() -> Option<PathBuf> {
+    std::env::var_os("HUBBUB_CORPORA").map(PathBuf::from)
 }
 
 /// Up to `most` lines of a real archive that match `predicate`.
@@ -24,7 +21,8 @@ pub fn corpora() -> PathBuf {
 /// When the archive cannot be read.
 #[must_use]
 pub fn real(name: &str, most: usize, predicate: impl Fn(&Value) -> bool) -> Vec<Value> {
-    let file = File::open(corpora().join("chat").join(name)).expect("a readable archive");
+    let file =
+        File::open(corpora().expect("HUBBUB_CORPORA is set").join("chat").join(name)).expect("a readable archive");
     let lines = BufReader::new(MultiGzDecoder::new(file)).lines();
     let lines = lines.map(|line| serde_json::from_str(&line.expect("UTF-8")).expect("JSON"));
     lines.filter(predicate).take(most).collect()

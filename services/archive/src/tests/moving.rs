@@ -72,6 +72,10 @@ async fn later_export_matches_renames_and_separates_namesakes() {
 
 #[tokio::test]
 async fn imported_counts_match_sample_export() {
+    check_sample_counts().await;
+}
+
+async fn check_sample_counts() {
     let scratch = tempfile::tempdir().expect("a folder");
     let sample = scratch.path().join("slack.zip");
     fs::write(&sample, zipped(&samples::slack(), "")).expect("a file");
@@ -80,8 +84,8 @@ async fn imported_counts_match_sample_export() {
 }
 
 #[tokio::test]
-async fn heavy_corpus_exports_give_expected_counts() {
-    let folder = corpora().join("import");
+async fn heavy_corpus_or_sample_exports_give_expected_counts() {
+    let Some(folder) = corpora().map(|all| all.join("import")) else { return check_sample_counts().await };
     let expected: BTreeMap<String, Value> =
         serde_json::from_slice(&fs::read(folder.join("EXPECTED.json")).expect("a file")).expect("JSON");
     assert!(!expected.is_empty());

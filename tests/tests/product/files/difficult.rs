@@ -7,6 +7,7 @@ use std::{
     collections::BTreeMap,
     fs,
     io::Write,
+    path::Path,
     process::Command,
     time::{Duration, Instant},
 };
@@ -44,8 +45,8 @@ fn generated_files() -> Vec<(String, Vec<u8>)> {
     files.map(|(name, bytes)| (format!("own/{name}"), bytes)).into()
 }
 
-fn collected() -> Vec<(String, Vec<u8>)> {
-    let (collection, unpacked) = (corpora().join("files"), TempDir::new().expect("a temporary folder"));
+fn collected(corpora: &Path) -> Vec<(String, Vec<u8>)> {
+    let (collection, unpacked) = (corpora.join("files"), TempDir::new().expect("a temporary folder"));
     for (archive, folder) in [("file-type-fixtures.zip", "types"), ("image-rs-tests.zip", "pictures")] {
         let mut unzip = Command::new("python3");
         unzip.args(["-m", "zipfile", "--extract"]).arg(collection.join(archive)).arg(unpacked.path().join(folder));
@@ -66,8 +67,8 @@ async fn difficult_files_give_expected_results_within_limits() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn heavy_corpus_files_give_expected_results_within_limits() {
-    Box::pin(check_files(collected())).await;
+async fn heavy_corpus_or_sample_files_give_expected_results_within_limits() {
+    Box::pin(check_files(corpora().as_deref().map_or_else(generated_files, collected))).await;
 }
 
 async fn check_files(files: Vec<(String, Vec<u8>)>) {
