@@ -6,6 +6,7 @@ use hubbub_protocol::{
     event::{Event, EventBody, EventClass, EventKind, Head, redaction},
     frame::Frame,
     ids::{Seq, UserId},
+    room::THREAD_NAME,
 };
 use hubbub_storage::StoredEvent;
 
@@ -68,6 +69,13 @@ impl Delivery {
         event.flatten().and_then(|event| event.body.cut()).is_some_and(|to| to > cursor)
     }
 
+    /// Whether it takes a thread's title away or closes it, as an erasure and a move do before they clear its log.
+    fn clears_settings(&self) -> bool {
+        let event = self.is(EventKind::RoomUpdated).then(|| Event::decode(self.frame.payload()).ok()).flatten();
+        let Some(EventBody::RoomUpdated { changed }) = event.map(|event| event.body) else { return false };
+        changed.contains_key("archived") || changed.get("name").is_some_and(|name| name == THREAD_NAME)
+    }
+
     /// Whether it deletes messages.
     pub(super) fn deletes(&self) -> bool {
         self.head.is_some_and(|head| head.kind.deletes())
@@ -89,8 +97,16 @@ pub(super) fn redact_deleted<'a>(past: &mut VecDeque<Delivery>, deletions: impl 
 }
 
 /// Drops the start of `past`, up to the last `thread.created` whose message a later event among `edits` has changed.
-/// Its title may have changed too, and only the store has the new one.
-pub(super) fn drop_outdated_titles<'a>(past: &mut VecDeque<Delivery>, edits: impl Iterator<Item = &'a Delivery>) {
+/// Its title may have changed too, and only the store has the new one. The same goes for settings that were cleared.
+pub(super) fn drop_outdated_titles<'a>(
+    past: &mut VecDeque<Delivery>,
+    edits: impl Iterator<Item = &'a Delivery> + Clone,
+) {
+    if let Some(cleared) = edits.clone().filter(|edit| edit.clears_settings()).map(|edit| edit.seq).max()
+        && let Some(last) = past.iter().rposition(|old| old.seq < cleared && old.is(EventKind::RoomUpdated))
+    {
+        past.drain(..=last);
+    }
     if !past.iter().any(|delivery| delivery.is(EventKind::ThreadCreated)) {
         return;
     }

@@ -93,6 +93,8 @@ pub fn build_part(group: &Group, stored: &[Seq], count: usize, first: Seq) -> (V
         if let Some(thread) = &item.thread {
             let mut room = thread.room.clone();
             room.parent = Some(Parent { room: group.room, seq });
+            // Lists of threads go by this time until there is a reply.
+            room.created_at = room.created_at.min(ts);
             let body = EventBody::ThreadCreated { target: seq, room: room.id, title: room.name.clone() };
             events.push(ImportedEvent { by: item.by, ts, key: None, body });
             effects.extend(thread.ext.clone().map(|ext| Effect::PutImported {
