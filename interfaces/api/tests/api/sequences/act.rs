@@ -55,6 +55,7 @@ impl Trial<'_> {
                 }
                 let message = self.model.message(id);
                 (message.mention, message.in_inbox_of, message.read_by) = (mention, [].into(), [].into());
+                message.is_quiet = false;
             }
             Action::Delete(id) => {
                 let message = &self.model.messages[&id];

@@ -312,7 +312,7 @@ impl Trial<'_> {
         let is_new = |one: &&Message| Some(one.place) == place && one.by != who && !one.read_by.contains(&who);
         let unread = Vec::from_iter(self.seen_by(Reader::Person(who)).filter(is_new));
         let naming = unread.iter().filter(|one| [Mention::Named(who), Mention::Everyone].contains(&one.mention));
-        if is_unread && unread.is_empty() || mentions > naming.count() as u64 {
+        if is_unread && unread.is_empty() || mentions > naming.filter(|one| !one.is_quiet).count() as u64 {
             return Err(self.fault("leaves an empty badge", format!("{who:?} in {place:?}, {mentions} mentions")));
         }
         Ok(())

@@ -27,6 +27,8 @@ pub(super) struct Message {
     /// Earlier versions, which only the log may show.
     pub(super) earlier: Vec<Word>,
     pub(super) mention: Mention,
+    /// Whether it has moved since it last mentioned anybody.
+    pub(super) is_quiet: bool,
     pub(super) is_forward: bool,
     pub(super) copy_of: Option<Id>,
     pub(super) in_inbox_of: BTreeSet<Who>,
@@ -162,6 +164,7 @@ impl Model {
             words: vec![Word { marker: id, by, day }],
             earlier: Vec::new(),
             mention: Mention::Nobody,
+            is_quiet: false,
             is_forward: false,
             copy_of: None,
             in_inbox_of: BTreeSet::new(),

@@ -66,7 +66,7 @@ impl Trial<'_> {
         let day = self.model.day;
         self.model.log(place).active = Some(day);
         let message = self.model.message(id);
-        (message.place, message.seq, message.arrived) = (place, seq, day);
+        (message.place, message.seq, message.arrived, message.is_quiet) = (place, seq, day, true);
         // A read marker cannot pass it while an earlier message of its new place is unread.
         message.read_by.clear();
     }
