@@ -25,6 +25,8 @@ planned_switch east
 has_synchronous_standby db1.east
 end_load
 step "the west rejoins, as root and in the other order"
+ends 4 "mount point" on db2.west root \
+  bash -ec "mount --bind /var/lib/postgresql/$version/main{,}; $(block "Bringing a region back")"
 rejoin db2.west root
 rejoin db1.west root
 prints '^on$' sql db1.west "SHOW ssl"

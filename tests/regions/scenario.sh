@@ -74,11 +74,11 @@ is_read_only() {
 
 # follows MACHINE...: a new message reaches each within 10 s, whatever Hubbub says about them.
 follows() {
-  local machine deadline seq
-  seq="$(api "rooms/$room/messages" --json '{"text": "replicated"}' | jq -r .seq)"
+  local machine deadline text="replicated $EPOCHREALTIME"
+  say "$text"
   for machine in "$@"; do
     deadline=$((SECONDS + 10))
-    until [ "$(ask "$machine" "SELECT max(seq) FROM message WHERE room_id = $room")" = "$seq" ]; do
+    until [ "$(ask "$machine" "SELECT count(*) FROM message WHERE position('$text' IN body) > 0")" = 1 ]; do
       [ "$SECONDS" -lt "$deadline" ] || fail "$machine does not receive new messages"
       sleep 0.2
     done

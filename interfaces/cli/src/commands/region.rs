@@ -56,7 +56,8 @@ pub enum RegionCommand {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
 pub struct How {
-    /// PostgreSQL's data directory on this machine. Unless its server follows, it is moved aside and replaced by a copy.
+    /// PostgreSQL's data directory on this machine. Unless its server follows, it is moved aside and replaced by
+    /// a copy.
     #[arg(long, value_name = "DIR")]
     pub pgdata: Option<PathBuf>,
     /// A shell command that does it, if Patroni or an operator manages the database.
@@ -149,8 +150,8 @@ fn to_rejoin(servers: &[String]) -> impl Iterator<Item = String> {
 
 fn switched_text(region: &str, Switched { outcome, primary, unreachable, not_following }: &Switched) -> String {
     let next = format!(
-        "Its nodes start serving now, on {primary}. Next, run `hubbub doctor` here, and `hubbub region rejoin` for each \
-         database of the other region."
+        "Its nodes start serving now, on {primary}. Next, run `hubbub doctor` here, and `hubbub region rejoin` \
+         for each database of the other region."
     );
     let mut risk = "";
     let mut lines = vec![match outcome {
@@ -165,8 +166,8 @@ fn switched_text(region: &str, Switched { outcome, primary, unreachable, not_fol
                 (Loss::Unknown, _) => format!("at least {lost_events} events, and the full number is unknown"),
             };
             format!(
-                "`{region}` is the active region. What was acknowledged after {until} may be lost: {count}. Clients are \
-                 told as after a restore.\n{next}"
+                "`{region}` is the active region. What was acknowledged after {until} may be lost: {count}. \
+                 Clients are told as after a restore.\n{next}"
             )
         }
     }];

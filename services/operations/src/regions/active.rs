@@ -92,12 +92,14 @@ impl Observation {
         self.active.as_ref().map_or(0, |active| active.generation)
     }
 
-    /// Orders histories; positions in the log compare only within one. A fenced database has its successor's generation.
+    /// Orders histories; positions in the log compare only within one. A fenced database has its successor's
+    /// generation.
     pub(super) fn era(&self) -> (u64, bool) {
         (self.generation(), !self.progress.is_fenced)
     }
 
-    /// Orders servers by how much of the latest history they have, and then by how well they would serve as the primary.
+    /// Orders servers by how much of the latest history they have, and then by how well they would serve as the
+    /// primary.
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let progress = &self.progress;
         let fitness = (!progress.lacks_standby(), progress.followers, progress.applied);
@@ -214,8 +216,8 @@ impl Observer {
         }
         // A damaged directory must not stop a serving node. The cluster's upkeep reports it.
         let (observation, _) = read.ok()?;
-        // A session that began under a fence stays read-only after the fence is lifted. And among several hosts, another
-        // may have become the primary.
+        // A session that began under a fence stays read-only after the fence is lifted. And among several hosts,
+        // another may have become the primary.
         let is_only_standby = observation.is_standby && self.url.servers().len() == 1;
         self.server = (!observation.is_read_only || is_only_standby).then_some(server);
         Some(Observation { progress, ..observation })

@@ -132,7 +132,8 @@ impl Pgdata {
         PathBuf::from(format!("{}.{ending}", self.path.display()))
     }
 
-    /// Replaces the data by a copy of `source`, and starts it as a standby of `upstream`. Returns where the old data is.
+    /// Replaces the data by a copy of `source`, and starts it as a standby of `upstream`. Returns where the old
+    /// data is.
     pub(super) async fn replace(&self, source: &PostgresUrl, upstream: Conninfo) -> Result<PathBuf, Failure> {
         // Two runs would remove each other's copy.
         let lock = File::open(&self.path).map_err(|error| Failure::unread(&self.path, &error))?;

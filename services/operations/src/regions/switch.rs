@@ -28,7 +28,8 @@ use crate::{continuity, formation::directory::Stored, records, store_cluster};
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a promotion by a command may take.
 const PROMOTION_TIMEOUT: Duration = Duration::from_secs(120);
-/// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes every second.
+/// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes
+/// every second.
 const SILENCE: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -98,8 +99,8 @@ impl Switch<'_> {
             }
             Some((old, _)) => {
                 return Err(Failure::Refused(format!(
-                    "{best} is no standby of {old}: make it one with `hubbub region rejoin`; or switch the other region \
-                     off, and run this with --fenced to give up what only it has"
+                    "{best} is no standby of {old}: make it one with `hubbub region rejoin`; or switch the other \
+                     region off, and run this with --fenced to give up what only it has"
                 )));
             }
             None => (Box::pin(self.choose_survivor(regions, &mut servers, &own)).await?, None),
@@ -174,8 +175,8 @@ impl Switch<'_> {
         let (chosen, seen) = best_of(servers)?;
         if seen.is_standby && seen.progress.received > before.progress.received {
             return Err(Failure::Refused(format!(
-                "the other region is not fenced: {chosen} still receives its writes. Correct `cluster.other_region`, and \
-                 switch without --fenced"
+                "the other region is not fenced: {chosen} still receives its writes. Correct \
+                 `cluster.other_region`, and switch without --fenced"
             )));
         }
         let extent = |seen: &Observation| (seen.generation(), seen.events, seen.current_to);
@@ -210,13 +211,14 @@ impl Switch<'_> {
             seen.progress.lacks_standby() || current < servers.len().min(seen.progress.synchronous_wanted + 1);
         let obstacle = if !connect(&standby.url).await?.may_promote().await? {
             format!(
-                "this user may not promote {standby}: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote TO` the \
-                 user, or pass --promote-command"
+                "this user may not promote {standby}: on the primary, run `GRANT EXECUTE ON FUNCTION pg_promote \
+                 TO` the user, or pass --promote-command"
             )
         } else if lacks_standby {
             format!(
-                "once promoted, {standby} would wait for a synchronous standby that it does not have: start this region's \
-                 other server or run `hubbub region rejoin` for it, or empty `synchronous_standby_names` on this one"
+                "once promoted, {standby} would wait for a synchronous standby that it does not have: start this \
+                 region's other server or run `hubbub region rejoin` for it, or empty `synchronous_standby_names` \
+                  on this one"
             )
         } else {
             return Ok(());
@@ -253,7 +255,8 @@ impl Switch<'_> {
                     old.lift_fence().await?;
                 }
                 return Err(Failure::Failed(format!(
-                    "{late} has not caught up in {} s, so nothing was switched: repair its replication, and run this again",
+                    "{late} has not caught up in {} s, so nothing was switched: repair its replication, and run \
+                     this again",
                     CATCH_UP_TIMEOUT.as_secs()
                 )));
             }

@@ -169,8 +169,8 @@ async fn obstacle(
     Ok(read_only().or_else(|| {
         (was_down && !has_answered).then(|| {
             format!(
-                "the other region, which may have taken over meanwhile: a server of {} does not answer; if that region is off, run \
-                 `hubbub region switch --fenced` here",
+                "the other region, which may have taken over meanwhile: a server of {} does not answer; if that \
+                 region is off, run `hubbub region switch --fenced` here",
                 regions.other
             )
         })

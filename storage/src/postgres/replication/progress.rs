@@ -11,8 +11,8 @@ const PROGRESS: &str = "SELECT \
      CASE WHEN standby THEN pg_is_wal_replay_paused() ELSE false END, \
      EXISTS (SELECT FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase \
          WHERE datname = current_database() AND setrole = 0 AND 'default_transaction_read_only=on' = ANY(setconfig)), \
-     current_setting('wal_keep_size') = '0' AND (SELECT count(*) FROM pg_replication_slots WHERE slot_type = 'physical') \
-         < greatest(1, (SELECT count(*) FROM pg_stat_replication)), \
+     current_setting('wal_keep_size') = '0' AND (SELECT count(*) FROM pg_replication_slots WHERE slot_type = \
+         'physical') < greatest(1, (SELECT count(*) FROM pg_stat_replication)), \
      current_setting('synchronous_standby_names'), \
      ARRAY(SELECT coalesce(application_name, '') FROM pg_stat_replication) \
      FROM pg_is_in_recovery() AS standby";
