@@ -67,7 +67,10 @@ impl Trial<'_> {
         if turn.is_multiple_of(4) { self.look(views[turn / 4 * 7 % views.len()]).await } else { Ok(()) }
     }
 
-    async fn look_at_all(&self) -> Checked {
+    async fn look_at_all(&mut self) -> Checked {
+        // Late badges come first, since a new connection has the node count mentions again.
+        tokio::time::sleep(look::BADGE_DELAY).await;
+        self.look_at_pushes(&self.model.clone()).await?;
         for view in self.views() {
             self.look(view).await?;
         }
@@ -115,8 +118,8 @@ impl Player {
         self.runtime.block_on(play(&self.node, steps, dice, depth))
     }
 
-    /// Takes out ever smaller runs of steps, as long as the same kind of violation remains.
-    fn shrink(&mut self, steps: &mut Vec<Step>, violation: &mut Violation, depth: Depth) {
+    /// Takes out ever smaller runs of steps, as long as a violation remains that is not of a `known` kind.
+    fn shrink(&mut self, steps: &mut Vec<Step>, violation: &mut Violation, depth: Depth, known: &BTreeSet<String>) {
         let mut length = 4;
         loop {
             let (before, mut end) = (steps.len(), steps.len());
@@ -124,7 +127,7 @@ impl Player {
                 let (mut fewer, start) = (steps.clone(), end.saturating_sub(length));
                 fewer.drain(start..end);
                 if let Some(same) =
-                    self.play(&mut fewer, None, depth).err().filter(|new| new.kind == violation.kind)
+                    self.play(&mut fewer, None, depth).err().filter(|new| !known.contains(&new.kind))
                 {
                     (*steps, *violation) = (fewer, same);
                 }
@@ -180,11 +183,13 @@ fn random_sequences_agree_with_model() {
             let Err(mut violation) = player.play(&mut steps, Some(StdRng::seed_from_u64(seed)), depth) else {
                 continue;
             };
+            let known = kinds.lock().clone();
             if kinds.lock().insert(violation.kind.clone()) {
-                player.shrink(&mut steps, &mut violation, Depth::Glance(seed));
+                player.shrink(&mut steps, &mut violation, Depth::Glance(seed), &known);
                 if is_thorough {
-                    player.shrink(&mut steps, &mut violation, depth);
+                    player.shrink(&mut steps, &mut violation, depth, &known);
                 }
+                kinds.lock().insert(violation.kind.clone());
                 eprintln!("seed {seed}: {}", report(&steps, &violation));
             }
         }

@@ -26,7 +26,7 @@ pub(super) enum View {
 }
 
 /// Badges are pushed at most four times a second. This is paused time.
-const BADGE_DELAY: Duration = Duration::from_millis(300);
+pub(super) const BADGE_DELAY: Duration = Duration::from_millis(300);
 
 type Markers = BTreeSet<Id>;
 
