@@ -118,17 +118,21 @@ impl Player {
         self.runtime.block_on(play(&self.node, steps, dice, depth))
     }
 
-    /// Takes out ever smaller runs of steps, as long as a violation remains that is not of a `known` kind.
-    fn shrink(&mut self, steps: &mut Vec<Step>, violation: &mut Violation, depth: Depth, known: &BTreeSet<String>) {
+    /// Takes out ever smaller runs of steps, as long as a violation remains whose kind is wanted.
+    fn shrink(
+        &mut self,
+        steps: &mut Vec<Step>,
+        violation: &mut Violation,
+        depth: Depth,
+        is_wanted: impl Fn(&str) -> bool,
+    ) {
         let mut length = 4;
         loop {
             let (before, mut end) = (steps.len(), steps.len());
             while end > 0 {
                 let (mut fewer, start) = (steps.clone(), end.saturating_sub(length));
                 fewer.drain(start..end);
-                if let Some(same) =
-                    self.play(&mut fewer, None, depth).err().filter(|new| !known.contains(&new.kind))
-                {
+                if let Some(same) = self.play(&mut fewer, None, depth).err().filter(|new| is_wanted(&new.kind)) {
                     (*steps, *violation) = (fewer, same);
                 }
                 end = start.min(steps.len());
@@ -185,11 +189,17 @@ fn random_sequences_agree_with_model() {
             };
             let known = kinds.lock().clone();
             if kinds.lock().insert(violation.kind.clone()) {
-                player.shrink(&mut steps, &mut violation, Depth::Glance(seed), &known);
+                let (mut whole, mut first) = (steps.clone(), violation.clone());
+                player.shrink(&mut steps, &mut violation, Depth::Glance(seed), |new| !known.contains(new));
                 if is_thorough {
-                    player.shrink(&mut steps, &mut violation, depth, &known);
+                    player.shrink(&mut steps, &mut violation, depth, |new| !known.contains(new));
                 }
-                kinds.lock().insert(violation.kind.clone());
+                // Shrinking has led to another kind, which may be another fault.
+                if kinds.lock().insert(violation.kind.clone()) {
+                    let kind = first.kind.clone();
+                    player.shrink(&mut whole, &mut first, depth, |new| new == kind);
+                    eprintln!("seed {seed}: {}", report(&whole, &first));
+                }
                 eprintln!("seed {seed}: {}", report(&steps, &violation));
             }
         }
