@@ -8,9 +8,10 @@ has_synchronous_standby() {
 
 step "both regions start"
 start_network
-for machine in db{1,2}.{east,west}; do install_database "$machine"; done
+together install_database db{1,2}.{east,west}
 sql db1.east "$(block "The primary")"
-for machine in db2.east db1.west db2.west; do make_standby "$machine"; done
+together make_standby db2.east db1.west
+make_standby db2.west
 start_hubbub
 
 begin_load
@@ -68,7 +69,7 @@ sql db2.west "$(block "With one database left" 2)" >/dev/null
 has_synchronous_standby db2.west
 
 step "the east comes back, still cut off"
-for machine in db{1,2}.east; do start_database "$machine"; done
+together start_database db{1,2}.east
 start_nodes east
 all_nodes east "may have taken over"
 step "the east is connected, and rejoins"

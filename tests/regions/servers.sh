@@ -21,6 +21,7 @@ disconnect_regions() { ip -n east link set wan-east down; }
 start_network() {
   local region zone
   mount -t tmpfs tmpfs /run
+  mkdir /run/postgresql
   spawn delay python3 "$RIG/tests/rig/delay.py" wan-east wan-west 40
   for region in east west; do
     ip netns add "$region"
@@ -51,7 +52,7 @@ on() {
   HUBBUB_CONFIG="$PWD/$1/hubbub.toml" within "${1#*.}" unshare --mount bash -ec '
     for folder in etc var/lib var/log run; do
       install -d -o postgres -g postgres "$1/$folder"
-      mount --bind --mkdir "$1/$folder" "/$folder/postgresql"
+      mount --bind "$1/$folder" "/$folder/postgresql"
     done
     exec setpriv --reuid "$2" --regid "$2" --init-groups "${@:3}"' on "$@"
 }
@@ -70,6 +71,16 @@ install_database() {
   { block "Every database" 2 && echo "${2:-}"; } >>"$settings/pg_hba.conf"
   block "The nodes" | for_region "${1#*.}" | install -o postgres -m 600 /dev/stdin "$1/hubbub.toml"
   start_database "$1"
+}
+
+# together FUNCTION MACHINE...: calls it for all at once.
+together() {
+  local machine job jobs=()
+  for machine in "${@:2}"; do
+    "$1" "$machine" &
+    jobs+=("$!")
+  done
+  for job in "${jobs[@]}"; do wait "$job"; done
 }
 
 make_standby() { on "$1" postgres bash -ec "$(block "The standbys" | sed "s/UPSTREAM/$(upstream_of "$1")/")"; }
