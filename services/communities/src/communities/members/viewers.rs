@@ -13,7 +13,7 @@ use hubbub_protocol::{
     ids::{CommunityId, RoomId, UserId},
     names::folded,
     permissions::Permissions,
-    rest::{self, MemberGroup, MemberWindow, MentionSuggestions},
+    rest::{MemberGroup, MemberWindow, MentionSuggestions},
     roles::Role,
 };
 use hubbub_storage::metadata::Room;
