@@ -122,7 +122,7 @@ macro_rules! conformance_tests {
             moves:
                 references_follow_moves_that_no_log_remembers,
                 logged_moves_are_listed_and_followed,
-                thread_keeps_its_origin_and_names_its_users,
+                thread_keeps_its_origin_and_names_its_users;
             newest:
                 newest_returns_last_two_distinct_authors,
                 search_for_other_author_stops_after_1000_events,
@@ -180,7 +180,7 @@ macro_rules! conformance_tests {
                 community_is_stored_and_replaced,
                 name_lookup_returns_oldest_community,
                 member_joins_changes_and_leaves,
-                members_are_paged_and_filtered_by_prefix,
+                members_are_paged,
                 shared_community_or_conversation_makes_users_acquainted,
                 communities_are_found_by_owner_and_name,
             ;
@@ -255,13 +255,12 @@ macro_rules! conformance_tests {
                 message_request_update_is_compare_and_swap,
             ;
             member_search:
-                prefix_search_works_at_any_community_size,
                 grants_are_paged_and_rules_are_accepted,
                 member_paging_supports_every_order_and_filter,
             ;
             profiles:
                 profile_updates_by_field_and_survives_account_writes,
-                nickname_is_searchable_and_ends_with_membership,
+                nickname_ends_with_membership,
                 notes_outlast_membership_and_pending_warnings_require_it,
                 erasure_removes_one_users_profile_nicknames_and_notes,
             ;

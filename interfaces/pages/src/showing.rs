@@ -93,9 +93,14 @@ impl Source<'_> {
         };
         let shown_as: Vec<(UserId, UserId)> = people.iter().zip(&written).map(shown_as).collect();
         let people = distinct(shown_as.iter().map(|(_, shown)| *shown).collect());
-        let accounts = self.facts.users_in(self.metadata_cache(), place.community.id, &people).await?;
-        let shared = self.shared_names(place.community.id).await?;
-        let shown = named(&people, &accounts, &shared);
+        let mut published = self.facts.people(self.metadata_cache(), place.community.id, &people).await?;
+        for person in &mut published {
+            person.take_if(|person| {
+                let mut own = messages.iter().filter(|one| one.by == person.appearance.user && !one.is_imported);
+                own.any(|one| Some(one.ts) < person.since)
+            });
+        }
+        let shown = named(&people, &published);
         let people =
             shown_as.into_iter().filter_map(|(id, shown_as)| Some((id, shown.get(&shown_as)?.clone()))).collect();
         let mut names = Names { people, rooms: HashMap::new() };

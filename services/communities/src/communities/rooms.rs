@@ -351,7 +351,7 @@ impl RoomManager {
         let mut members: Vec<UserId> = Vec::new();
         loop {
             let after = members.last().copied();
-            let page = self.shared.env.store.room_members(room, after, OWN_MEMBERS_PAGE, None).await;
+            let page = self.shared.env.store.room_members(room, after, OWN_MEMBERS_PAGE).await;
             let page = page.or_unavailable()?;
             members.extend(page.iter().map(|user| user.id));
             if page.len() < OWN_MEMBERS_PAGE {

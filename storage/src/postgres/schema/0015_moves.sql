@@ -30,3 +30,10 @@ CREATE INDEX thread_origin_named ON thread_origin (named_by, room_id);
 
 CREATE INDEX saved_message_place ON saved_message (room_id, seq);
 CREATE INDEX scheduled_message_room ON scheduled_message (room_id);
+
+-- An imported thread without replies had the time of its import. It gets that of its message in the archive.
+UPDATE room SET active_at = (
+    SELECT least(room.created_at, floor(1000 * extract(epoch FROM CAST(substring(encode(body, 'escape')
+        FROM '"imported":[{]"id":"[^"]*","ts":"([12][0-9-]{9}T[0-9:.]{8,18}Z)"') AS timestamptz))))
+    FROM message WHERE room_id = room.parent_room AND seq = room.parent_seq
+) WHERE active_at IS NULL AND parent_room IS NOT NULL AND id IN (SELECT id FROM imported WHERE kind = 3 AND kind <> 1);

@@ -30,3 +30,10 @@ CREATE INDEX thread_origin_named ON thread_origin (named_by, room_id);
 
 CREATE INDEX saved_message_place ON saved_message (room_id, seq);
 CREATE INDEX scheduled_message_room ON scheduled_message (room_id);
+
+-- An imported thread without replies had the time of its import. It gets that of its message in the archive.
+UPDATE room SET active_at = (
+    SELECT min(room.created_at, CAST(round(86400000 *
+        (julianday(json_extract(CAST(substr(body, 2) AS TEXT), '$.data.imported.ts')) - 2440587.5)) AS INTEGER))
+    FROM message WHERE room_id = room.parent_room AND seq = room.parent_seq AND json_valid(CAST(substr(body, 2) AS TEXT))
+) WHERE active_at IS NULL AND parent_room IS NOT NULL AND id IN (SELECT id FROM imported WHERE kind = 3 AND kind <> 1);

@@ -116,7 +116,7 @@ impl MessageMoves {
         if !room.own_membership() {
             return Ok(BTreeSet::new());
         }
-        let users = self.shared.env.store.room_members(room.id, None, LISTED_MAX, None).await.or_unavailable()?;
+        let users = self.shared.env.store.room_members(room.id, None, LISTED_MAX).await.or_unavailable()?;
         Ok(users.iter().map(|user| user.id).collect())
     }
 }

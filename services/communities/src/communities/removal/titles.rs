@@ -108,7 +108,9 @@ impl Removal {
     pub(super) async fn retitle_after_mention(&self, event: &Event) -> Result<(), Refusal> {
         let (text, seq) = match &event.body {
             EventBody::MessageCreated(created) => (&created.text, event.seq),
-            EventBody::MessageEdited { text, target, .. } => (text, *target),
+            EventBody::MessageEdited { text, target, .. } | EventBody::MessageCompleted { text, target, .. } => {
+                (text, *target)
+            }
             _ => return Ok(()),
         };
         if !text.contains(&self.user.to_string()) {

@@ -47,7 +47,9 @@ impl RoomManager {
             Some(_) => false,
             None => {
                 permissions.has(Permissions::MANAGE_ROOM)
-                    || room.kind == RoomKind::Group && sets_only(change, &["name", "topic"])
+                    || room.kind == RoomKind::Group
+                        && permissions.has(Permissions::SEND)
+                        && sets_only(change, &["name", "topic"])
             }
         };
         if !may {
@@ -102,7 +104,7 @@ impl RoomManager {
                 return Ok(room);
             }
             let participants = match room.community {
-                None => store.room_members(id, None, GROUP_MEMBERS_MAX, None).await.or_unavailable()?,
+                None => store.room_members(id, None, GROUP_MEMBERS_MAX).await.or_unavailable()?,
                 Some(_) => Vec::new(),
             };
             let record = Record { by, body: EventBody::RoomUpdated { changed }, as_of, audit: None, job: None };
