@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [rust, journeys, browsers, api, artillery, quick-start, docs, fuzz, deps]
+        part: [rust, sequences, journeys, browsers, api, artillery, quick-start, docs, fuzz, deps]
     # The script installs what it needs from Debian's packages, as root, and `tests/api` creates a network namespace.
     container:
       image: rust:1.95-trixie

@@ -26,7 +26,7 @@ async fn upload_resumes_and_preview_writes_nothing() {
     let lab = Lab::new().await;
     let (operator, file) = (lab.world.owner("operator").await, json!({"name": "deck.log", "size": LOG.len()}));
     for (query, status) in [("", 404), ("?optional=true", 204)] {
-        assert_eq!(lab.world.request("GET", &format!("{PATH}{query}")).by(&operator).await.status, status);
+        assert_eq!(lab.send_request(&operator, &format!("GET {PATH}{query}"), Null).await.status, status);
     }
     let begin = format!("PUT {PATH}");
     assert_eq!(lab.code(&lab.ada, &begin, file.clone()).await, "forbidden");
