@@ -18,9 +18,7 @@ use tokio::sync::oneshot;
 
 use super::{
     Delivery, Follower, IDLE_TIMEOUT, PendingFollower, RING_MAX, RelayMessage, RelayState, Subscription,
-    UnreadFollower,
-    delivery::{drop_outdated_titles, redact_deleted},
-    wants,
+    UnreadFollower, delivery::redact_deleted, wants,
 };
 use crate::metadata_cache::Access;
 
@@ -46,7 +44,7 @@ impl RelayState {
             self.read_head(pending);
         } else if head.0 - after.0 > REPLAY_EVENTS_MAX || !permissions.has(Permissions::HISTORY) {
             self.admit(pending, head, None);
-        } else if after == head || self.ring.front().is_some_and(|oldest| oldest.seq <= after.next()) {
+        } else if after == head || self.ring_serves(after) {
             self.admit(pending, head, Some(Vec::new()));
         } else {
             self.read_past(pending, after);
@@ -176,7 +174,6 @@ impl RelayState {
             // Some may have been deleted after they were read.
             let mut past = VecDeque::from(past);
             redact_deleted(&mut past, self.ring.iter());
-            drop_outdated_titles(&mut past, self.ring.iter());
             past.append(&mut self.ring);
             self.ring = past;
         }

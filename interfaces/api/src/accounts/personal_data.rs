@@ -6,7 +6,7 @@ use std::{
 };
 
 use axum::{Json, extract::State, http::request::Parts, response::Response};
-use hubbub_actors::Caller;
+use hubbub_actors::{Caller, answer::unless_refused};
 use hubbub_app::{archive_files, state::App};
 use hubbub_archive::bundle::{Bundle, file_path};
 use hubbub_protocol::{
@@ -15,7 +15,9 @@ use hubbub_protocol::{
     event::EventBody,
     ids::{CommunityId, UserId},
     message::MessageState,
+    permissions::Permissions,
     rest,
+    thread_title::is_beginning_of,
 };
 use hubbub_storage::{
     NoteFilter, StoreError, StoredEvent,
@@ -96,12 +98,16 @@ async fn account_json(app: &App, user: &User, claimed: &[UserId]) -> Result<Valu
 }
 
 /// The export line for an event; `None` if it has no remaining content from this person.
-async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
+async fn activity(app: &App, reader: UserId, stored: &StoredEvent) -> Result<Option<Value>, Refusal> {
     let event = stored.decode().map_err(|error| store_refusal(&error))?;
     let seq = event.target().unwrap_or(event.seq);
     let found = app.store().message(event.room, seq).await.map_err(|error| store_refusal(&error))?;
+    let cache = app.hub.metadata_cache();
+    // Without it, the titles that others have given are not for this person to see.
+    let access = unless_refused(cache.access(reader, event.room).await)?;
+    let can_read = access.is_some_and(|access| access.permissions.has(Permissions::HISTORY));
     let mut line = match (event.body, found.filter(|message| !message.deleted)) {
-        (EventBody::MessageCreated(_), Some(message)) => message_line(app, message).await?,
+        (EventBody::MessageCreated(_), Some(message)) => message_line(app, message, can_read).await?,
         (EventBody::ReactionAdded { emoji, .. }, Some(message)) if message.has_reacted(&emoji, event.by) => {
             json!({"type": "reaction", "ts": event.ts, "emoji": emoji})
         }
@@ -112,6 +118,7 @@ async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refu
             json!({"type": "vote", "ts": event.ts, "answers": chosen.map(|(_, answer)| answer).collect::<Vec<_>>()})
         }
         (EventBody::ThreadCreated { title, .. }, Some(message)) if message.by != event.by => {
+            let title = Some(title).filter(|title| can_read || !is_beginning_of(title, &message.text));
             json!({"type": "thread", "ts": event.ts, "title": title})
         }
         // The community's log repeats a room's change, and names the room.
@@ -120,13 +127,13 @@ async fn activity(app: &App, stored: &StoredEvent) -> Result<Option<Value>, Refu
         }
         _ => return Ok(None),
     };
-    let room = app.hub.metadata_cache().room(event.room).await?;
+    let room = cache.room(event.room).await?.filter(|room| can_read || room.parent.is_none());
     (line["room"], line["seq"], line["room_name"]) =
         (json!(event.room), json!(seq), json!(room.map(|room| room.name.clone())));
     Ok(Some(line))
 }
 
-async fn message_line(app: &App, message: MessageState) -> Result<Value, Refusal> {
+async fn message_line(app: &App, message: MessageState, can_read: bool) -> Result<Value, Refusal> {
     let mut line =
         json!({"type": "message", "ts": message.written_at(), "text": message.text, "files": message.files});
     if let Some(poll) = message.poll {
@@ -137,6 +144,7 @@ async fn message_line(app: &App, message: MessageState) -> Result<Value, Refusal
     }
     if let Some((thread, _)) = message.thread
         && let Some(thread) = app.hub.metadata_cache().room(thread).await?
+        && (can_read || Box::pin(app.hub.rooms().origin_of(&thread)).await?.named_by == Some(message.by))
     {
         (line["title"], line["tags"]) = (json!(thread.name), json!(thread.tags));
     }
@@ -157,7 +165,7 @@ async fn write_data(app: &App, user: &User, bundle: Bundle) -> Result<(), Refusa
         let mut written = app.communities.personal_data().written_by(person).await?;
         while let Some(events) = written.next().await? {
             for event in &events {
-                let Some(line) = activity(app, event).await? else { continue };
+                let Some(line) = activity(app, user.id, event).await? else { continue };
                 bundle.write(format!("{line}\n").into()).await?;
             }
         }

@@ -109,10 +109,19 @@ async fn check_files(files: Vec<(String, Vec<u8>)>) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn s11_file_names_lose_paths_and_control_characters() {
+    Box::pin(check_names(None)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn heavy_corpus_or_sample_file_names_are_made_safe() {
+    Box::pin(check_names(corpora().as_deref())).await;
+}
+
+async fn check_names(corpora: Option<&Path>) {
     let mut names =
         vec!["../../up.png".to_owned(), "a\r\nb\u{202e}.png".to_owned(), format!("{}.png", "é".repeat(300))];
-    if let Some(collection) = collection() {
-        let listed = fs::read(collection.join("limits/file-names.json")).expect("a file");
+    if let Some(corpora) = corpora {
+        let listed = fs::read(corpora.join("files/limits/file-names.json")).expect("a file");
         names.extend(serde_json::from_slice::<Vec<String>>(&listed).expect("names"));
     }
     let node = Node::without_search();
