@@ -9,9 +9,7 @@ use hubbub_storage::{ErrorChain, StoreError, StoredEvent};
 use std::time::{Duration, Instant};
 
 use super::{
-    Delivery, FAN_OUT_SLICE, HEAL_EVENTS, RING_MAX, RelayMessage, RelayState,
-    delivery::{drop_outdated_titles, redact_deleted},
-    wants,
+    Delivery, FAN_OUT_SLICE, HEAL_EVENTS, RING_MAX, RelayMessage, RelayState, delivery::redact_deleted, wants,
 };
 use crate::{env::Counters, meter::Stamp};
 
@@ -122,9 +120,6 @@ impl RelayState {
         if delivery.deletes() {
             redact_deleted(&mut self.ring, std::iter::once(&delivery));
             self.message_deleted(delivery.target().unwrap_or(delivery.seq));
-        }
-        if delivery.is(EventKind::MessageEdited) || delivery.is(EventKind::RoomUpdated) {
-            drop_outdated_titles(&mut self.ring, std::iter::once(&delivery));
         }
         self.ring.push_back(delivery);
         if self.ring.len() > RING_MAX {

@@ -107,7 +107,7 @@ impl RoomManager {
             let Some(access) = unless_refused(metadata_cache.access(caller.user, room.id).await)? else { continue };
             if room.archived
                 && store.recorded_move(start_of(room.id)).await.or_unavailable()?.is_some()
-                && newest.seq == Seq(0)
+                && matches!(store.counts(&[room.id]).await.or_unavailable()?[..], [(0, _)])
             {
                 continue;
             }
