@@ -94,13 +94,14 @@ const READING: &[(&str, &str, i32)] = &[
     ("user list", "--all", 0),
 ];
 /// The commands that change something, read no store, or need two regions.
-const OTHER_COMMANDS: &str = "backup restore, chat live, chat send, community hand-over, completions, config check, \
-    config reference, config show, drill, file remove, file scan, import jsonl, init, job cancel, job retry, join, \
-    keys rotate, metrics reference, node drain, node remove, node undrain, people claim, people links, people remove, \
-    people unclaim, region rejoin, region status, region switch, search rebuild, serve, shard move, store compact, \
-    store migrate, store reuse, store upgrade, token create, token drop, token revoke, upgrade finalize, user create, \
-    user demote, user disable, user enable, user erase, user promote, user reset-factors, user reset-password, \
-    user token";
+const OTHER_COMMANDS: &str = "\
+    backup restore, chat live, chat send, community hand-over, completions, config check, config reference, \
+    config show, drill, file remove, file scan, import jsonl, init, job cancel, job retry, join, keys rotate, \
+    metrics reference, node dismiss, node drain, node remove, node undrain, people claim, people links, \
+    people remove, people unclaim, region rejoin, region status, region switch, search rebuild, serve, shard move, \
+    store compact, store migrate, store reuse, store upgrade, token create, token drop, token revoke, \
+    upgrade finalize, user create, user demote, user disable, user enable, user erase, user promote, \
+    user reset-factors, user reset-password, user token";
 
 /// Tables that may be empty in a recorded store, and why.
 const MAY_BE_EMPTY: &[(&[&str], &str)] = &[
