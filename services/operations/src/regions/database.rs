@@ -9,6 +9,8 @@ use tokio::time::{sleep, timeout};
 
 use super::active::Observation;
 
+/// Caps a long `connect_timeout`, or one dead server would hold up `doctor` and a switch for that long.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Why a server's state is not known. Each holds a sentence with the remedy.
@@ -45,7 +47,11 @@ pub(super) async fn connect(url: &PostgresUrl) -> Result<Server, Failure> {
 
 impl Database {
     pub(super) async fn ask(url: PostgresUrl) -> Self {
-        let answer = match Box::pin(Server::connect(&url)).await {
+        let connected = timeout(CONNECT_TIMEOUT, Box::pin(Server::connect(&url))).await;
+        let Ok(connected) = connected else {
+            return Self { answer: Err(NoAnswer::Away(format!("cannot reach {url}: start the server"))), url };
+        };
+        let answer = match connected {
             Ok(mut server) => Observation::with_progress(&mut server).await.map_err(|error| match error {
                 StoreError::Damaged(damage) => NoAnswer::Damaged(format!("{url}: {damage}")),
                 error => NoAnswer::Refused(error.to_string()),
