@@ -112,6 +112,13 @@ mod tests {
         }
     }
 
+    #[test]
+    fn other_programs_cannot_miss_the_root() {
+        let url: PostgresUrl = "postgres://db/chat?sslmode=require&sslrootcert=ca.pem".parse().expect("a URL");
+        let given: std::collections::BTreeMap<_, _> = url.libpq_parameters().into_iter().collect();
+        assert!(given["sslrootcert"].starts_with('/') && given["sslmode"] == "verify-ca");
+    }
+
     proptest::proptest! {
         #[test]
         fn url_parsing_never_panics_or_leaks_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {

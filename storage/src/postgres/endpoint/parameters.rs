@@ -3,7 +3,7 @@
 //! As in libpq, the URL comes first, then its service, then the environment. A refusal names one parameter, and never
 //! its value.
 
-use std::{collections::BTreeMap, env};
+use std::{collections::BTreeMap, env, path::PathBuf};
 
 use self::Takes::{Nothing, Number, OneOf, Text};
 use super::{files, syntax};
@@ -159,8 +159,39 @@ impl Parameters {
         }
     }
 
+    /// The parameters for a program that runs as another user and in another folder, with no less protection.
     pub(in crate::postgres) fn pairs(&self) -> Vec<(String, String)> {
-        self.0.clone().into_iter().collect()
+        let mut all = self.clone();
+        for name in ["sslrootcert", "sslcrl", "sslcrldir", "sslcert", "sslkey"] {
+            if !self.is(name, "system") {
+                let path = self.file(name).and_then(|path| std::path::absolute(path).ok()).unwrap_or_default();
+                all.set(name, &path.to_string_lossy());
+            }
+        }
+        // With `require`, libpq skips the check if it cannot find the root.
+        if all.get("sslrootcert").is_some() && all.sslmode() == "require" {
+            all.set("sslmode", "verify-ca");
+        }
+        all.0.into_iter().collect()
+    }
+
+    /// A certificate or key in place of its file's name, which earlier releases took from the environment.
+    pub(super) fn inline(&self, name: &str) -> Option<&str> {
+        self.get(name).filter(|content| content.contains("-----BEGIN"))
+    }
+
+    /// The file that a parameter names, or else libpq's usual one if that exists.
+    pub(super) fn file(&self, name: &str) -> Option<PathBuf> {
+        if let Some(path) = self.get(name) {
+            return self.inline(name).is_none().then(|| PathBuf::from(path));
+        }
+        files::in_home(match name {
+            "sslrootcert" => ".postgresql/root.crt",
+            "sslcrl" => ".postgresql/root.crl",
+            "sslcert" => ".postgresql/postgresql.crt",
+            "sslkey" => ".postgresql/postgresql.key",
+            _ => return None,
+        })
     }
 
     pub(super) fn sslmode(&self) -> &str {

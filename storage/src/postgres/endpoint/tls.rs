@@ -1,6 +1,6 @@
 //! TLS to a server, as its parameters ask. Files are read for each connection, so a renewed one needs no restart.
 
-use std::{fs, io, net::Ipv4Addr, path::PathBuf, sync::Arc};
+use std::{fs, io, net::Ipv4Addr, sync::Arc};
 
 use rustls::{
     CertificateError, ClientConfig, RootCertStore,
@@ -18,7 +18,6 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use super::{
     certificate::{Trust, Verifier, binding_hash, is_self_issued, parsed},
-    files::in_home,
     login::Channel,
     parameters::Parameters,
     socket::refusal,
@@ -152,7 +151,7 @@ fn trust(parameters: &Parameters, provider: &Arc<CryptoProvider>) -> Result<Opti
     let (mut roots, mut named) = (RootCertStore::empty(), Vec::<CertificateDer<'static>>::new());
     if parameters.is("sslrootcert", "system") {
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    } else if let Some(file) = read(parameters, "sslrootcert", "root.crt")? {
+    } else if let Some(file) = read(parameters, "sslrootcert")? {
         named = items(&file, "sslrootcert")?;
         named.retain(|der| parsed(der).is_ok_and(|root| root.validity().is_valid()));
     } else if parameters.sslmode().starts_with("verify-") {
@@ -182,7 +181,7 @@ fn trust(parameters: &Parameters, provider: &Arc<CryptoProvider>) -> Result<Opti
 }
 
 fn revocations(parameters: &Parameters) -> Result<Vec<CertificateRevocationListDer<'static>>, String> {
-    let mut lists: Vec<CertificateRevocationListDer<'static>> = match read(parameters, "sslcrl", "root.crl")? {
+    let mut lists: Vec<CertificateRevocationListDer<'static>> = match read(parameters, "sslcrl")? {
         Some(file) => items(&file, "sslcrl")?,
         None => Vec::new(),
     };
@@ -209,9 +208,8 @@ fn identity(parameters: &Parameters, provider: &CryptoProvider) -> Result<Option
     if parameters.is("sslcertmode", "disable") {
         return Ok(None);
     }
-    let Some(chain) = read(parameters, "sslcert", "postgresql.crt")? else { return Ok(None) };
-    let file = read(parameters, "sslkey", "postgresql.key")?
-        .ok_or("the client certificate needs its key: set `sslkey`")?;
+    let Some(chain) = read(parameters, "sslcert")? else { return Ok(None) };
+    let file = read(parameters, "sslkey")?.ok_or("the client certificate needs its key: set `sslkey`")?;
     if String::from_utf8_lossy(&file).contains("ENCRYPTED") {
         return Err("`sslpassword` is not supported: decrypt the client's key with `openssl pkey`".to_owned());
     }
@@ -221,17 +219,13 @@ fn identity(parameters: &Parameters, provider: &CryptoProvider) -> Result<Option
     Ok(Some(CertifiedKey::new(items(&chain, "sslcert")?, key)))
 }
 
-/// The file that the parameter `name` names, or else libpq's `usual` one if that exists.
-fn read(parameters: &Parameters, name: &str, usual: &str) -> Result<Option<Vec<u8>>, String> {
-    let path = match parameters.get(name) {
-        // Earlier releases took the content itself from the environment.
-        Some(content) if content.contains("-----BEGIN") => return Ok(Some(content.trim().into())),
-        Some(path) => Some(PathBuf::from(path)),
-        None => in_home(&format!(".postgresql/{usual}")),
-    };
+fn read(parameters: &Parameters, name: &str) -> Result<Option<Vec<u8>>, String> {
+    if let Some(content) = parameters.inline(name) {
+        return Ok(Some(content.trim().into()));
+    }
     let unread =
         |error: io::Error| format!("the file in `{name}` is not there, or this user may not read it ({error})");
-    path.map(fs::read).transpose().map_err(unread)
+    parameters.file(name).map(fs::read).transpose().map_err(unread)
 }
 
 fn items<T: PemObject>(file: &[u8], name: &str) -> Result<Vec<T>, String> {
