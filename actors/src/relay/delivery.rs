@@ -6,7 +6,6 @@ use hubbub_protocol::{
     event::{Event, EventBody, EventClass, EventKind, Head, redaction},
     frame::Frame,
     ids::{Seq, UserId},
-    room::THREAD_NAME,
 };
 use hubbub_storage::StoredEvent;
 
@@ -69,11 +68,16 @@ impl Delivery {
         event.flatten().and_then(|event| event.body.cut()).is_some_and(|to| to > cursor)
     }
 
-    /// Whether it takes a thread's title away or closes it, as an erasure and a move do before they clear its log.
-    fn clears_settings(&self) -> bool {
-        let event = self.is(EventKind::RoomUpdated).then(|| Event::decode(self.frame.payload()).ok()).flatten();
-        let Some(EventBody::RoomUpdated { changed }) = event.map(|event| event.body) else { return false };
-        changed.contains_key("archived") || changed.get("name").is_some_and(|name| name == THREAD_NAME)
+    /// Whether it has a title, a setting, a reason or an emoji's name. An edit, a move or an erasure may rewrite those
+    /// in the store without an event in this room, so they are never replayed from memory.
+    pub(super) fn may_be_rewritten(&self) -> bool {
+        let has = |part: &[u8]| self.frame.payload().windows(part.len()).any(|bytes| bytes == part);
+        match self.head.map(|head| head.kind) {
+            Some(EventKind::ThreadCreated | EventKind::RoomUpdated) => true,
+            Some(EventKind::MessageDeleted | EventKind::MemberRemoved) => has(br#""reason":""#),
+            Some(EventKind::ReactionAdded | EventKind::ReactionRemoved) => has(br#""emoji":":"#),
+            _ => false,
+        }
     }
 
     /// Whether it deletes messages.
@@ -93,32 +97,5 @@ pub(super) fn redact_deleted<'a>(past: &mut VecDeque<Delivery>, deletions: impl 
         if let Some(left) = redaction::redact(delivery.frame.payload(), &deletions) {
             delivery.frame = Arc::new(Frame::new(&left));
         }
-    }
-}
-
-/// Drops the start of `past`, up to the last `thread.created` whose message a later event among `edits` has changed.
-/// Its title may have changed too, and only the store has the new one. The same goes for settings that were cleared.
-pub(super) fn drop_outdated_titles<'a>(
-    past: &mut VecDeque<Delivery>,
-    edits: impl Iterator<Item = &'a Delivery> + Clone,
-) {
-    if let Some(cleared) = edits.clone().filter(|edit| edit.clears_settings()).map(|edit| edit.seq).max()
-        && let Some(last) = past.iter().rposition(|old| old.seq < cleared && old.is(EventKind::RoomUpdated))
-    {
-        past.drain(..=last);
-    }
-    if !past.iter().any(|delivery| delivery.is(EventKind::ThreadCreated)) {
-        return;
-    }
-    let edits = edits.filter(|delivery| delivery.is(EventKind::MessageEdited));
-    let edits: Vec<(Seq, Option<Seq>)> = edits.map(|edit| (edit.seq, edit.target())).collect();
-    let is_outdated = |delivery: &Delivery| {
-        delivery.is(EventKind::ThreadCreated) && {
-            let message = delivery.target();
-            edits.iter().any(|(seq, target)| *seq > delivery.seq && *target == message)
-        }
-    };
-    if let Some(last) = past.iter().rposition(is_outdated) {
-        past.drain(..=last);
     }
 }
