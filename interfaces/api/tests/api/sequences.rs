@@ -29,9 +29,8 @@ use self::{
 };
 
 const STEPS: Id = 16;
-const SEEDS: Range<u64> = 0..20;
-/// The first seeds, and each hundredth, are thorough.
-const THOROUGH_SEEDS: u64 = 4;
+/// The short run. These seeds, and each hundredth, are thorough.
+const SEEDS: Range<u64> = 0..8;
 /// An erasure or a person's export reads all logs of a node, so a node is replaced after this many sequences.
 const SEQUENCES_PER_NODE: usize = 10;
 
@@ -182,7 +181,7 @@ fn random_sequences_agree_with_model() {
     let work = || {
         let mut player = Player::new();
         for seed in std::iter::from_fn(|| seeds.lock().next()) {
-            let is_thorough = seed < THOROUGH_SEEDS || seed % 100 == 0 || env::var_os("HUBBUB_THOROUGH").is_some();
+            let is_thorough = SEEDS.contains(&seed) || seed % 100 == 0 || env::var_os("HUBBUB_THOROUGH").is_some();
             let (mut steps, depth) = (Vec::new(), if is_thorough { Depth::Thorough } else { Depth::Glance(seed) });
             let Err(mut violation) = player.play(&mut steps, Some(StdRng::seed_from_u64(seed)), depth) else {
                 continue;
