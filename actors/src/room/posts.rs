@@ -4,14 +4,14 @@ use hubbub_protocol::{
     error::Refusal, ids::UserId, message::MessageState, permissions::Permissions, rest::Thread, room::RoomKind,
     thread_title::is_beginning_of,
 };
-use hubbub_storage::metadata::Room;
+use hubbub_storage::{metadata::Room, moves::ThreadOrigin};
 
 use super::{
     NewPost, Rooms,
     json::Json,
     request::{Heading, NewThread, RoomRequest},
 };
-use crate::metadata_cache::Access;
+use crate::{answer::OrUnavailable as _, metadata_cache::Access};
 
 impl Rooms {
     /// Makes a message for a forum start a post, which is named after it.
@@ -51,6 +51,10 @@ impl Rooms {
         let request = RoomRequest::Thread { by, seq: first.seq, thread: Json::Value(Box::new(new)) };
         let started = self.call(first.room, request, Some(access)).await?.thread()?;
         self.settings_changed(&named).await;
+        if first.moved.is_some() {
+            let origin = ThreadOrigin { first_by: Some(first.by), named_by: Some(by), named_at: self.env().now() };
+            self.store().put_thread_origin(named.id, origin).await.or_unavailable()?;
+        }
         Ok(started)
     }
 }
