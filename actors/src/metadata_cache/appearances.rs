@@ -64,6 +64,15 @@ impl MetadataCache {
         Some(Appearance::of(user, &self.context_of(self.communities.get(&id)??, &policy, user.id, member), &policy))
     }
 
+    /// How a person appears outside communities, by those of their communities' rules that are cached.
+    pub(super) fn cached_appearance_elsewhere(&self, user: &User) -> Appearance {
+        let (mut appearance, own) = (Appearance::plain(user), self.memberships.get(&user.id).unwrap_or_default());
+        for there in own.communities.iter().filter_map(|member| self.cached_appearance(member.community, user)) {
+            appearance.hide_as(&there);
+        }
+        appearance
+    }
+
     /// The appearances of the accounts among `users`, in that order.
     ///
     /// # Errors

@@ -37,9 +37,9 @@ impl MetadataCache {
         match named {
             Named::User(user) => {
                 let user = self.users.get(&user)??;
-                let appearance =
-                    self.cached_room(room).and_then(|room| self.cached_appearance(room.community?, &user));
-                Some(appearance.map_or_else(|| user.display.clone(), |appearance| appearance.name()))
+                let community = self.cached_room(room).and_then(|room| room.community);
+                let appearance = community.and_then(|id| self.cached_appearance(id, &user));
+                Some(appearance.unwrap_or_else(|| self.cached_appearance_elsewhere(&user)).name())
             }
             Named::Room(other) => {
                 let (room, other) = (self.cached_room(room)?, self.cached_room(other)?);

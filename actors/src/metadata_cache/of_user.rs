@@ -7,10 +7,12 @@ use hubbub_protocol::{
     error::Refusal,
     ids::{RoomId, UserId},
     permissions::Permissions,
+    room::RoomKind,
 };
 use hubbub_storage::metadata::{Community, Room};
 
 use super::{MetadataCache, memberships::Memberships};
+use crate::answer::OrUnavailable as _;
 
 impl MetadataCache {
     pub(super) async fn memberships(&self, user: UserId) -> Result<Arc<Memberships>, Refusal> {
@@ -42,6 +44,34 @@ impl MetadataCache {
     pub(crate) fn is_known_to_share_a_community(&self, one: UserId, other: UserId) -> Option<bool> {
         let (one, other) = (self.memberships.get(&one)?, self.memberships.get(&other)?);
         Some(one.communities.iter().any(|member| other.of(member.community).is_some()))
+    }
+
+    /// Those among `users` whom a message of `author` in `room` does not notify: they have blocked the author, or the
+    /// room is a group that began before a ban parted them.
+    ///
+    /// # Errors
+    /// `unavailable`.
+    pub async fn shielded_from(
+        &self,
+        users: &[UserId],
+        author: UserId,
+        room: RoomId,
+    ) -> Result<Vec<UserId>, Refusal> {
+        let mut shielded = self.store.blockers(users, author).await.or_unavailable()?;
+        if self.room(room).await?.is_some_and(|room| room.kind == RoomKind::Group) {
+            for &user in users {
+                if self.are_parted_by_ban(user, author).await? {
+                    shielded.push(user);
+                }
+            }
+        }
+        Ok(shielded)
+    }
+
+    /// Whether one of two users is banned for good from a community of the other, and they share none.
+    pub(crate) async fn are_parted_by_ban(&self, one: UserId, other: UserId) -> Result<bool, Refusal> {
+        Ok(!self.share_a_community(one, other).await?
+            && self.store.are_parted_by_ban(one, other).await.or_unavailable()?)
     }
 
     /// Whether a user may know who is viewing a room. In a conversation, every participant must share a community

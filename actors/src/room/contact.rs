@@ -89,10 +89,7 @@ impl Rooms {
             }
             // Also the others, or a friend could bring a banned person back.
             for other in [others, &[sender]].concat() {
-                if other != recipient
-                    && !metadata_cache.share_a_community(other, recipient).await?
-                    && store.are_parted_by_ban(other, recipient).await.or_unavailable()?
-                {
+                if metadata_cache.are_parted_by_ban(other, recipient).await? {
                     return Ok(Contact::Banned);
                 }
             }

@@ -76,11 +76,9 @@ impl Notifier {
         let is_direct = self.metadata_cache.cached_room(room).is_some_and(|room| room.kind == RoomKind::Dm);
         if !is_direct && !reasons.is_empty() {
             let users: Vec<UserId> = reasons.keys().copied().collect();
-            match self.env.store.blockers(&users, author).await {
+            match self.metadata_cache.shielded_from(&users, author, room).await {
                 Ok(blockers) => reasons.retain(|user, _| !blockers.contains(user)),
-                Err(error) => {
-                    tracing::warn!(error = %ErrorChain(&error), "could not read who has blocked an author")
-                }
+                Err(refusal) => tracing::warn!(%refusal, "could not read who has blocked an author"),
             }
         }
         for (user, reason) in reasons {

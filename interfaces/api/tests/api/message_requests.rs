@@ -153,3 +153,16 @@ async fn only_a_bot_of_ones_own_community_skips_the_request() {
         }
     }
 }
+
+#[tokio::test]
+async fn banned_person_notifies_no_member_through_an_earlier_group() {
+    let lab = Lab::new().await;
+    let (bob, cyd, dan) = (&lab.bob, &lab.member("cyd").await, &lab.member("dan").await);
+    let group = begin_group(&lab, bob, &[cyd, dan]).await;
+    lab.done(&lab.ada, &format!("PUT ~/bans/{}", id_of(cyd)), json!({})).await;
+    for author in [cyd, dan] {
+        lab.message(author, &group, json!(format!("<@{}>", id_of(bob)))).await;
+        lab.message(author, &group, json!("@everyone")).await;
+    }
+    assert_eq!(lab.column(bob, "/v1/users/@me/mentions", "/message/by").await, json!([id_of(dan), id_of(dan)]));
+}

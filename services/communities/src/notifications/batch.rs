@@ -190,7 +190,7 @@ impl<'a> Batch<'a> {
             return Ok(Vec::new());
         }
         let rooms = about.level_rooms();
-        let blockers = store.blockers(&users, about.by).await.or_unavailable()?;
+        let blockers = metadata_cache.shielded_from(&users, about.by, about.room.id).await?;
         let levels = store.levels_of(&users, &rooms).await.or_unavailable()?;
         let levels: HashMap<_, _> = levels
             .iter()
