@@ -26,7 +26,7 @@ use axum::{
 use hubbub_app::state::App;
 use hubbub_base::{disk::Disk, failure::Failure};
 use hubbub_cluster::{control::MemberState, runtime::ClusterStatus};
-use hubbub_operations::{member::settling, startup::Startup};
+use hubbub_operations::{member::settling, regions, startup::Startup};
 use hubbub_protocol::ids::RoomId;
 use hubbub_storage::{ErrorChain, Store};
 use parking_lot::Mutex;
@@ -261,8 +261,16 @@ pub fn admin_router(readiness: &Arc<Readiness>) -> Router {
 }
 
 async fn readyz(State(readiness): State<Arc<Readiness>>, RawQuery(query): RawQuery) -> Response {
-    let Findings { reasons, warnings, waits_for_store } =
-        readiness.findings(query.as_deref() == Some("exclude=store")).await;
+    let query = query.unwrap_or_default().replace("%2C", ",");
+    let excludes = |check: &str| {
+        let lists = query.split('&').filter_map(|pair| pair.strip_prefix("exclude="));
+        lists.flat_map(|list| list.split(',')).any(|excluded| excluded == check)
+    };
+    let Findings { mut reasons, mut warnings, waits_for_store } = readiness.findings(excludes("store")).await;
+    // An orchestrator replaces the next node only once this one is ready.
+    if excludes("region") && regions::stands_by(&readiness.startup) && reasons.len() == 1 {
+        warnings.append(&mut reasons);
+    }
     let status = if reasons.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let mut answer = json!({"ready": reasons.is_empty(), "reasons": reasons, "warnings": warnings});
     if waits_for_store {
@@ -272,10 +280,11 @@ async fn readyz(State(readiness): State<Arc<Readiness>>, RawQuery(query): RawQue
 }
 
 async fn metrics(State(readiness): State<Arc<Readiness>>) -> Response {
-    let Some((_, metrics)) = readiness.up.get() else {
-        return (StatusCode::SERVICE_UNAVAILABLE, readiness.startup.waits_for()).into_response();
+    let text = match readiness.up.get() {
+        Some((_, metrics)) => metrics.text(),
+        None => Metrics::while_waiting(regions::stands_by(&readiness.startup)),
     };
-    match metrics.text() {
+    match text {
         Ok(text) => ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }

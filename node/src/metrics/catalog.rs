@@ -156,7 +156,9 @@ catalog! {
         ROLLBACK_UNDONE: Gauge "hubbub_store_rollback_lost_security_entries", "entries of the security log that are known to have been lost then";
         REGION_STANDBY: Gauge "hubbub_region_standby_up", "1 when the other region's database answers as a standby; shown only with [two regions](regions.md)";
         REGION_EVENTS: Gauge "hubbub_region_unreplicated_events", "events that a disaster would lose now; absent until the standby has answered once";
-        REGION_LAG: Gauge "hubbub_region_lag_seconds", "how far the standby is behind";
+        REGION_LAG: Gauge "hubbub_region_lag_seconds", "how far the most advanced standby is behind";
+        REGION_NOT_FOLLOWING: Gauge "hubbub_region_databases_not_following", "listed servers of both regions that do not answer, do not stream, or are over 10 s behind";
+        REGION_STANDING_BY: Gauge "hubbub_region_standing_by", "1 while the node waits only because the other region is active";
     }
     "Backups" {
         BACKUP_LAST: Gauge "hubbub_backup_last_timestamp_seconds", "when the last backup of this installation was made, in Unix time; 0 before the first";
@@ -197,6 +199,7 @@ catalog! {
     }
     "Cluster" {
         MEMBERS: Gauge "hubbub_cluster_members" ["state"] up to 4, "members as this node knows them, by state; the metrics of the cluster show on members only";
+        VANISHED: Gauge "hubbub_cluster_vanished_nodes", "former members that have [vanished](cluster.md#a-vanished-node), and were neither replaced nor dismissed";
         COASTING: Gauge "hubbub_cluster_coasting", "1 while no leader has confirmed this node for the time of a lease: it goes on, and what it says of presence and rights may be old";
         MAP_VERSION: Gauge "hubbub_cluster_map_version", "version of the map of shards here";
         RAFT_TERM: Gauge "hubbub_raft_term", "term; it grows when a leader is elected, so a change every minute is a fault";
@@ -214,6 +217,7 @@ catalog! {
         PEER_REFUSED: Counter "hubbub_peer_busy_total" ["class"] up to Class::ALL.len(), "messages to other nodes that were not taken because their class was full";
     }
     "Process" {
+        WAITING: Gauge "hubbub_waiting", "1 until the node serves; until then it shows only this, `hubbub_region_standing_by` and `hubbub_info`";
         UPTIME: Gauge "hubbub_uptime_seconds", "time since the start";
         INFO: Gauge "hubbub_info" ["version"] up to 1, "1, with the version that runs";
         PROCESS_CPU: Counter "process_cpu_seconds_total", "user and system CPU time";

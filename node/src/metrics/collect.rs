@@ -69,6 +69,7 @@ impl Parts {
         if let Some(member) = self.app.member.get() {
             cluster(&mut page, member);
         }
+        page.flag(name::WAITING, &[], false);
         page.count(name::UPTIME, &[], self.app.now().ms_since(self.started) / 1_000);
         process(&mut page, self.started);
         page.count(name::INFO, &[&self.app.settings.version], 1);
@@ -138,6 +139,8 @@ fn continuity(page: &mut Page, app: &App) {
     page.count(name::ROLLBACK_LOST, &[], app.rollback.as_ref().map_or(0, |rollback| rollback.lost));
     page.count(name::ROLLBACK_UNDONE, &[], app.rollback.as_ref().map_or(0, |rollback| rollback.undone.entries));
     if let Some(lag) = app.region.lag() {
+        page.flag(name::REGION_STANDING_BY, &[], false);
+        app.region.not_following().into_iter().for_each(|count| page.size(name::REGION_NOT_FOLLOWING, count));
         page.count(name::REGION_STANDBY, &[], u64::from(lag.is_standby));
         lag.events.into_iter().for_each(|events| page.count(name::REGION_EVENTS, &[], events));
         lag.seconds.into_iter().for_each(|seconds| page.count(name::REGION_LAG, &[], seconds));
@@ -244,6 +247,7 @@ pub fn cluster(page: &mut Page, member: &Member) {
         let members = status.members.iter().filter(|known| known.member.state == of).count();
         page.count(name::MEMBERS, &[state], members as u64);
     }
+    page.count(name::VANISHED, &[], member.vanished.load(Ordering::Relaxed));
     raft(page, &status);
     for peer in status.peers.iter().filter(|peer| peer.node != status.node).take(PEERS_MAX) {
         link(page, peer);

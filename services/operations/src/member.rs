@@ -11,7 +11,11 @@ mod life;
 pub mod quorum;
 pub mod settling;
 
-use std::{fmt, io::ErrorKind, sync::Arc};
+use std::{
+    fmt,
+    io::ErrorKind,
+    sync::{Arc, atomic::AtomicU64},
+};
 
 use hubbub_base::{
     config::{NodeConfig, peer_address::PeerListen},
@@ -42,6 +46,8 @@ pub struct Member {
     pub inbox: Arc<RuntimeInbox>,
     /// The membership stored in the data directory.
     pub membership: Membership,
+    /// How many nodes had vanished when the roster was last read.
+    pub vanished: AtomicU64,
     renewing: JoinHandle<()>,
 }
 
@@ -132,7 +138,7 @@ impl Member {
             poll_interval: POLL_INTERVAL,
         };
         let renewing = tokio::spawn(renewal.keep_fresh(certificate));
-        Ok(Self { cluster, join_service, transport, inbox, membership, renewing })
+        Ok(Self { cluster, join_service, transport, inbox, membership, vanished: AtomicU64::new(0), renewing })
     }
 
     /// Stops participating, then closes the links. Everything acknowledged is already on disk.

@@ -125,6 +125,13 @@ async fn heavy_vanished_node_is_reported_until_replaced_or_dismissed() {
     start_all(&named("last")).await[0].kill();
     removed().await;
     assert_eq!(vanished(&first), ["last"]);
+    let log = first.log();
+    let (_, admin) = log.lines().find_map(|line| line.split_once("health and metrics on ")).expect("an address");
+    eventually("the metric", async || {
+        let page = reqwest::get(format!("{admin}/metrics")).await.ok()?.text().await.ok()?;
+        page.contains("hubbub_cluster_vanished_nodes 1").then_some(())
+    })
+    .await;
     assert_eq!(hubbub(first.folder(), &["node", "dismiss", "first"]).status.code(), Some(5));
     json(first.folder(), &["node", "dismiss", "last", "--json"]);
     assert!(hubbub(first.folder(), drill).status.success());

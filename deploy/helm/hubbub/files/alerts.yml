@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           remedy: "start it, or look at its log; `hubbub doctor` looks at a stopped node too"
+      - alert: HubbubNotServing
+        expr: hubbub_waiting == 1 and hubbub_region_standing_by == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but does not serve"
+          remedy: "`hubbub health` says what it waits for"
       - alert: HubbubSlowAcknowledgements
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(hubbub_op_seconds_bucket{op="send"}[5m]))) > 0.5
         for: 5m
@@ -84,6 +91,13 @@ groups:
         annotations:
           summary: "a node of the cluster knows no leader"
           remedy: "start the voters that are down: `hubbub status` lists them"
+      - alert: HubbubNodeVanished
+        expr: max by (job) (hubbub_cluster_vanished_nodes) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "a node has vanished without an orderly stop"
+          remedy: "`hubbub status` names it: start or replace it, or run `hubbub node dismiss`"
       - alert: HubbubCoasting
         expr: hubbub_cluster_coasting == 1
         for: 1m
@@ -111,6 +125,13 @@ groups:
         annotations:
           summary: "losing this region now would lose {{ $value | humanizeDuration }} of messages"
           remedy: "`hubbub region status` counts them; repair the replication to the other region"
+      - alert: HubbubRegionDatabaseNotFollowing
+        expr: min by (job) (hubbub_region_databases_not_following) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "a database server does not follow the primary"
+          remedy: "`hubbub region status` names it; start it, or run `hubbub region rejoin` for it"
       - alert: HubbubRegionWithoutStandby
         expr: max by (job) (hubbub_region_standby_up) == 0
         for: 5m

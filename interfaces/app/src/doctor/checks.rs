@@ -9,6 +9,7 @@ mod identity;
 mod jobs;
 mod machine;
 mod proxies;
+mod regions;
 #[cfg(test)]
 mod samples;
 mod search;
@@ -27,7 +28,7 @@ pub fn check(facts: &Facts) -> Vec<Finding> {
     }
     findings.extend(store::check(&facts.store, facts.running && facts.waits_for.is_none()));
     findings.extend(facts.rollback.as_ref().and_then(|rollback| continuity::rollback(rollback, facts.now)));
-    findings.extend(facts.region.map(continuity::region));
+    findings.extend(facts.region.iter().flat_map(regions::check));
     findings.extend(facts.cache.iter().map(cache::check));
     findings.extend(facts.backups.iter().map(backup::check));
     findings.extend(facts.search.iter().map(search::check));

@@ -21,7 +21,8 @@ use hubbub_base::{
 };
 use hubbub_cluster::{identity::validity, transport::limits::SOCKET_BUFFER_BYTES};
 use hubbub_operations::{
-    cache, continuity::Rollback, membership, membership::Membership, startup::Startup, store_cluster,
+    cache, continuity::Rollback, membership, membership::Membership, regions::Survey, startup::Startup,
+    store_cluster,
 };
 use hubbub_protocol::{ids::RoomId, ports::Clock, time::Timestamp};
 use hubbub_storage::{ErrorChain, HintCache, PostgresStore, PostgresUrl, SqliteStore, Store};
@@ -68,7 +69,8 @@ pub async fn running(app: &AppState) -> Facts {
     let data_fault = conflict(async {
         if member.is_none() { store_cluster::check(app.store(), &app.settings.store, None).await } else { Ok(()) }
     });
-    let (jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
+    let (region, jobs, uploads, store, cache, mut cluster, data_fault) = tokio::join!(
+        app.region.survey(),
         tokio::time::timeout(STORE_TIMEOUT, app.hub.jobs().read_status()),
         uploads::probe(&app.files),
         probe_store(app.store(), &MachineClock),
@@ -104,7 +106,7 @@ pub async fn running(app: &AppState) -> Facts {
         store,
         cache,
         rollback,
-        region: app.region.lag(),
+        region,
         backups: Some(app.backups.status(app.now())),
         search: Some(app.search.status()),
         uploads: Some(uploads),
@@ -122,7 +124,11 @@ pub async fn starting(startup: &Startup) -> Facts {
     let (data_dir, config) = (&*startup.data_dir, &startup.config);
     let here = DoctorSettings::of(data_dir, config);
     let member = startup.member();
-    let (store, cache) = tokio::join!(inspect_store(data_dir, config), probe_configured_cache(&here.redis, config));
+    let (region, store, cache) = tokio::join!(
+        Survey::configured(config),
+        inspect_store(data_dir, config),
+        probe_configured_cache(&here.redis, config)
+    );
     Facts {
         running: true,
         waits_for: Some(startup.waits_for()),
@@ -136,7 +142,7 @@ pub async fn starting(startup: &Startup) -> Facts {
         store,
         cache,
         rollback: None,
-        region: None,
+        region,
         backups: None,
         search: None,
         uploads: None,
@@ -167,7 +173,7 @@ pub async fn stopped(data_dir: &Path, config: &NodeConfig) -> Facts {
         store,
         cache: probe_configured_cache(&here.redis, config).await,
         rollback: None,
-        region: None,
+        region: Survey::configured(config).await,
         backups: None,
         search: None,
         uploads: None,

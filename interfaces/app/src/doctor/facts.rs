@@ -6,7 +6,7 @@ use hubbub_backup::status::BackupStatus;
 use hubbub_base::{config::values::Connections, net::proxies::SharedAddress};
 use hubbub_cluster::control::{MemberState, VersionRange};
 use hubbub_jobs::KindStatus;
-use hubbub_operations::{continuity::Rollback, regions::Lag};
+use hubbub_operations::{continuity::Rollback, regions::Survey};
 use hubbub_protocol::{ids::NodeId, time::Timestamp};
 use hubbub_search_service::SearchStatus;
 use hubbub_storage::StoreInfo;
@@ -34,8 +34,8 @@ pub struct Facts {
     pub store: StoreFacts,
     /// The last time that the store went back in time, for a running node.
     pub rollback: Option<Rollback>,
-    /// How far the other region is behind, for a running node that has one.
-    pub region: Option<Lag>,
+    /// The database servers of both regions, if there are two.
+    pub region: Option<Survey>,
     /// The cache; `None` if none is configured.
     pub cache: Option<CacheFacts>,
     /// The backup status, for a running node.

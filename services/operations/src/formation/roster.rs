@@ -8,7 +8,7 @@
 //! * A new member takes the place of at most one absent node.
 //! * A running node whose entry was taken or lost signs on again within a second.
 
-use std::{fmt, time::Duration};
+use std::{fmt, sync::atomic::Ordering, time::Duration};
 
 use hubbub_base::{clock::SystemClock, config::StoreConfig, failure::Failure, store::record::Record};
 use hubbub_cluster::control::MemberState;
@@ -119,6 +119,8 @@ pub(super) async fn keep_up(store: &dyn Store, member: &Member, departed: &[Node
                 entry.absent_since.get_or_insert_with(|| SystemClock.now());
             }
         }
+        let vanished = roster.iter().filter(|entry| has_vanished(entry, member)).count();
+        member.vanished.store(vanished as u64, Ordering::Relaxed);
     };
     change(store, edit).await.map(drop)
 }
