@@ -8,6 +8,7 @@
 use std::{
     fs::{self, File, Metadata},
     io::{self, Read as _, Seek as _, SeekFrom, Write as _},
+    net::IpAddr,
     os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, chown, fchown},
     path::{Path, PathBuf},
     process::Stdio,
@@ -122,9 +123,11 @@ impl Pgdata {
     /// Where the running server itself says that it listens, with the credentials of `like`.
     pub(super) async fn local_url(&self, like: &PostgresUrl) -> Option<PostgresUrl> {
         let (host, port) = (self.lock_line(5).or_else(|| self.lock_line(4))?, self.lock_line(3)?);
-        let host = if ["*", "0.0.0.0", "::"].contains(&host.as_str()) { "localhost" } else { &host };
-        let mut local = Conninfo::of(like).with("host", host).with("port", &port);
+        let host = if ["*", "0.0.0.0", "localhost"].contains(&host.as_str()) { "127.0.0.1" } else { &host };
+        let mut local = Conninfo::of(like).with("port", &port);
         local.take("hostaddr");
+        // With an address, `host` remains the name that a certificate must have.
+        let local = local.with(if host.parse::<IpAddr>().is_ok() { "hostaddr" } else { "host" }, host);
         if self.is_running().await { local.url() } else { None }
     }
 

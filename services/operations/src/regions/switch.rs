@@ -11,7 +11,7 @@ use std::{path::Path, process::Stdio, time::Duration};
 
 use futures_util::future::join_all;
 use hubbub_base::{config::StoreConfig, failure::Failure, store::restored::restored_at};
-use hubbub_storage::Store;
+use hubbub_storage::{Store, StoreError};
 use tokio::time::{Instant, sleep};
 
 use self::report::report;
@@ -31,6 +31,8 @@ const PROMOTION_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the standby must receive nothing for the old region to count as stopped. A running cluster writes
 /// every second.
 const SILENCE: Duration = Duration::from_secs(3);
+/// A standby this far behind the old primary had stopped following, so a server of unknown state may have more.
+const STALE_MS: u64 = 10_000;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The operator's options for a switch.
@@ -179,10 +181,14 @@ impl Switch<'_> {
                  `cluster.other_region`, and switch without --fenced"
             )));
         }
+        let primary_until = Observation::saved(self.data_dir).and_then(|primary| primary.current_to);
+        let is_stale =
+            primary_until.zip(seen.current_to).is_some_and(|(theirs, ours)| theirs.ms_since(ours) > STALE_MS);
         let extent = |seen: &Observation| (seen.generation(), seen.events, seen.current_to);
         for database in servers.iter().filter(|_| !self.skips_unreachable) {
             let Err(why) = &database.answer else { continue };
-            let was_ahead = last_seen.get(&database.to_string()).is_some_and(|last| extent(last) > extent(&seen));
+            let was_ahead =
+                last_seen.get(&database.to_string()).map_or(is_stale, |last| extent(last) > extent(&seen));
             if was_ahead || !matches!(why, NoAnswer::Away(_)) {
                 return Err(Failure::Refused(format!(
                     "{database} may have more than {chosen}, so nothing was changed: {}. To give up what only it has, \
@@ -240,8 +246,14 @@ impl Switch<'_> {
             None => vec![chosen.clone()],
         };
         let mut old = connect(&old.url).await?;
-        old.fence(records::REGION, &Active::RECORD.encode(next)).await?;
-        let (end, deadline) = (Observation::with_progress(&mut old).await?, Instant::now() + CATCH_UP_TIMEOUT);
+        let interrupted = |error: StoreError| {
+            Failure::Failed(format!(
+                "the old region may be fenced, with no node serving, so run this again: {error}"
+            ))
+        };
+        old.fence(records::REGION, &Active::RECORD.encode(next)).await.map_err(interrupted)?;
+        let end = Observation::with_progress(&mut old).await.map_err(interrupted)?;
+        let deadline = Instant::now() + CATCH_UP_TIMEOUT;
         loop {
             join_all(behind.iter_mut().map(Database::ask_again)).await;
             behind.retain(|database| !database.follows(&end));
