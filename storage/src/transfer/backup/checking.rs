@@ -19,8 +19,10 @@ use crate::{
 
 /// Random rooms that a sample begins with, so that many small threads do not crowd them out.
 const ROOMS_FIRST: usize = 200;
-/// The longest stretch of one log that a sample counts: about 25 MB in the embedded store.
+/// The stretch of a log that one query counts: about 25 MB in the embedded store.
 const STRETCH_MAX: i64 = 100_000;
+/// The stretches of one log that a sample counts, so that time is left for other logs.
+const STRETCHES_MAX: i64 = 10;
 /// The newest events of each log, and the rows with each JSON column, that a sample decodes.
 const DECODED_MAX: i64 = 200;
 
@@ -96,7 +98,7 @@ impl Check {
         let first = self.pairs(first).await?;
         let (deadline, start) = (Instant::now() + time, first.first().map_or(0, |(room, _)| *room));
         for (room, head) in first {
-            self.sample_log(room, head).await?;
+            self.sample_log(room, head, deadline).await?;
             if Instant::now() >= deadline {
                 return Ok(());
             }
@@ -107,7 +109,7 @@ impl Check {
                 if Instant::now() >= deadline {
                     return Ok(());
                 }
-                self.sample_log(room, head).await?;
+                self.sample_log(room, head, deadline).await?;
                 below = room;
             }
         }
@@ -124,28 +126,27 @@ impl Check {
         Ok(self.pairs(sql).await?.pop())
     }
 
-    async fn sample_log(&mut self, room: i64, head: i64) -> Result<(), sqlx::Error> {
+    async fn sample_log(&mut self, room: i64, head: i64, deadline: Instant) -> Result<(), sqlx::Error> {
         if head < 1 || self.inspection.has_log(room) {
             return Ok(());
         }
         self.read("message", &format!("WHERE room_id = {room} AND seq > {}", head - DECODED_MAX)).await?;
         // Each `RandomState` has new random keys.
         let random = RandomState::new().hash_one(room).cast_signed();
-        let from = random.rem_euclid(head) / STRETCH_MAX * STRETCH_MAX + 1;
-        let to = head.min(from.saturating_add(STRETCH_MAX - 1));
-        let stretch = format!("FROM message WHERE room_id = {room} AND seq BETWEEN {from} AND {to}");
-        let counted = self.pairs(format!("SELECT count(*), max(seq) {stretch}")).await?;
-        if counted == [(to - from + 1, to)] {
-            self.inspection.add_run(room, 1, head);
-            return Ok(());
+        let stretches = (head - 1) / STRETCH_MAX + 1;
+        let start = if stretches > STRETCHES_MAX { random.rem_euclid(stretches) * STRETCH_MAX } else { 0 };
+        let end = head.min(start.saturating_add(STRETCHES_MAX * STRETCH_MAX));
+        let (mut counted_to, mut is_whole) = (start, true);
+        while counted_to < end && (counted_to == start || Instant::now() < deadline) {
+            let to = end.min(counted_to.saturating_add(STRETCH_MAX));
+            is_whole &= self.count_stretch(room, counted_to + 1, to).await?;
+            counted_to = to;
         }
-        let runs = format!(
-            "SELECT min(seq), max(seq) FROM (SELECT seq, seq - row_number() OVER (ORDER BY seq) AS run {stretch}) \
-             numbered GROUP BY run"
-        );
-        let outside = [(1, from - 1), (to.saturating_add(1), head)];
-        for (first, last) in self.pairs(runs).await?.into_iter().chain(outside) {
-            self.inspection.add_run(room, first, last);
+        // The rest is outside the sample.
+        self.inspection.add_run(room, 1, start);
+        self.inspection.add_run(room, counted_to.saturating_add(1), head);
+        if is_whole {
+            return Ok(());
         }
         // A cut or the room's deletion may explain what is missing.
         let index = if matches!(self.snapshot.connection, StoreConnection::Sqlite(_)) {
@@ -155,6 +156,24 @@ impl Check {
         };
         self.read("message", &format!("{index} WHERE room_id = {room} AND kind IN (4, 7, 8) AND kind = 4")).await?;
         self.read("room", &format!("WHERE id = {room}")).await
+    }
+
+    /// Notes which of the events `from` to `to` exist. Returns whether all do.
+    async fn count_stretch(&mut self, room: i64, from: i64, to: i64) -> Result<bool, sqlx::Error> {
+        let stretch = format!("FROM message WHERE room_id = {room} AND seq BETWEEN {from} AND {to}");
+        let counted = self.pairs(format!("SELECT count(*), max(seq) {stretch}")).await?;
+        if counted == [(to - from + 1, to)] {
+            self.inspection.add_run(room, from, to);
+            return Ok(true);
+        }
+        let runs = format!(
+            "SELECT min(seq), max(seq) FROM (SELECT seq, seq - row_number() OVER (ORDER BY seq) AS run {stretch}) \
+             numbered GROUP BY run"
+        );
+        for (first, last) in self.pairs(runs).await? {
+            self.inspection.add_run(room, first, last);
+        }
+        Ok(false)
     }
 
     async fn finish(self) -> Damage {
