@@ -22,7 +22,7 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use futures_util::future::BoxFuture;
@@ -147,6 +147,7 @@ impl Endpoint {
     /// A connection with a server session of its own.
     pub(super) fn connect(&self) -> BoxFuture<'_, Result<PgConnection, sqlx::Error>> {
         Box::pin(async move {
+            let begun = Instant::now();
             let opened = self.open().await;
             let (mut connection, way) = opened.inspect_err(|_| self.is_unpooled.store(false, Ordering::Relaxed))?;
             if let Way::Relayed(announced) = way {
@@ -155,9 +156,10 @@ impl Endpoint {
                 self.is_unpooled.store(!is_pooled, Ordering::Relaxed);
                 if is_pooled {
                     let another = Box::pin(async { self.open().await.map(|(connection, _)| connection) });
-                    pooler::ensure_own_session(&mut connection, another).await?;
+                    pooler::ensure_own_session(&mut connection, another, begun.elapsed()).await?;
                 }
             }
+            pooler::ensure_own_statements(&mut connection).await?;
             Ok(connection)
         })
     }

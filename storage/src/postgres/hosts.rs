@@ -21,7 +21,7 @@ use super::endpoint::Endpoint;
 
 /// How long only the last primary is tried, and how long to wait for a newer one once a primary has responded.
 const HEAD_START: Duration = Duration::from_secs(1);
-/// How long to look for a primary before falling back to a standby. Shorter than the connection timeout.
+/// How long to look for a primary before falling back to a standby. A longer `connect_timeout` extends it.
 const PRIMARY_TIMEOUT: Duration = Duration::from_secs(3);
 /// Stands for "no server has been found yet".
 const NONE: usize = usize::MAX;
@@ -129,8 +129,9 @@ impl Hosts {
                         if at == last && rank.is_writable {
                             break;
                         }
-                        let wait = if rank.is_primary { begun.elapsed() + HEAD_START } else { PRIMARY_TIMEOUT };
-                        deadline = Some(begun + wait.min(PRIMARY_TIMEOUT));
+                        let limit = self.timeout().saturating_sub(HEAD_START);
+                        let wait = if rank.is_primary { begun.elapsed() + HEAD_START } else { limit };
+                        deadline = Some(begun + wait.min(limit));
                     }
                 }
                 // A refusal is more informative than a timeout.

@@ -98,7 +98,7 @@ impl Parameters {
         }
         for &(name, fallback, takes) in ALL {
             let (value, origin) = match (all.remove(name), variable(fallback)) {
-                (Some(value), _) => (value, "the store's URL"),
+                (Some(value), _) => (value, "the URL"),
                 (None, Some(value)) => (value, fallback),
                 (None, None) => continue,
             };

@@ -18,7 +18,7 @@ pub(in crate::postgres) const SHARES_SESSIONS: &str = "the database is behind a 
 /// What an operator is told about a pooler that lets a client in and then makes it wait.
 pub(in crate::postgres) const NO_SESSION: &str = "the database accepts connections but gives them no session: if it is \
      behind a pooler, check the server, or raise `default_pool_size` to cover the connections of all nodes";
-/// How long to wait for a second session. A full pool in session mode never gives one.
+/// How much longer than the first a second session may take. A full pool in session mode never gives one.
 const SECOND_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// PgBouncer renames prepared statements, this one included, only when it shares sessions.
@@ -43,6 +43,7 @@ pub(super) async fn is_between(
 pub(super) async fn ensure_own_session(
     connection: &mut PgConnection,
     another: BoxFuture<'_, Result<PgConnection, sqlx::Error>>,
+    first_took: Duration,
 ) -> Result<(), sqlx::Error> {
     // Some proxies reserve a session only once something is set in it.
     connection.execute("SET application_name = 'hubbub'").await?;
@@ -55,15 +56,18 @@ pub(super) async fn ensure_own_session(
         let _ = other.close().await;
         Ok::<_, sqlx::Error>(seen)
     };
-    if let Ok(Ok(seen)) = timeout(SECOND_TIMEOUT, second).await {
+    if let Ok(Ok(seen)) = timeout(first_took + SECOND_TIMEOUT, second).await {
         is_shared |= seen.contains(&own);
     }
-    // Several poolers behind one address may have given each connection a pool of its own.
-    if is_shared
-        || process(connection).await? != own
-        || sqlx::query(IS_RENAMED).fetch_one(connection).await?.try_get::<bool, _>(0)?
-    {
+    if is_shared || process(connection).await? != own {
         return Err(refusal(SHARES_SESSIONS));
     }
     Ok(())
+}
+
+/// Finds a PgBouncer that the other checks miss: one of several behind an address, or one that has taken a server's
+/// address. One that does not rename statements soon mislays them, which is reported in the same words.
+pub(super) async fn ensure_own_statements(connection: &mut PgConnection) -> Result<(), sqlx::Error> {
+    let is_renamed: bool = sqlx::query(IS_RENAMED).fetch_one(connection).await?.try_get(0)?;
+    if is_renamed { Err(refusal(SHARES_SESSIONS)) } else { Ok(()) }
 }

@@ -15,13 +15,12 @@ pub(in crate::postgres) fn without_scheme(url: &str) -> Option<&str> {
 }
 
 pub(super) fn unreadable() -> String {
-    format!("the store's URL cannot be read: {FORM}")
+    format!("the URL cannot be read: {FORM}")
 }
 
 /// The decoded parameters. `host` and `port` are lists with commas.
 pub(super) fn split(url: &str, is_known: fn(&str) -> bool) -> Result<BTreeMap<String, String>, String> {
-    let rest =
-        without_scheme(url.trim()).ok_or_else(|| format!("the store's URL is none of PostgreSQL's: {FORM}"))?;
+    let rest = without_scheme(url.trim()).ok_or_else(|| format!("the URL is none of PostgreSQL's: {FORM}"))?;
     let (credentials, rest) = split_credentials(rest, is_known);
     let (user, password) = credentials.split_once(':').unwrap_or((credentials, ""));
     let (place, query) = rest.split_once('?').unwrap_or((rest, ""));
@@ -58,7 +57,7 @@ pub(super) fn split(url: &str, is_known: fn(&str) -> bool) -> Result<BTreeMap<St
             _ if raw.contains('@') || !name.chars().all(|c| c.is_ascii_alphabetic() || c == '_' || c == '-') => {
                 return Err(unreadable());
             }
-            _ => return Err(format!("the store's URL has the unknown parameter `{name}`: correct or remove it")),
+            _ => return Err(format!("the URL has the unknown parameter `{name}`: correct or remove it")),
         };
         all.insert(name.to_owned(), value.to_owned());
     }
