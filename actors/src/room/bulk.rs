@@ -27,7 +27,7 @@ use super::{
     RoomRequest, Rooms,
     json::Json,
     keys::SKEW_MS,
-    moving::{Fingerprint, MergedTitle, MessageCopy, ThreadCopy, missing_events, stand_in, title_key},
+    moving::{Fingerprint, MergedTitle, MessageCopy, ThreadCopy, heading_keys, missing_events, stand_in},
 };
 use crate::{
     answer::{OrUnavailable as _, busy, unless_refused},
@@ -209,13 +209,19 @@ impl Rooms {
         let origin = self.origin_of(&old).await?;
         let named_by = origin.named_by.unwrap_or(first.by);
         let Some(target) = self.metadata_cache().room(to).await?.filter(|room| room.parent.is_none()) else {
-            match MergedTitle::of(&old.name, named_by, &first) {
+            let [title_key, topic_key] = heading_keys(key);
+            match MergedTitle::of(&old.name, named_by, origin.named_at, &first) {
                 MergedTitle::Dropped => {}
                 MergedTitle::Joined(text) => first.text = text,
                 MergedTitle::Apart => {
                     let title = stand_in(start_of(old.id), named_by, origin.named_at, old.name);
-                    Box::pin(self.copy(by, &title, None, to, title_key(key))).await?;
+                    Box::pin(self.copy(by, &title, None, to, title_key)).await?;
                 }
+            }
+            if !old.topic.is_empty() {
+                let (author, ts) = self.last_set(old.id, "topic").await?.unwrap_or((named_by, origin.named_at));
+                let topic = stand_in(start_of(old.id), author, ts, old.topic);
+                Box::pin(self.copy(by, &topic, None, to, topic_key)).await?;
             }
             return Box::pin(self.copy(by, &first, None, to, key)).await;
         };

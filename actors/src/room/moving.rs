@@ -15,6 +15,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
+/// A title that was chosen later than this after its message keeps its own date, which a purge goes by.
+const TITLED_WITHIN_MS: i64 = 3_600_000;
+
 /// A message on its way into another room.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct MessageCopy {
@@ -76,9 +79,9 @@ pub fn reply_key(first: MessageKey, reply: Seq) -> MessageKey {
     MessageKey(uuid::Uuid::from_u128(first.0.as_u128() ^ u128::from(reply.0)))
 }
 
-/// The key of the message that keeps the title of a merged thread. No reply has such a seq.
-pub(super) fn title_key(first: MessageKey) -> MessageKey {
-    reply_key(first, Seq(1 << 60))
+/// The keys of the messages that keep the title and the topic of a merged thread. No reply has such a seq.
+pub(super) fn heading_keys(first: MessageKey) -> [MessageKey; 2] {
+    [1 << 60, 1 << 59].map(|seq| reply_key(first, Seq(seq)))
 }
 
 /// A message that no log has. Without a text, it is a deleted one.
@@ -96,20 +99,21 @@ pub(super) enum MergedTitle {
     Dropped,
     /// The first message gets this text, which begins with the title.
     Joined(String),
-    /// It is a message of its own: the words are somebody else's, or the first message cannot take them.
+    /// It is a message of its own: the words are somebody else's or newer, or the first message cannot take them.
     Apart,
 }
 
 impl MergedTitle {
-    pub(super) fn of(title: &str, named_by: UserId, first: &MessageState) -> Self {
+    pub(super) fn of(title: &str, named_by: UserId, named_at: Timestamp, first: &MessageState) -> Self {
         if title == THREAD_NAME || is_beginning_of(title, &first.text) || first.text.contains(title) {
             return Self::Dropped;
         }
         // A later import would put the archive's text back.
         let is_fixed =
             first.deleted || first.poll.is_some() || first.forwarded.is_some() || first.imported.is_some();
+        let is_own = named_by == first.by && named_at <= first.written_at().plus_ms(TITLED_WITHIN_MS);
         match Text::parse(format!("{title}\n\n{}", first.text).trim_end().to_owned()) {
-            Ok(text) if named_by == first.by && !is_fixed => Self::Joined(text.into_string()),
+            Ok(text) if is_own && !is_fixed => Self::Joined(text.into_string()),
             _ => Self::Apart,
         }
     }

@@ -100,8 +100,8 @@ impl Retention {
         runner.periodic(periodic, self, |this| async move { this.apply_to_all().await.map(|()| None) });
         runner.queue(self, |this, Apply { community }| async move {
             let Some(community) = this.shared.env.store.community(community).await? else { return Ok(()) };
-            MessageMoves::new(&this.shared).record_earlier().await?;
-            Ok(this.apply(&community, false).await?)
+            let recorded = MessageMoves::new(&this.shared).record_earlier().await;
+            Ok(this.apply(&community, false).await.and(recorded)?)
         });
         runner.queue(self, |this, Remove { room, to }| async move {
             while !this.shared.env.store.remove_events(room, to, REMOVED_AT_ONCE).await? {
@@ -176,8 +176,7 @@ impl Retention {
     }
 
     async fn apply_to_all(&self) -> Result<(), JobError> {
-        MessageMoves::new(&self.shared).record_earlier().await?;
-        let (mut after, mut outcome) = (None, Ok(()));
+        let (mut after, mut outcome) = (None, MessageMoves::new(&self.shared).record_earlier().await);
         loop {
             let communities = self.shared.env.store.list_communities(None, after, COMMUNITIES_AT_ONCE).await?;
             for community in &communities {

@@ -16,7 +16,7 @@ const DONE: &str = "earlier_moves_recorded";
 const PAGE: usize = 1_000;
 
 impl MessageMoves {
-    /// Must succeed before retention removes any event.
+    /// Runs before retention, which would remove the events that tell of the moves.
     pub(crate) async fn record_earlier(&self) -> Result<(), Refusal> {
         let (store, mut after) = (&self.shared.env.store, start_of(RoomId::from_raw(0)));
         if store.secret(DONE).await.or_unavailable()?.is_some() {
