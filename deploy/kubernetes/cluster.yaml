@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   podSelector:
     matchLabels:
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   maxUnavailable: 1
   # A pod that is not ready must not hold up the draining of its machine.
@@ -60,7 +60,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -71,7 +71,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 data:
   hubbub.toml: |
     [files]
@@ -92,7 +92,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   type: ClusterIP
   selector:
@@ -111,7 +111,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
     app.kubernetes.io/component: peers
 spec:
   clusterIP: None
@@ -135,7 +135,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   serviceName: hubbub-peers
   replicas: 3
@@ -150,7 +150,7 @@ spec:
       labels:
         app.kubernetes.io/name: hubbub
         app.kubernetes.io/instance: hubbub
-        app.kubernetes.io/version: "0.13.0"
+        app.kubernetes.io/version: "0.14.0"
       annotations:
         checksum/config: b76ffe2050f9398a7d580f1139c213f1ffa1e157800576479e15035cf846f53c
     spec:
@@ -183,7 +183,7 @@ spec:
               app.kubernetes.io/instance: hubbub
       containers:
         - name: hubbub
-          image: "hubbub:0.13.0"
+          image: "hubbub:0.14.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             readOnlyRootFilesystem: true
@@ -308,7 +308,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
   annotations:
     nginx.ingress.kubernetes.io/proxy-body-size: "0"
     nginx.ingress.kubernetes.io/proxy-read-timeout: "90"

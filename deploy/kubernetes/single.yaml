@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   podSelector:
     matchLabels:
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -53,7 +53,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 data:
   hubbub.toml: |
     [listen]
@@ -70,7 +70,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   type: ClusterIP
   selector:
@@ -89,7 +89,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
     app.kubernetes.io/component: peers
 spec:
   clusterIP: None
@@ -113,7 +113,7 @@ metadata:
   labels:
     app.kubernetes.io/name: hubbub
     app.kubernetes.io/instance: hubbub
-    app.kubernetes.io/version: "0.13.0"
+    app.kubernetes.io/version: "0.14.0"
 spec:
   serviceName: hubbub-peers
   replicas: 1
@@ -128,7 +128,7 @@ spec:
       labels:
         app.kubernetes.io/name: hubbub
         app.kubernetes.io/instance: hubbub
-        app.kubernetes.io/version: "0.13.0"
+        app.kubernetes.io/version: "0.14.0"
       annotations:
         checksum/config: 9566cfcb9e0cdfc4484bdce84edb33bb9e3869cb76cf8370275d35668a886a23
     spec:
@@ -161,7 +161,7 @@ spec:
               app.kubernetes.io/instance: hubbub
       containers:
         - name: hubbub
-          image: "hubbub:0.13.0"
+          image: "hubbub:0.14.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             readOnlyRootFilesystem: true

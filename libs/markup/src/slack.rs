@@ -21,7 +21,7 @@ const PLACEHOLDER: char = '\0';
 fn bracketed(inner: &str, mention: &mut Mention<'_>) -> Option<String> {
     let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
     // The bracket before it is then part of the text, as in `<<https://ci.example|job>>`.
-    if target.contains('<') {
+    if target.contains('<') || label.contains("<http") {
         return None;
     }
     let (target, label) = (unescaped(target), unescaped(label));

@@ -6,7 +6,11 @@
 //! * A file that was removed here does not come back.
 
 use hubbub_protocol::{
-    attachment::Attachment, error::Refusal, file_name, limits::FILES_MAX, message::MessageState,
+    attachment::Attachment,
+    error::{ErrorCode, Refusal},
+    file_name,
+    limits::FILES_MAX,
+    message::MessageState,
 };
 
 use super::{
@@ -66,7 +70,29 @@ fn without_stand_ins(line: &Line, state: &MessageState) -> String {
     }
 }
 
+/// The release in a node's status, unless it is this one.
+fn other_release(status: &[u8]) -> Option<String> {
+    let status: serde_json::Value = serde_json::from_slice(status).ok()?;
+    status["version"].as_str().filter(|version| *version != env!("CARGO_PKG_VERSION")).map(str::to_owned)
+}
+
 impl Importer {
+    /// Nodes before 0.14.0 cannot read `message.completed`. One that has stopped cannot start on the upgraded tables.
+    async fn check_releases(&mut self) -> Result<(), Refusal> {
+        if self.is_one_release {
+            return Ok(());
+        }
+        for (node, status) in Box::pin(self.hub.node_statuses()).await {
+            if let Some(release) = status.as_deref().and_then(other_release) {
+                let message =
+                    format!("node {node} runs {release}: finish the upgrade, and run the same import again");
+                return Err(Refusal::new(ErrorCode::Conflict, message));
+            }
+        }
+        self.is_one_release = true;
+        Ok(())
+    }
+
     /// Creates the files that a stored message lacks, and leaves only real edits in the line's text.
     pub(super) async fn complete(
         &mut self,
@@ -81,9 +107,13 @@ impl Importer {
         let mut new = Line { files: lacking(line, state), ..Line::default() };
         line.text = without_stand_ins(line, state);
         let is_edited = line.edited || existing.state.edited;
+        let has_words = !is_edited && has_note(&state.text) && !has_note(&line.text);
+        if new.files.is_empty() && !has_words {
+            return Ok(None);
+        }
+        self.check_releases().await?;
         if new.files.is_empty() {
-            let has_words = !is_edited && has_note(&state.text) && !has_note(&line.text);
-            return Ok(has_words.then(|| Completion { text: line.text.clone(), files: Vec::new() }));
+            return Ok(Some(Completion { text: line.text.clone(), files: Vec::new() }));
         }
         // A moved message does not know which files it lost before.
         if state.files_removed > 0 || state.moved.is_some() && line.text == state.text {
@@ -104,5 +134,17 @@ impl Importer {
         }
         let files: Vec<Attachment> = new.files.into_iter().filter_map(|file| file.stored).collect();
         Ok((!files.is_empty()).then_some(Completion { text, files }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_another_release_is_reported() {
+        let of = |version: &str| other_release(serde_json::json!({"version": version}).to_string().as_bytes());
+        assert_eq!(of("0.12.0").as_deref(), Some("0.12.0"));
+        assert_eq!([of(env!("CARGO_PKG_VERSION")), other_release(b"")], [None, None]);
     }
 }

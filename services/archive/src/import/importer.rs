@@ -88,6 +88,8 @@ pub struct Importer {
     pub(super) conversations: HashSet<String>,
     /// Whether anybody but the owner can sign in, once that is known.
     pub(super) has_members: Option<bool>,
+    /// Whether the nodes were found to run one release.
+    pub(super) is_one_release: bool,
 }
 
 /// Rewords a store failure for the operator; the usual message is meant for chat clients.
@@ -128,6 +130,7 @@ impl Importer {
                 claims: Vec::new(),
                 conversations: HashSet::new(),
                 has_members: None,
+                is_one_release: false,
             };
             importer.load_people().await.map(|()| importer)
         })

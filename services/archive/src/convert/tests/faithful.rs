@@ -187,3 +187,20 @@ fn literal_escapes_only_formatting_characters() {
         assert_eq!(plain_text(&literal(text), |_| None), text);
     }
 }
+
+#[test]
+fn discord_author_who_was_removed_is_no_member() {
+    let user = |name: &str| json!({"id": name, "name": name});
+    let message = |id: u32, kind: &str, by: &str| {
+        let mut one = json!({"id": id.to_string(), "type": kind, "author": user(by), "content": "hi"});
+        (one["timestamp"], one["mentions"]) = (json!(format!("2024-01-0{id}T10:00:00Z")), json!([user("bob")]));
+        one
+    };
+    let export = json!({
+        "guild": {"id": "1", "name": "Lab"},
+        "channel": {"id": "2", "type": "GuildPrivateThread", "name": "staff"},
+        "messages": [message(2, "RecipientRemove", "ana"), message(1, "Default", "bob")],
+    });
+    let converted = convert(vec![("staff.json", export.to_string().into_bytes())]);
+    assert_eq!(converted.columns(&["members"]), json!([[["ana"]]]));
+}
