@@ -166,9 +166,13 @@ impl FileRules {
         let matches = |rule: &String| {
             if rule.starts_with('.') { has_extension(&file.name, rule) } else { file_types::matches(file, rule) }
         };
+        // Earlier releases took voice messages for video, so communities have allowed them as `video/webm`.
+        let container = file.media_type.strip_prefix("audio/").filter(|_| file.voice.is_some());
+        let allows =
+            |rule: &String| matches(rule) || container.is_some() && rule.strip_prefix("video/") == container;
         let why = match self.denied.iter().find(|rule| matches(rule)) {
             Some(rule) => format!("does not accept {rule}"),
-            None if self.allowed.is_empty() || self.allowed.iter().any(matches) => return Ok(()),
+            None if self.allowed.is_empty() || self.allowed.iter().any(allows) => return Ok(()),
             None => format!("accepts only {}", self.allowed.join(", ")),
         };
         let message = format!("this community {why}: send the message without {}", file.name);

@@ -51,3 +51,10 @@ async fn recording_without_picture_is_audio() {
         assert_eq!(lab.send_file(&lab.bob, &file).await.code(), "file_rejected");
     }
 }
+
+#[tokio::test]
+async fn voice_message_stays_allowed_under_its_earlier_type() {
+    let lab = Lab::new().await;
+    lab.done(&lab.ada, "PUT ~/file-rules", json!({"allowed": ["video/webm"]})).await;
+    assert_eq!(lab.send_file(&lab.bob, &lab.voice_message(&lab.bob).await).await.status, 201);
+}
