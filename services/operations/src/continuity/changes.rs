@@ -10,7 +10,7 @@ use hubbub_storage::{Store, StoreError, security_log::SecurityEntry};
 use serde::{Deserialize, Serialize};
 
 const FILE: &str = "witness-changes";
-/// How many changes are kept, in about 250 kB. The oldest are dropped.
+/// How many changes are kept, in about 250 kB. The oldest routine ones are dropped first.
 pub(super) const CHANGES_MAX: usize = 1_000;
 
 /// A change from the security log. Changes sort in the log's order.
@@ -22,6 +22,15 @@ pub struct Change {
     action: String,
     user: Option<UserId>,
     detail: String,
+}
+
+impl Change {
+    /// Whether ordinary members cause many of its kind, which must not crowd out a revocation.
+    #[must_use]
+    pub fn is_routine(&self) -> bool {
+        ["sign_in.registered", "sign_out", "room.changed", "member.removed", "block.added"]
+            .contains(&self.action.as_str())
+    }
 }
 
 impl fmt::Display for Change {
@@ -50,6 +59,14 @@ impl Undone {
 }
 
 fn keep_newest(changes: &mut BTreeSet<Change>) {
+    // A quarter stays theirs, or old changes would in time leave no room for the newest.
+    let spare = changes.iter().filter(|change| change.is_routine()).count().saturating_sub(CHANGES_MAX / 4);
+    let mut excess = changes.len().saturating_sub(CHANGES_MAX).min(spare);
+    changes.retain(|change| {
+        let is_dropped = excess > 0 && change.is_routine();
+        excess -= usize::from(is_dropped);
+        !is_dropped
+    });
     while changes.len() > CHANGES_MAX {
         changes.pop_first();
     }

@@ -25,6 +25,8 @@ const RECORD: Record<Vec<Entry>> =
 const TRIES_MAX: u32 = 20;
 /// How long a report or a stopping node waits for the database.
 const TIMEOUT: Duration = Duration::from_secs(2);
+/// A newcomer this soon after an orderly stop is part of a rolling replacement, and must not hide a vanished node.
+const ROLLING_MS: u64 = 30_000;
 
 /// A node that has run. Newcomers reuse entries, so there are only as many as nodes have run at once in each region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,15 +61,16 @@ impl fmt::Display for Entry {
     }
 }
 
-/// Puts `own` in its earlier place, or else in that of the node which has left last.
-fn sign_on(roster: &mut Vec<Entry>, own: Entry, is_running: impl Fn(&Entry) -> bool) {
+/// Puts `own` in its earlier place, or else in that of a node which was just stopped, or else has left last.
+fn sign_on(roster: &mut Vec<Entry>, own: Entry, now: Timestamp, is_running: impl Fn(&Entry) -> bool) {
     let is_own = |entry: &Entry| entry.is(own.cluster, own.node);
     let place = roster
         .iter_mut()
         .filter(|entry| is_own(entry) || (entry.belongs_with(own.cluster, &own.region) && !is_running(entry)))
         .max_by_key(|entry| {
             let left = entry.absent_since.unwrap_or(Timestamp(i64::MAX));
-            (is_own(entry), entry.address == own.address, entry.name == own.name, left)
+            let is_rolling = entry.is_stopped && now.ms_since(left) < ROLLING_MS;
+            (is_own(entry), entry.address == own.address, entry.name == own.name, is_rolling, left)
         });
     match place {
         Some(place) => *place = own,
@@ -109,7 +112,7 @@ pub(super) async fn keep_up(store: &dyn Store, member: &Member, departed: &[Node
                 absent_since: None,
                 is_stopped: false,
             };
-            sign_on(roster, own, is_running);
+            sign_on(roster, own, SystemClock.now(), is_running);
         }
         if member.cluster.is_leader() {
             for entry in roster.iter_mut().filter(|entry| !is_running(entry)) {
@@ -196,9 +199,13 @@ mod tests {
 
     /// The numbers after `own` has signed on where `a` runs, `b` was stopped, and then `c` vanished.
     fn after(own: Entry) -> Vec<u64> {
+        at(Timestamp(60_000), own)
+    }
+
+    fn at(now: Timestamp, own: Entry) -> Vec<u64> {
         let stopped = Entry { is_stopped: true, ..entry(2, "b", Some(10)) };
         let mut roster = vec![entry(1, "a", None), stopped, entry(3, "c", Some(20))];
-        sign_on(&mut roster, own, |entry| entry.absent_since.is_none());
+        sign_on(&mut roster, own, now, |entry| entry.absent_since.is_none());
         roster.iter().map(|entry| entry.node.0).collect()
     }
 
@@ -212,6 +219,7 @@ mod tests {
     #[test]
     fn newcomer_replaces_last_absentee_of_its_region() {
         assert_eq!(after(entry(9, "d", None)), [1, 2, 9]);
+        assert_eq!(at(Timestamp(30), entry(9, "d", None)), [1, 9, 3], "a rolling replacement");
         assert_eq!(after(Entry { cluster: 2, region: "west".to_owned(), ..entry(9, "d", None) }), [1, 2, 3, 9]);
     }
 }

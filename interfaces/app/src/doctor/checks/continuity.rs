@@ -9,7 +9,8 @@ use crate::doctor::finding::Finding;
 const LISTED_MAX: usize = 100;
 
 pub(super) fn rollback(rollback: &Rollback, now: Timestamp) -> Option<Finding> {
-    let changes = &rollback.undone.changes;
+    let mut changes: Vec<_> = rollback.undone.changes.iter().collect();
+    changes.sort_by_key(|change| change.is_routine());
     let mut remedy =
         "clients have been told; repeat the bans, erasures, revocations and other security changes that \
                       were lost, and use a synchronous standby. This warning ends after a day"
