@@ -40,6 +40,7 @@ async fn connections_honour_sslmode() {
     let of_it = "its certificate must end in the file `sslrootcert`";
     refused(&url("sslmode=verify-full"), of_it).await;
     refused(&url("sslmode=verify-ca"), of_it).await;
+    refused(&url(&format!("sslmode=require&sslrootcert={theirs_root}")), of_it).await;
     refused(&url(&format!("sslmode=verify-ca&sslrootcert={theirs_root}")), of_it).await;
     refused(&url(&format!("sslmode=verify-full&sslrootcert={theirs_root}")), of_it).await;
     refused(&by_name(&format!("sslmode=verify-full&sslrootcert={ours_root}")), "name the host").await;
@@ -48,6 +49,7 @@ async fn connections_honour_sslmode() {
     for url in [
         url("sslmode=require"),
         url("sslmode=prefer"),
+        url("sslmode=require&channel_binding=require"),
         url(&format!("sslmode=verify-ca&sslrootcert={ours_root}")),
         by_name(&format!("sslmode=verify-ca&sslrootcert={ours_root}")),
         url(&format!("sslmode=verify-full&sslrootcert={ours_root}")),

@@ -17,7 +17,7 @@ const USERS: &str = r"CREATE USER ada PASSWORD 'hunter22'; CREATE USER plain PAS
 
 /// Most of libpq's parameters used to be refused, and `sslrootcert` was ignored below `verify-ca`.
 #[test]
-fn url_connects_as_in_psql_or_names_its_parameter() {
+fn heavy_url_connects_as_in_psql_or_names_its_parameter() {
     let (server, home) = (Server::start(), TempDir::new().expect("a temporary folder"));
     let run = |command: &mut Command| {
         // The right root is also the system's, which must not help a URL that names another.
