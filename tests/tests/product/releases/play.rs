@@ -116,6 +116,12 @@ impl Replay {
         Self { url: node.url(), http, sockets: BTreeMap::new(), names: Names::default() }
     }
 
+    /// One that returns a redirect instead of following it.
+    pub(super) fn without_redirects(node: &Node) -> Self {
+        let http = hubbub_client::trust::http().redirect(reqwest::redirect::Policy::none());
+        Self { http: http.build().expect("an HTTP client"), ..Self::of(node) }
+    }
+
     /// Runs a step and returns its result.
     pub(super) async fn play(&mut self, step: &Value) -> Value {
         let step = &self.names.filled(step);

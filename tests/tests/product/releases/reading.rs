@@ -51,6 +51,7 @@ const OTHER_STATUS: &[(&str, u64, &str)] = &[
     ("/v1/auth/oidc/{provider}/callback", 404, "no provider"),
     ("/v1/auth/oidc/{provider}/start", 404, "no provider"),
     ("/v1/files/{id}/upload", 409, "no upload is under way"),
+    ("/v1/mail/stop/{token}", 303, "it leads to the page"),
     ("/v1/moved", 404, "the archive has no addresses of another platform"),
 ];
 
@@ -126,7 +127,7 @@ pub(super) fn check_tables(data_dir: &Path) {
 
 /// Reads everything from a node that serves a recorded `store`, whose placeholders are `ids`.
 pub(super) async fn read_everything(node: &Node, store: Option<&str>, ids: &Value) {
-    let mut replay = Replay::of(node);
+    let mut replay = Replay::without_redirects(node);
     for (name, id) in ids.as_object().expect("the recording names its ids") {
         replay.names.keep(name, id.as_str().expect("a text"));
     }
