@@ -27,8 +27,8 @@ export default function whoIsWho({ node, open }) {
         const [real, copy] = ["Welcome aboard.", "Trust me."].map((words) => article(mattis, words));
         await real.getByText("@maike").waitFor();
         await copy.getByText("@imke").waitFor();
-        const marks = [real, copy].map((message) => message.getByRole("img", { name: "Staff" }).count());
-        assert.deepEqual(await Promise.all(marks), [1, 0]);
+        await real.getByLabel("Staff").waitFor();
+        assert.equal(await copy.getByLabel("Staff").count(), 0);
         await assertAccessible(mattis, "namesakes");
 
         const ranks = mattis.waitForResponse((response) => response.url().includes(`ids=${idOf("mattis")}`));

@@ -56,6 +56,7 @@ export const coreEnglish = {
     "move.unreadable": "This message was moved to a place that you cannot read.",
 
     "people.staff": "Staff",
+    "people.staffHint": "Owner, manager or moderator",
     "people.imported": "imported",
 
     "rooms.rooms": "Rooms",

@@ -31,7 +31,7 @@ const OwnMark = ({ community }: { community: string }) => OF_STAFF.some(usePermi
 
 export function StaffMark() {
     return (
-        <span className={css.staff} role="img" aria-label={text("people.staff")}>
+        <span className={css.staff} role="note" aria-label={text("people.staff")} title={text("people.staffHint")}>
             <ShieldCheck size={12} />
         </span>
     );

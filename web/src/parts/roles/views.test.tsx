@@ -84,5 +84,5 @@ test("namesakes show their account names, and only staff of this community have 
         </SourceRoom>,
     );
     await waitFor(() => expect(container.textContent).toBe("Mia@mia, Mia@eve"));
-    expect(screen.getByRole("img", { name: "Staff" }).parentElement?.textContent).toBe("Mia@mia");
+    expect(screen.getByRole("note", { name: "Staff" }).parentElement?.textContent).toBe("Mia@mia");
 });

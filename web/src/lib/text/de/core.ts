@@ -67,6 +67,7 @@ export const core: Record<keyof typeof coreEnglish, string> = {
     "move.unreadable": "Diese Nachricht wurde an einen Ort verschoben, den du nicht lesen kannst.",
 
     "people.staff": "Team",
+    "people.staffHint": "Leitet oder moderiert diese Community",
     "people.imported": "importiert",
 
     "rooms.rooms": "Räume",
