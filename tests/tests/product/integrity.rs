@@ -143,7 +143,7 @@ async fn holes_in_embedded_store_are_reported_until_accepted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn holes_in_database_are_reported_until_accepted() {
+async fn heavy_holes_in_database_are_reported_until_accepted() {
     Box::pin(holes_are_reported_until_accepted(Some(postgres::fresh_database()))).await;
 }
 
