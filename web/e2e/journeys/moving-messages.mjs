@@ -105,7 +105,8 @@ export default function movingMessages({ node, open }) {
         await dialog(mona).getByLabel("To room").selectOption(ropes);
         // The server's clock cannot be set, so its refusal of an old message is played.
         const error = { code: "would_expire", message: "too old", retryable: false, field: "seqs" };
-        await mona.route("**/moves", (route) => route.fulfill({ status: 409, json: { error } }), { times: 1 });
+        const refusal = { status: 409, json: { error }, headers: { "x-content-type-options": "nosniff" } };
+        await mona.route("**/moves", (route) => route.fulfill(refusal), { times: 1 });
         await button(dialog(mona), "Move").click();
         await dialog(mona).getByText("will be deleted for good").waitFor();
         await confirm(mona, "Move anyway");

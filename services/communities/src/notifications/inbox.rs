@@ -45,11 +45,12 @@ impl Notifications {
 
         let markers = self.deps.notifier.read_markers(user).await?;
         let mut blocked = HashSet::new();
-        for author in found.iter().map(|one| one.by).collect::<BTreeSet<_>>() {
-            blocked.extend(store.blockers(&[user], author).await.or_unavailable()?.first().map(|_| author));
+        for (author, room) in found.iter().map(|one| (one.by, one.room)).collect::<BTreeSet<_>>() {
+            let shielded = metadata_cache.shielded_from(&[user], author, room).await?;
+            blocked.extend(shielded.first().map(|_| (author, room)));
         }
         let (mut items, mut seen) = (Vec::with_capacity(found.len()), HashSet::new());
-        for one in found.iter().filter(|one| !blocked.contains(&one.by)) {
+        for one in found.iter().filter(|one| !blocked.contains(&(one.by, one.room))) {
             let message = unless_refused(self.deps.rooms.message_after_moves(caller, one.room, one.seq).await)?;
             let Some(message) =
                 message.filter(|message| !message.deleted && seen.insert((message.room, message.seq)))
