@@ -170,6 +170,8 @@ fn sequences_that_once_failed_agree_with_model() {
 #[expect(clippy::print_stderr, reason = "a long run shows what it finds at once")]
 fn random_sequences_agree_with_model() {
     if let Ok(steps) = env::var("HUBBUB_STEPS") {
+        // Reading after each step gives the node time, which hides a race.
+        (0..4).for_each(|offset| replay(&steps, Depth::Glance(offset)));
         return replay(&steps, Depth::Thorough);
     }
     let range =
