@@ -151,7 +151,12 @@ function VanishedRow({ node, name, address, onChange }: VanishedRowProps) {
             <td colSpan={7}>
                 <Button onClick={() => setConfirming(true)}>{text("nodes.dismiss")}</Button>
                 {isConfirming && (
-                    <Confirm title={name} action={text("nodes.dismissNow")} run={run} onClose={() => setConfirming(false)}>
+                    <Confirm
+                        title={name}
+                        action={text("nodes.dismissNow")}
+                        run={run}
+                        onClose={() => setConfirming(false)}
+                    >
                         <p>{text("nodes.dismissAsk")}</p>
                     </Confirm>
                 )}
