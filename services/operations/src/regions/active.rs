@@ -218,8 +218,8 @@ impl Observer {
         let (observation, _) = read.ok()?;
         // A session that began under a fence stays read-only after the fence is lifted. And among several hosts,
         // another may have become the primary.
-        let is_only_standby = observation.is_standby && self.url.servers().len() == 1;
-        self.server = (!observation.is_read_only || is_only_standby).then_some(server);
+        let is_still_right = (observation.is_standby || progress.is_fenced) && self.url.servers().len() == 1;
+        self.server = (!observation.is_read_only || is_still_right).then_some(server);
         Some(Observation { progress, ..observation })
     }
 }
