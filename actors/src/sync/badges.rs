@@ -48,9 +48,11 @@ impl Followers {
     pub(super) fn room_changed(&mut self, room: RoomId, activity: Activity, now: Instant) {
         let Some(audience) = self.audiences.get_mut(&room) else { return };
         let (old, new) = (std::mem::replace(&mut audience.activity, activity).newest, activity.newest);
-        if old == new {
-            return;
+        if activity.head >= audience.mentioned {
+            let ahead = std::mem::take(&mut audience.ahead);
+            ahead.iter().for_each(|slot| self.repeat(slot, room, now));
         }
+        let Some(audience) = self.audiences.get(&room).filter(|_| old != new) else { return };
         // No account has the id 0, so it stands for all readers but the two authors.
         let readers = [old.by, new.by, UserId::from_raw(0)];
         let slots: Vec<Slot> = if readers.into_iter().any(|user| new.for_reader(user) < old.for_reader(user)) {
@@ -173,8 +175,12 @@ impl Followers {
     pub(super) fn told(&mut self, slot: Slot, badges: &[Checked]) {
         let Some(follower) = self.slots[slot].as_mut() else { return };
         for &Checked { room, listed, badge } in badges {
+            let had_mentions = follower.mentions_in(room) > 0;
             follower.push_mentions(PushedMentions { room, listed, head: badge.head, mentions: badge.mentions });
             if let Some(audience) = self.audiences.get_mut(&room) {
+                if had_mentions && badge.head < audience.mentioned {
+                    audience.ahead.insert(slot);
+                }
                 let Follower { client, .. } = &*follower;
                 audience.unread.set(slot, badge.is_unread() || !client.wants_badges || client.live.contains(&room));
             }

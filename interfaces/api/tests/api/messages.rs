@@ -49,6 +49,8 @@ async fn history_page_includes_authors_and_mentioned_users() {
     lab.say(&lab.bob, "two").await;
     assert_eq!(lab.of(&lab.bob, "GET", "/messages").await.body["users"], json!([bob]));
     lab.say(&lab.bob, &format!("<@{}>", ada["id"].as_str().expect("an id"))).await;
+    let mut ada = ada.clone();
+    ada["staff_in"] = json!([lab.community]);
     assert_eq!(lab.of(&lab.bob, "GET", "/messages").await.body["users"], json!([bob, ada]));
 }
 

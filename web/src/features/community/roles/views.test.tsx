@@ -97,7 +97,7 @@ test("removing a member requires a higher rank", async () => {
     await waitFor(() => expect(textsOf("menuitem")).toEqual(["Notes and history", "Roles…", "Warn…", "Remove…"]));
     await click("button", "Manage Bo");
     await click("button", "Manage Cy");
-    expect(textsOf("menuitem")).toEqual(["Notes and history", "Roles…"]);
+    expect(textsOf("menuitem")).toEqual(["Notes and history"]);
 });
 
 test("overwrite never allows and denies the same permission, and a changed room is no longer synced", async () => {
