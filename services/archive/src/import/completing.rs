@@ -106,6 +106,9 @@ impl Importer {
         }
         let mut new = Line { files: lacking(line, state), ..Line::default() };
         line.text = without_stand_ins(line, state);
+        if !new.files.is_empty() && !self.files.has_content() && line.text == state.text {
+            return Ok(None);
+        }
         let is_edited = line.edited || existing.state.edited;
         let has_words = !is_edited && has_note(&state.text) && !has_note(&line.text);
         if new.files.is_empty() && !has_words {

@@ -29,6 +29,10 @@ impl ImportedFiles {
         Self { node, folder: None }
     }
 
+    pub(super) const fn has_content(&self) -> bool {
+        self.folder.is_some()
+    }
+
     pub(super) async fn add_content(&mut self, piece: &ContentLine) -> Result<(), Refusal> {
         let Some(node) = &self.node else { return Ok(()) };
         let folder = match &mut self.folder {

@@ -156,7 +156,8 @@ impl Mailer {
                 let quoted = (message.ts, room, message.seq);
                 let is_missed =
                     message.seq > read(room) && message.by != user && !message.deleted && is_due(quoted);
-                if is_missed && store.blockers(&[user], message.by).await.or_unavailable()?.is_empty() {
+                if is_missed && self.hub.metadata_cache().shielded_from(&[user], message.by, room).await?.is_empty()
+                {
                     let url = format!("{origin}/rooms/{room}/{}", message.seq);
                     let quote = self.quote(message.by, room, None, &message.text, url).await?;
                     quotes.push((quoted, language.with_files(quote, &message.files)));
