@@ -49,8 +49,8 @@ impl<D: Database> MoveStore for D {
             Cause::Everyone.number()
         );
         let texts = [
-            "INSERT INTO message_move VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING",
-            "UPDATE message_move SET to_room = $3, to_seq = $4 WHERE to_room = $1 AND to_seq = $2",
+            "INSERT INTO moved_message VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING",
+            "UPDATE moved_message SET to_room = $3, to_seq = $4 WHERE to_room = $1 AND to_seq = $2",
             "INSERT INTO saved_message (user_id, room_id, seq, saved_at, remind_at, due_at) \
              SELECT user_id, $3, $4, saved_at, remind_at, due_at FROM saved_message \
              WHERE room_id = $1 AND seq = $2 ON CONFLICT DO NOTHING",
@@ -62,7 +62,7 @@ impl<D: Database> MoveStore for D {
     }
 
     async fn recorded_move(&self, from: Place) -> Result<Option<Place>, StoreError> {
-        linked(self, "message_move", from).await
+        linked(self, "moved_message", from).await
     }
 
     async fn put_reply_copy(&self, reply: Place, copy: Place) -> Result<(), StoreError> {

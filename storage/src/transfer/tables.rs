@@ -375,7 +375,7 @@ pub(super) const TABLES: &[Table] = &[
             ("version", Number),
         ],
     ),
-    table("message_move", &[("room_id", Number), ("seq", Number), ("to_room", Number), ("to_seq", Number)]),
+    table("moved_message", &[("room_id", Number), ("seq", Number), ("to_room", Number), ("to_seq", Number)]),
     table("reply_copy", &[("room_id", Number), ("seq", Number), ("to_room", Number), ("to_seq", Number)]),
     table(
         "thread_origin",

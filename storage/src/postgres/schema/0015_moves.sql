@@ -1,14 +1,14 @@
 -- What must be known of moved messages and of threads after the events that said it have expired.
 
 -- Every former place of a message, with its present one. The seq 0 of a moved thread leads to its first message.
-CREATE TABLE message_move (
+CREATE TABLE moved_message (
     room_id bigint NOT NULL,
     seq     bigint NOT NULL,
     to_room bigint NOT NULL,
     to_seq  bigint NOT NULL,
     PRIMARY KEY (room_id, seq)
 );
-CREATE INDEX message_move_to ON message_move (to_room, to_seq);
+CREATE INDEX moved_message_to ON moved_message (to_room, to_seq);
 
 -- The copy of a reply that was also sent to the room, once either of them has moved.
 CREATE TABLE reply_copy (

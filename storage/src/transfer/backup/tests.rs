@@ -207,7 +207,7 @@ async fn older_backup_is_upgraded_and_newer_is_refused() {
         "credential",
         "security_log",
         "job",
-        "message_move",
+        "moved_message",
         "reply_copy",
         "thread_origin",
         "named_lock",
