@@ -18,7 +18,7 @@ use hubbub_app::meters::{
 use hubbub_protocol::peer::Class;
 
 /// The most series that a node exports, even after it has served every route and op with every outcome.
-pub const SERIES_MAX: usize = 9_500;
+pub const SERIES_MAX: usize = 10_000;
 /// Peers that are shown, by number: a cluster is a few dozen nodes.
 pub const PEERS_MAX: usize = 64;
 /// Kinds of background work that are shown.

@@ -13,7 +13,7 @@ use hubbub_tests::{
 use serde_json::{Value, json};
 
 /// The maximum number of series, as stated in docs/metrics.md.
-const SERIES_MAX: usize = 9_500;
+const SERIES_MAX: usize = 10_000;
 
 pub(crate) fn metrics(node: &Node) -> String {
     let (head, body) = get(node.admin(), "/metrics", "");

@@ -16,8 +16,8 @@ use std::{
 use axum::http::{Method, StatusCode};
 use hubbub_actors::meter::{Histogram, Meters, Stamp};
 
-/// The maximum number of routes; there are about 260.
-pub const ROUTES_MAX: usize = 320;
+/// The maximum number of routes; there are about 320.
+pub const ROUTES_MAX: usize = 336;
 /// The label for a request that matches no route.
 pub const OTHER: &str = "other";
 /// The label for all pages of published rooms.
