@@ -82,7 +82,7 @@ fn is_known(name: &str) -> bool {
 
 /// Valid parameters. It has no `Debug`, since it holds the password.
 #[derive(Clone)]
-pub(in crate::postgres) struct Parameters(BTreeMap<String, String>);
+pub(crate) struct Parameters(BTreeMap<String, String>);
 
 impl Parameters {
     pub(super) fn of_url(url: &str) -> Result<Self, String> {
@@ -136,7 +136,7 @@ impl Parameters {
         }
     }
 
-    pub(in crate::postgres) fn get(&self, name: &str) -> Option<&str> {
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
         debug_assert!(is_known(name), "libpq has no parameter {name}");
         self.0.get(name).map(String::as_str)
     }
@@ -146,7 +146,7 @@ impl Parameters {
     }
 
     /// A positive number; to libpq, any other means "not set".
-    pub(in crate::postgres) fn number(&self, name: &str) -> Option<u32> {
+    pub(crate) fn number(&self, name: &str) -> Option<u32> {
         self.get(name)?.parse().ok().filter(|number| *number > 0)
     }
 
@@ -160,7 +160,7 @@ impl Parameters {
     }
 
     /// The parameters for a program that runs as another user and in another folder, with no less protection.
-    pub(in crate::postgres) fn pairs(&self) -> Vec<(String, String)> {
+    pub(crate) fn pairs(&self) -> Vec<(String, String)> {
         let mut all = self.clone();
         for name in ["sslrootcert", "sslcrl", "sslcrldir", "sslcert", "sslkey"] {
             if !self.is(name, "system") {

@@ -12,11 +12,11 @@ use tokio::time::timeout;
 use super::socket::refusal;
 
 /// What an operator is told about such a pooler.
-pub(in crate::postgres) const SHARES_SESSIONS: &str = "the database is behind a pooler in transaction or statement \
+pub(crate) const SHARES_SESSIONS: &str = "the database is behind a pooler in transaction or statement \
      mode, and transaction pooling could lose acknowledged messages: set PgBouncer's `pool_mode = session`, or use \
      the server's direct address";
 /// What an operator is told about a pooler that lets a client in and then makes it wait.
-pub(in crate::postgres) const NO_SESSION: &str = "the database accepts connections but gives them no session: if it is \
+pub(crate) const NO_SESSION: &str = "the database accepts connections but gives them no session: if it is \
      behind a pooler, check the server, or raise `default_pool_size` to cover the connections of all nodes";
 /// How much longer than the first a second session may take. A full pool in session mode never gives one.
 const SECOND_TIMEOUT: Duration = Duration::from_secs(1);

@@ -10,7 +10,7 @@ const FORM: &str = "write it as postgres://USER:PASSWORD@HOST:PORT/DATABASE?NAME
      %40 for an @ and %26 for an & in a password or `dbname`";
 
 /// The text after the scheme, if that is PostgreSQL's.
-pub(in crate::postgres) fn without_scheme(url: &str) -> Option<&str> {
+pub(crate) fn without_scheme(url: &str) -> Option<&str> {
     url.strip_prefix("postgres://").or_else(|| url.strip_prefix("postgresql://"))
 }
 

@@ -24,7 +24,7 @@ use super::{
 };
 
 /// The error's text when a server declines TLS.
-pub(in crate::postgres) const WITHOUT_TLS: &str = "server does not support TLS";
+pub(crate) const WITHOUT_TLS: &str = "server does not support TLS";
 /// The message SSLRequest.
 const REQUEST: [u8; 8] = [0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f];
 const PROTOCOL: &[u8] = b"postgresql";
