@@ -24,6 +24,7 @@ pub mod own;
 pub mod preview;
 pub(crate) mod rocket_chat;
 pub(crate) mod slack;
+pub(crate) mod stand_ins;
 mod telegram;
 #[cfg(test)]
 pub(crate) mod tests;

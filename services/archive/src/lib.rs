@@ -18,6 +18,5 @@ pub mod replay;
 mod room_names;
 pub mod seen_ids;
 pub mod source;
-mod stand_ins;
 #[cfg(test)]
 mod tests;

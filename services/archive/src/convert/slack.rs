@@ -13,12 +13,10 @@ use super::{
     json::{EachItem, JsonReader},
     mentioned::Mentioned,
     output::{Output, UNREADABLE},
+    stand_ins::DELETED_FILE,
     values::{digest, reactions},
 };
-use crate::{
-    line::{Line, PersonLine, RoomLine},
-    stand_ins::DELETED_FILE,
-};
+use crate::line::{Line, PersonLine, RoomLine};
 
 /// The lists of conversations, each with whether they are private.
 const LISTS: [(&str, bool); 4] =

@@ -18,9 +18,9 @@ use super::{
     matching::{ExistingMessage, Incoming},
 };
 use crate::{
+    convert::stand_ins,
     left_out::SkipReason,
     line::{Line, LineFile},
-    stand_ins,
 };
 
 /// What a stored message gains from a line.

@@ -8,11 +8,11 @@ use crate::{
     convert::{
         emoji::resolve,
         input::{ConvertError, split_name},
+        stand_ins,
         values::hash_of,
     },
     line::{EmojiLine, Entry, LINE_BYTES_MAX, Line, LineFile, REACTIONS_MAX},
     names::title_of,
-    stand_ins,
 };
 
 const NO_FILE: &str =
