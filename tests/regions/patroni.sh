@@ -49,7 +49,8 @@ eventually within east curl --fail http://127.0.0.1:2379/health
 for zone in 1 2; do start_patroni "$zone"; done
 for machine in db{1,2}.west; do install_database "$machine" "$(block "With Patroni" 2)"; done
 has_synchronous_standby
-primary_of_east "$(block "The primary")"
+# Only the primary is named, since a standby may not have the new database yet.
+PGPASSWORD=postgres database --host "$(primary_of_east "SELECT host(inet_server_addr())")" <<<"$(block "The primary")"
 for machine in db{1,2}.west; do make_standby "$machine"; done
 start_hubbub
 

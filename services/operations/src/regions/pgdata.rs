@@ -166,9 +166,9 @@ impl Pgdata {
             fs::create_dir(fresh)?;
             // Unlike a comparison of devices, this also finds a bind mount.
             let (from, to) = (fresh.join("rejoin.probe"), self.path.join("rejoin.probe"));
-            fs::write(&from, "")?;
+            fs::create_dir(&from)?;
             fs::rename(&from, &to)?;
-            fs::remove_file(&to)?;
+            fs::remove_dir(&to)?;
             fs::set_permissions(fresh, self.owner.permissions())?;
             chown(fresh, Some(self.owner.uid()), self.group())
         };
