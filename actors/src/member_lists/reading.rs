@@ -29,11 +29,11 @@ impl MemberLists {
         let store = &self.env.store;
         let users: Vec<UserId> = match list {
             MemberList::Community(community) => {
-                let members = store.members(community, None, limit, None).await.or_unavailable()?;
+                let members = store.members(community, None, limit).await.or_unavailable()?;
                 members.into_iter().map(|(member, _)| member.user).collect()
             }
             MemberList::Room(room) => {
-                let members = store.room_members(room, None, limit, None).await.or_unavailable()?;
+                let members = store.room_members(room, None, limit).await.or_unavailable()?;
                 members.into_iter().map(|user| user.id).collect()
             }
         };

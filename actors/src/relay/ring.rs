@@ -9,13 +9,20 @@ use std::{collections::VecDeque, time::Duration};
 use bytes::Bytes;
 use hubbub_protocol::{event::Event, ids::Seq};
 
-use super::{Delivery, RING_MAX, RelayMessage, RelayState, delivery::drop_outdated_titles};
+use super::{Delivery, RING_MAX, RelayMessage, RelayState};
 use crate::tails;
 
 /// How long followers wait for the ring: the cache answers within 50 ms, and the store in a few more.
 const FILL_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl RelayState {
+    /// Whether the ring has all events after `after` as the store has them.
+    pub(super) fn ring_serves(&self, after: Seq) -> bool {
+        let mut missed = self.ring.iter().rev().take_while(|delivery| delivery.seq > after);
+        self.ring.front().is_some_and(|oldest| oldest.seq <= after.next())
+            && !missed.any(Delivery::may_be_rewritten)
+    }
+
     /// Starts filling the ring if there is a cache and a follower's cursor is before `head`. Returns whether the relay
     /// must wait for that.
     pub(super) fn fill_ring(&mut self, head: Seq) -> bool {
@@ -60,7 +67,5 @@ fn ring_of(events: &[(Seq, Bytes)], head: Seq) -> Option<VecDeque<Delivery>> {
         return None;
     }
     ring.drain(..ring.len().saturating_sub(RING_MAX));
-    let all = ring.clone();
-    drop_outdated_titles(&mut ring, all.iter());
     Some(ring)
 }

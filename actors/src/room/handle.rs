@@ -130,7 +130,7 @@ impl Rooms {
             Ok(access) => {
                 let is_plain = post.extras.is_none()
                     && post.files.is_empty()
-                    && !access.room.require_tag
+                    && access.room.kind != RoomKind::Forum
                     && !access.room.is_request_to(caller.user);
                 let prepared =
                     if is_plain { Ok(post) } else { Box::pin(self.prepared(caller.user, &access, post)).await };
@@ -265,9 +265,9 @@ impl Rooms {
         };
         let earlier = message.thread.as_ref().map(|(room, _)| *room);
         if let Some(room) = earlier
-            && self.store().room(room).await.or_unavailable()?.is_some()
+            && let Some(thread) = self.store().room(room).await.or_unavailable()?
         {
-            return Ok(Thread { room, created: false });
+            return Box::pin(self.start_again(caller.user, access, (message, thread), title)).await;
         }
         if matches!(access.room.kind, RoomKind::Thread | RoomKind::Dm | RoomKind::Group | RoomKind::Community) {
             return Err(Refusal::field(

@@ -32,6 +32,9 @@ pub(super) struct Audience {
     pub(super) unread: SlotSet,
     /// Those who have the room among their `due`.
     pub(super) due: SlotSet,
+    /// Those whose mentions were withdrawn while `activity` was behind `mentioned`. Their clients keep the higher head
+    /// that came with the mention, and show the room as unread until they get another badge.
+    pub(super) ahead: SlotSet,
 }
 
 #[derive(Debug)]

@@ -187,9 +187,9 @@ async fn snapshot(store: &Arc<dyn Store>) -> String {
     let told = (
         store.list_users(None, 10).await.expect("a read"),
         store.community(OWLS).await.expect("a read"),
-        store.members(OWLS, None, 10, None).await.expect("a read"),
+        store.members(OWLS, None, 10).await.expect("a read"),
         store.rooms_of(OWLS, true).await.expect("a read"),
-        store.room_members(ROOM, None, 10, None).await.expect("a read"),
+        store.room_members(ROOM, None, 10).await.expect("a read"),
         store.room_member_count(ROOM).await.expect("a read"),
         store.invites_of(OWLS).await.expect("a read"),
         BTreeMap::from_iter(store.markers(ADA).await.expect("a read")),

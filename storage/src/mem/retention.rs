@@ -31,12 +31,18 @@ impl RetentionStore for MemStore {
         let state = &mut *self.write("old events").await?;
         let until = state.log.rooms.get_mut(&room).map_or(to, |log| log.remove_oldest(to, limit));
         let stays = |of: RoomId, seq: Seq| of != room || seq > until;
+        let later = state.log.rooms.get(&room).map(|log| log.texts_after_cut(until)).unwrap_or_default();
         state.log.feeds.retain(|_, (of, seq)| stays(*of, *seq));
         state.metadata.files.uses.retain(|(_, of, seq), _| stays(*of, *seq));
         state.metadata.notifications.retain(|(of, seq, ..), _| stays(*of, *seq));
-        state.metadata.mentions.retain(|(of, seq, _)| stays(*of, *seq));
+        state.metadata.mentions.retain(|(of, seq, _)| stays(*of, *seq) && (*of != room || !later.contains(seq)));
         state.metadata.saved.retain(|(_, of, seq), _| stays(*of, *seq));
         Ok(until == to)
+    }
+
+    async fn texts_after_cut(&self, room: RoomId, to: Seq, limit: usize) -> Result<Vec<Seq>, StoreError> {
+        let log = &self.read("old events").await?.log;
+        Ok(log.rooms.get(&room).into_iter().flat_map(|log| log.texts_after_cut(to)).take(limit).collect())
     }
 
     async fn log_usage(

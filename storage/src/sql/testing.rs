@@ -164,14 +164,14 @@ async fn read_the_metadata(store: &impl Store) {
     store.community_by_name("a").await.expect("a read");
     store.communities_of(one).await.expect("a read");
     store.member(community, one).await.expect("a read");
-    store.members(community, None, 5, Some("a")).await.expect("a read");
+    store.members(community, None, 5).await.expect("a read");
     store.member_count(community).await.expect("a read");
     store.acquainted(one, ADA).await.expect("a read");
     store.room(room).await.expect("a read");
     store.rooms_of(community, true).await.expect("a read");
     store.own_rooms(one).await.expect("a read");
     store.is_room_member(room, one).await.expect("a read");
-    store.room_members(room, None, 5, None).await.expect("a read");
+    store.room_members(room, None, 5).await.expect("a read");
     store.room_member_count(room).await.expect("a read");
     store.dm_of(one, ADA).await.expect("a read");
     store.invite("a").await.expect("a read");

@@ -142,7 +142,7 @@ impl Exporter {
 
     async fn nicknames(&self) -> Result<HashMap<UserId, String>, Refusal> {
         let (mut nicknames, mut after) = (HashMap::new(), None);
-        while let page = or_unavailable(self.store.members(self.community, after, PAGE, None).await)?
+        while let page = or_unavailable(self.store.members(self.community, after, PAGE).await)?
             && let Some((last, _)) = page.last()
         {
             after = Some(last.user);

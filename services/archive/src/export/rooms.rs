@@ -93,7 +93,7 @@ impl Exporter {
     async fn members(&mut self, room: RoomId) -> Result<Vec<String>, Refusal> {
         let mut members: Vec<UserId> = Vec::new();
         loop {
-            let page = or_unavailable(self.store.room_members(room, members.last().copied(), PAGE, None).await)?;
+            let page = or_unavailable(self.store.room_members(room, members.last().copied(), PAGE).await)?;
             members.extend(page.iter().map(|user| user.id));
             if page.len() < PAGE {
                 break;

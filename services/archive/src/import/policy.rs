@@ -79,7 +79,7 @@ impl Importer {
     async fn has_members(&mut self) -> Result<bool, Refusal> {
         let mut after = None;
         while self.has_members.is_none() {
-            let page = or_unavailable(self.hub.store().members(self.community.id, after, PAGE, None).await)?;
+            let page = or_unavailable(self.hub.store().members(self.community.id, after, PAGE).await)?;
             if page.iter().any(|(_, user)| !user.imported && !user.bot && user.id != self.community.owner) {
                 self.has_members = Some(true);
             } else if page.len() < PAGE {

@@ -247,7 +247,7 @@ impl Importer {
         let store = self.hub.store();
         let (mut members, mut after) = (Vec::new(), None);
         loop {
-            let page = or_unavailable(store.room_members(room, after, PAGE, None).await)?;
+            let page = or_unavailable(store.room_members(room, after, PAGE).await)?;
             after = page.last().map(|user| user.id);
             let is_whole = page.len() < PAGE;
             members.extend(page);

@@ -133,14 +133,13 @@ impl Notifications {
         metadata_cache.read_names(&message.text).await;
         let shown =
             message.files.first().filter(|_| message.text.is_empty()).map_or(&message.text, |file| &file.name);
-        let display = metadata_cache.user(message.by).await?.map(|author| author.display.clone());
-        let mut nicknames = metadata_cache.nicknames(message.by, message.by).await?;
+        let author = metadata_cache.appearances(metadata.community, &[message.by]).await?.pop();
         Ok(Some(PushContent {
             reason: cause,
             room,
             seq,
             room_name: metadata.name.clone(),
-            author: metadata.community.and_then(|id| nicknames.remove(&id)).or(display).unwrap_or_default(),
+            author: author.map(|author| author.name()).unwrap_or_default(),
             text: thread_title::title_of(shown, |named| metadata_cache.cached_name(room, named)),
         }))
     }

@@ -47,7 +47,7 @@ fn heavy_invariants_hold_for_many_seeds() {
     );
     assert!(
         failed.is_empty(),
-        "failed seeds: {failed:?}\nto see a trace:\n  {SEED}={} cargo nextest run --workspace -E \
+        "failed seeds: {failed:?}\nto see a trace:\n  {SEED}={} tests/cargo nextest run --workspace -E \
          'test(hold_for_many_seeds)' --ignore-default-filter --no-capture",
         failed[0],
     );

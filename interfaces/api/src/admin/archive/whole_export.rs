@@ -51,7 +51,7 @@ async fn settings(
     now: Timestamp,
 ) -> Result<Value, StoreError> {
     let (id, mut members, mut after) = (community.id, Vec::new(), None);
-    while let page = store.members(id, after, PAGE, None).await?
+    while let page = store.members(id, after, PAGE).await?
         && let Some((last, _)) = page.last()
     {
         after = Some(last.user);

@@ -437,6 +437,8 @@ export type ClusterView = {
     shards: number;
     /** Whether the node was removed, or another process runs under its number. */
     superseded: boolean;
+    /** Former members that were not stopped, replaced or dismissed; null if the store does not say in time. */
+    vanished: VanishedNode[] | null;
     /** The format that every node may use. */
     version: number;
     /** The newest format that every member supports, which `upgrade finalize` can activate. */
@@ -666,6 +668,8 @@ export type CreateReport = {
 
 /** `POST /v1/communities/{c}/roles`. */
 export type CreateRole = {
+    /** The role directly above which it is placed, instead of a `position`. Higher roles move up to make room. */
+    above?: RoleId | undefined;
     /** Its colour, as `#rrggbb`. */
     colour?: string | undefined;
     /** Whether its members have a group of their own in member lists. */
@@ -676,7 +680,7 @@ export type CreateRole = {
     name: string;
     /** What it grants; nothing when absent. */
     permissions?: string | undefined;
-    /** Its rank, from 1; below all other roles when absent. */
+    /** Its rank, from 1; below all other roles when this and `above` are absent. */
     position?: number | undefined;
     /** Whether members may take and drop it themselves. It then has only permissions of ordinary members, and no rank. */
     self_assignable?: boolean | undefined;
@@ -823,6 +827,8 @@ export type Drill = {
     guest: DrillAccount;
     /** Whether the responding node has search turned on. */
     has_search: boolean;
+    /** What a sample of the existing logs has shown. Earlier releases take none. */
+    history: Finding | null;
     /** Its id, which is that of its community. */
     id: CommunityId;
     /** The bearer token for its steps, on any node. */
@@ -837,6 +843,8 @@ export type Drill = {
     rooms: RoomId[];
     /** A member for each node, and at least two. */
     talkers: DrillAccount[];
+    /** The same for the uploaded files. */
+    uploads: Finding | null;
 };
 
 /** An account of a drill. */
@@ -869,6 +877,8 @@ export type DrillNode = {
     node: NodeId;
     /** Whether it is the responding node. */
     this: boolean;
+    /** Set for a former member that has vanished: what is known about it. */
+    vanished: string | null;
 };
 
 /** `POST /v1/admin/drills/{id}/steps`. */
@@ -946,7 +956,7 @@ export type ErrorBody = {
 };
 
 /** Why a request was not carried out, in a word a program can act on. */
-export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "wider_audience" | "password_change_required" | "confirmation_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "unknown";
+export type ErrorCode = "bad_request" | "unauthorized" | "forbidden" | "not_found" | "not_member" | "conflict" | "rate_limited" | "too_large" | "moving" | "busy" | "unavailable" | "internal" | "slow_mode" | "archived" | "too_long" | "empty" | "blocked_by_automod" | "not_author" | "too_many_reactions" | "too_many_pins" | "wider_audience" | "password_change_required" | "confirmation_required" | "registration_closed" | "file_not_ready" | "file_rejected" | "file_storage_failed" | "quota_exceeded" | "would_expire" | "unknown";
 
 /** A page of a log. */
 export type EventPage = {
@@ -1835,7 +1845,7 @@ export type ModerationReport = {
 
 /** `POST /v1/rooms/{r}/moves`. */
 export type MoveMessages = {
-    /** Moves them even if more people can read them there. */
+    /** Moves them even if more people can read them there, or its retention removes them. */
     confirm?: boolean | undefined;
     /** From 1 to 100 messages. They keep the order that they have in their room, and take their threads along. */
     seqs: Seq[];
@@ -2681,6 +2691,8 @@ export type Room = {
     created_at: Timestamp;
     /** Whether the user has declined that request. */
     declined?: boolean;
+    /** Who wrote this thread's first message. Given for a single thread, at the latest when that message has expired. */
+    first_by?: UserId;
     /** The seq of its newest event; 0 when there is none. */
     head: Seq;
     /** The room's id. */
@@ -3584,10 +3596,14 @@ export type User = {
     imported?: boolean;
     /** Its unique name. */
     name: string;
+    /** The caller's communities in which somebody else's name looks the same, so that `name` should be shown too. Absent for the caller's own account. */
+    namesake_in?: CommunityId[];
     /** Its nicknames by community, in those that the caller belongs to. */
     nicknames?: Record<string, string>;
     /** Their pronouns. */
     pronouns?: string;
+    /** The caller's communities that it owns, manages or moderates. Absent for the caller's own account. */
+    staff_in?: CommunityId[];
     /** Their IANA time zone. */
     time_zone?: string;
 };
@@ -3602,6 +3618,18 @@ export type UserActors = {
 
 /** An opaque id: 13 characters of Crockford base32. */
 export type UserId = string;
+
+/** A node whose membership has ended because it was absent. */
+export type VanishedNode = {
+    /** Where other nodes reached it. */
+    address: string;
+    /** Its name. */
+    name: string;
+    /** The number that it had. */
+    node: NodeId;
+    /** When it was first missed. */
+    since: Timestamp | null;
+};
 
 /** What a player shows of a voice message before it loads the audio, as the recording client measured it. */
 export type Voice = {
@@ -3851,5 +3879,11 @@ export type EventData = {
         file: FileId;
         reason: string;
         target: Seq;
+    };
+    /** A later import has brought what an imported message lacked: `files` are added, and `text` no longer says that they are missing. It is no edit. */
+    "message.completed": {
+        files: Attachment[];
+        target: Seq;
+        text: string;
     };
 };
