@@ -26,22 +26,28 @@ const KEYS = {
     F6: "\ue036",
 };
 
-export async function launch() {
+/** Each page gets its own display, because a window that another covers may get no animation frames. */
+function openDisplay(screens) {
     const screen = spawn("Xvfb", ["-displayfd", "3", "-screen", "0", "1400x1000x24", "-nolisten", "tcp"], {
         stdio: ["ignore", "ignore", "ignore", "pipe"],
     });
-    const display = await new Promise((resolve, reject) => {
+    screens.push(screen);
+    return new Promise((resolve, reject) => {
         screen.once("error", reject);
         screen.once("exit", () => reject(new Error("Xvfb exited before opening a display")));
         screen.stdio[3].once("data", (number) => resolve(`:${String(number).trim()}`));
     });
-    const drivers = [];
+}
+
+export async function launch() {
+    const [drivers, screens] = [[], []];
     return {
         async close() {
-            for (const child of [...drivers, screen]) child.kill();
+            for (const child of [...drivers, ...screens]) child.kill();
         },
         /** Starts a driver for each page, since a driver supports only one session. */
         async open({ waitMs, phone }) {
+            const display = await openDisplay(screens);
             const port = FIRST_PORT + drivers.length;
             const env = { ...process.env, DISPLAY: display, GDK_BACKEND: "x11", NO_AT_BRIDGE: "1" };
             drivers.push(spawn("WebKitWebDriver", [`--port=${port}`], { env, stdio: "ignore" }));
