@@ -70,6 +70,7 @@ pub async fn serve(data_dir: &Path, config: NodeConfig, levels: Arc<Levels>) -> 
     let edge = Edge::start(&node.app, &startup.config.edge, &stopping);
     let background = background::start(&node.app, &edge, &startup, listeners.acme());
     node.serve_cluster(&stopping);
+    upkeep.sign_on(&node).await;
     listeners.open(&node.app, &edge).await?;
 
     let outcome = match Box::pin(ending::of_serving(&node, &startup, &mut signals, &mut upkeep)).await {

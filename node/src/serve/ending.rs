@@ -48,6 +48,13 @@ impl Upkeep {
         Ending::Restart(why)
     }
 
+    /// Records that the node runs, without waiting for the next round.
+    pub(super) async fn sign_on(&self, node: &Node) {
+        if let (Some(_), Some(member)) = (&self.0, node.app.member.get()) {
+            formation::roster::sign_on_at_start(node.app.store(), member).await;
+        }
+    }
+
     /// Ends it, and records that the node was told to stop, so that nobody misses it.
     pub(super) async fn sign_off(&mut self, startup: &Startup) {
         let (Some(task), Some(member)) = (self.0.take(), startup.member()) else { return };

@@ -17,6 +17,7 @@ use hubbub_storage::{Store, StoreError};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
+use super::directory::Stored;
 use crate::{member::Member, records, store_cluster};
 
 const RECORD: Record<Vec<Entry>> =
@@ -126,6 +127,18 @@ pub(super) async fn keep_up(store: &dyn Store, member: &Member, departed: &[Node
         member.vanished.store(vanished as u64, Ordering::Relaxed);
     };
     change(store, edit).await.map(drop)
+}
+
+/// Signs `member` on before it reports ready, so that its predecessor is no longer missed and it would be.
+pub async fn sign_on_at_start(store: &dyn Store, member: &Member) {
+    let write = async {
+        let directory = Stored::read(store).await?.directory;
+        let departed = directory.as_ref().map(|directory| directory.departed.as_slice());
+        keep_up(store, member, departed.unwrap_or_default()).await.map_err(Failure::from)
+    };
+    if !matches!(timeout(TIMEOUT, Box::pin(write)).await, Ok(Ok(()))) {
+        tracing::warn!("cannot record that this node is running; retrying");
+    }
 }
 
 /// Records that `member` stops in an orderly way. Its upkeep must have ended.
