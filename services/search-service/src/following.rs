@@ -9,14 +9,14 @@ use std::{collections::BTreeSet, path::PathBuf, sync::Arc, time::Duration};
 
 use hubbub_base::datadir::make_private;
 use hubbub_jobs::{JobError, Runner};
-use hubbub_protocol::{ids::NodeId, shard::ShardId};
+use hubbub_protocol::shard::ShardId;
 use hubbub_search::{Searcher, Settings, StoreSource, remove_index};
 use parking_lot::Mutex;
 use tokio::{sync::OnceCell, time::Instant};
 
 use super::{
     SearchService, Spread,
-    partitions::{PARTITIONS, RecentNodes, holders, shards_of},
+    partitions::{Nodes, PARTITIONS, RecentNodes, shards_of},
 };
 
 /// How often the set of live nodes is checked.
@@ -80,9 +80,9 @@ impl Indexing {
 
 impl SearchService {
     /// Makes `searcher` follow this node's partitions, given the current nodes.
-    async fn place(&self, searcher: &Searcher, nodes: Vec<NodeId>) {
+    async fn place(&self, searcher: &Searcher, nodes: Nodes) {
         let (me, bits) = (self.placement.this_node(), self.placement.shard_bits());
-        let mine = |partition: &u32| holders(*partition, &nodes).contains(&me);
+        let mine = |partition: &u32| nodes.holders(*partition).contains(&me);
         let mut here: BTreeSet<u32> = (0..PARTITIONS).filter(mine).collect();
         let given_up: Vec<u32> = self.spread.read().here.difference(&here).copied().collect();
         for partition in given_up {

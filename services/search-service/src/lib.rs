@@ -51,7 +51,7 @@ use hubbub_base::{
 use hubbub_communities::Communities;
 use hubbub_protocol::{
     error::{ErrorCode, Refusal},
-    ids::{NodeId, RoomId},
+    ids::RoomId,
     peer::PeerBus,
     ports::Placement,
     rest::{ListedThread, SearchAnswer, SearchQuestion, SuggestQuestion, Suggestions},
@@ -95,8 +95,7 @@ pub struct SearchService {
 /// This node's view of how shards are assigned to the nodes that search them.
 #[derive(Debug, Clone, Default)]
 struct Spread {
-    /// The nodes that search.
-    nodes: Vec<NodeId>,
+    nodes: partitions::Nodes,
     /// The partitions that are searched here.
     here: BTreeSet<u32>,
 }

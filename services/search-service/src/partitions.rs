@@ -22,7 +22,7 @@ pub(super) fn shards_of(partition: u32, bits: ShardBits) -> Range<u32> {
 }
 
 /// The nodes that search a partition: those with the highest hash, so that a node that comes or goes moves few partitions.
-pub(super) fn holders(partition: u32, nodes: &[NodeId]) -> Vec<NodeId> {
+fn holders(partition: u32, nodes: &[NodeId]) -> Vec<NodeId> {
     let mut nodes = nodes.to_vec();
     nodes.sort_by_key(|node| Reverse(hash(partition, *node)));
     nodes.truncate(HOLDERS);
@@ -37,16 +37,36 @@ const fn hash(partition: u32, node: NodeId) -> u64 {
     mixed ^ (mixed >> 31)
 }
 
+/// The nodes that search.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Nodes {
+    /// Those that keep their partitions, including some that are down.
+    pub(super) recent: Vec<NodeId>,
+    pub(super) live: Vec<NodeId>,
+}
+
+impl Nodes {
+    /// The nodes that search a partition. While all of them are down, their successor is included.
+    pub(super) fn holders(&self, partition: u32) -> Vec<NodeId> {
+        let mut nodes = holders(partition, &self.recent);
+        if !nodes.iter().any(|node| self.live.contains(node)) {
+            nodes.extend(holders(partition, &self.live).first());
+        }
+        nodes
+    }
+}
+
 /// When each node was last seen.
 #[derive(Debug, Default)]
 pub(super) struct RecentNodes(BTreeMap<NodeId, Instant>);
 
 impl RecentNodes {
     /// Records that `live` were seen at `now`, and returns the nodes that have not expired.
-    pub(super) fn update(&mut self, live: impl IntoIterator<Item = NodeId>, now: Instant) -> Vec<NodeId> {
-        self.0.extend(live.into_iter().map(|node| (node, now)));
+    pub(super) fn update(&mut self, live: impl IntoIterator<Item = NodeId>, now: Instant) -> Nodes {
+        let live = Vec::from_iter(live);
+        self.0.extend(live.iter().map(|node| (*node, now)));
         self.0.retain(|_, last_seen| now.duration_since(*last_seen) < GONE_AFTER);
-        self.0.keys().copied().collect()
+        Nodes { recent: self.0.keys().copied().collect(), live }
     }
 }
 
@@ -74,11 +94,26 @@ mod tests {
         assert!((1..=4).all(|node| (3..=13).contains(&parts(node))), "{:?}", [1, 2, 3, 4].map(parts));
     }
 
+    #[test]
+    fn successor_holds_partition_only_while_both_holders_are_down() {
+        let recent = Vec::from_iter((1..=5).map(NodeId));
+        for partition in 0..PARTITIONS {
+            let pair = holders(partition, &recent);
+            let without = |down: &[NodeId]| {
+                let live = recent.iter().copied().filter(|node| !down.contains(node)).collect();
+                Nodes { recent: recent.clone(), live }
+            };
+            assert_eq!(without(&pair[..1]).holders(partition), pair);
+            let nodes = without(&pair);
+            assert_eq!(nodes.holders(partition), [pair[0], pair[1], holders(partition, &nodes.live)[0]]);
+        }
+    }
+
     #[tokio::test(start_paused = true)]
     async fn restarted_node_keeps_its_partitions() {
         let (mut recent, begun) = (RecentNodes::default(), Instant::now());
-        assert_eq!(recent.update([NodeId(1), NodeId(2)], begun), [NodeId(1), NodeId(2)]);
-        assert_eq!(recent.update([NodeId(1)], begun + GONE_AFTER / 2), [NodeId(1), NodeId(2)]);
-        assert_eq!(recent.update([NodeId(1)], begun + GONE_AFTER), [NodeId(1)]);
+        assert_eq!(recent.update([NodeId(1), NodeId(2)], begun).recent, [NodeId(1), NodeId(2)]);
+        assert_eq!(recent.update([NodeId(1)], begun + GONE_AFTER / 2).recent, [NodeId(1), NodeId(2)]);
+        assert_eq!(recent.update([NodeId(1)], begun + GONE_AFTER).recent, [NodeId(1)]);
     }
 }

@@ -19,8 +19,8 @@ use hubbub_search::{Found, Request, Scope, SearchError, Searcher};
 use tokio::time::Instant;
 
 use super::{
-    SearchService, busy, not_ready,
-    partitions::{PARTITIONS, holders, shards_of},
+    SearchService, Spread, busy, not_ready,
+    partitions::{Nodes, PARTITIONS, shards_of},
     wire::{
         FoundInPartitions, GetPartitionStatus, GetWords, PartitionStatus, SearchPartitions, SearchWithAliases,
         Words,
@@ -34,7 +34,7 @@ const FAILOVER_TIMEOUT: Duration = Duration::from_millis(600);
 /// The largest backlog of events that counts as up to date: one second's worth on a busy node.
 const BEHIND_MAX: u64 = 1_000;
 /// The attempts for a partition: the holder's rank, and whether a lagging result is accepted.
-const TRIES: [(usize, bool); 4] = [(0, false), (1, false), (0, true), (1, true)];
+const TRIES: [(usize, bool); 6] = [(0, false), (1, false), (2, false), (0, true), (1, true), (2, true)];
 /// A separate connection, so that room traffic never queues behind search results.
 const STREAM: Stream = Class::Bulk.stream_for(0);
 
@@ -44,11 +44,12 @@ impl SearchService {
     /// # Errors
     /// `busy`, `unavailable`.
     pub(super) async fn find(&self, request: Request) -> Result<Found, Refusal> {
-        let nodes = self.spread.read().nodes.clone();
-        if nodes.len() < 2 {
+        let spread = self.spread.read().clone();
+        if spread.nodes.recent.len() < 2 {
             return self.searcher()?.search(request).await.map_err(|error| refused(&error));
         }
         let (order, limit, until) = (request.query.order(), request.limit, Instant::now() + FAILOVER_TIMEOUT);
+        let (me, peers) = (self.placement.this_node(), self.placement.live_peers());
         let mut open: Vec<u32> = (0..PARTITIONS).collect();
         let mut parts = Vec::new();
         for (rank, although_behind) in TRIES {
@@ -57,7 +58,9 @@ impl SearchService {
             }
             let mut requests = BTreeMap::<NodeId, Vec<u32>>::new();
             for partition in &open {
-                if let Some(node) = self.by_preference(*partition, &nodes).get(rank) {
+                if let Some(node) = self.by_preference(*partition, &spread).get(rank)
+                    && (*node == me || peers.contains(node))
+                {
                     requests.entry(*node).or_default().push(*partition);
                 }
             }
@@ -83,12 +86,11 @@ impl SearchService {
         Ok(found)
     }
 
-    /// The nodes that search a partition, this one first.
-    fn by_preference(&self, partition: u32, nodes: &[NodeId]) -> Vec<NodeId> {
+    /// The nodes that search a partition, this one first, even if it only keeps the partition for its new holders.
+    fn by_preference(&self, partition: u32, spread: &Spread) -> Vec<NodeId> {
         let me = self.placement.this_node();
-        let mut holders = holders(partition, nodes);
-        holders.sort_by_key(|node| *node != me);
-        holders
+        let others = spread.nodes.holders(partition).into_iter().filter(|node| *node != me);
+        spread.here.contains(&partition).then_some(me).into_iter().chain(others).collect()
     }
 
     /// Queries a node; `None` unless it responds for all the requested partitions.
@@ -132,11 +134,10 @@ impl SearchService {
     pub(super) async fn words(&self, beginning: &str, scope: Scope, limit: usize) -> Result<Vec<String>, Refusal> {
         let mut words =
             self.searcher()?.completions(beginning, scope.clone(), limit).await.map_err(|e| refused(&e))?;
-        let me = self.placement.this_node();
-        let others: Vec<NodeId> = self.spread.read().nodes.iter().copied().filter(|node| *node != me).collect();
+        let peers = self.placement.live_peers();
         let limit_there = u32::try_from(limit).unwrap_or(u32::MAX);
         let question = GetWords { beginning: beginning.to_owned(), scope, limit: limit_there };
-        let requests: Vec<_> = others.into_iter().map(|node| self.request::<Words>(node, &question)).collect();
+        let requests: Vec<_> = peers.iter().map(|node| self.request::<Words>(*node, &question)).collect();
         for more in join_all(requests).await.into_iter().flatten() {
             let new: Vec<String> = more.words.into_iter().filter(|word| !words.contains(word)).collect();
             words.extend(new);
@@ -146,8 +147,8 @@ impl SearchService {
     }
 
     /// Whether all holders of a partition have fully indexed it.
-    pub(super) async fn is_searched_by_all(&self, partition: u32, nodes: &[NodeId]) -> bool {
-        let requests = holders(partition, nodes).into_iter().map(|node| async move {
+    pub(super) async fn is_searched_by_all(&self, partition: u32, nodes: &Nodes) -> bool {
+        let requests = nodes.holders(partition).into_iter().map(|node| async move {
             let status = self.request::<PartitionStatus>(node, &GetPartitionStatus { partition }).await;
             status.is_some_and(|status| status.searched)
         });

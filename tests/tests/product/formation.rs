@@ -134,7 +134,8 @@ async fn heavy_vanished_node_is_reported_until_replaced_or_dismissed() {
     .await;
     assert_eq!(hubbub(first.folder(), &["node", "dismiss", "first"]).status.code(), Some(5));
     json(first.folder(), &["node", "dismiss", "last", "--json"]);
-    assert!(hubbub(first.folder(), drill).status.success());
+    let done = hubbub(first.folder(), drill);
+    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stdout));
 }
 
 /// Regression test: all nodes were ready but draining, so one that stopped kept its shards.

@@ -30,6 +30,8 @@ const NODES: u64 = 3;
 struct Wires {
     services: OnceLock<Vec<Weak<SearchService>>>,
     down: Mutex<BTreeSet<NodeId>>,
+    /// Those that the cluster has declared down.
+    declared_down: Mutex<BTreeSet<NodeId>>,
 }
 
 /// One node's view of the network.
@@ -53,7 +55,7 @@ impl Placement for OneOf {
         1
     }
     fn live_peers(&self) -> Arc<[NodeId]> {
-        let down = self.wires.down.lock();
+        let down = self.wires.declared_down.lock();
         (1..=NODES).map(NodeId).filter(|node| *node != self.me && !down.contains(node)).collect()
     }
     fn fresh_epoch(&self, _: ShardId, stored: Epoch) -> BoxFuture<Option<Epoch>> {
@@ -129,7 +131,7 @@ async fn threads_are_found_by_their_new_titles(scene: &Scene, by: &Value, servic
 }
 
 #[tokio::test]
-async fn search_survives_lost_node_and_reports_missing_shards() {
+async fn search_survives_lost_nodes_and_reports_shards_until_reindexed() {
     let scene = Scene::new().await;
     let ada = scene.world.register("ada").await;
     let (community, _) = scene.community(&ada, "Lab").await;
@@ -178,5 +180,12 @@ async fn search_survives_lost_node_and_reports_missing_shards() {
     wires.down.lock().insert(NodeId(3));
     let answer = found(&services[0], caller).await;
     assert!(!answer.complete && !answer.indexed_through.is_empty() && answer.items.len() < 30, "{answer:?}");
+    wires.declared_down.lock().extend([NodeId(2), NodeId(3)]);
+    let reindexed = async {
+        while found(&services[0], caller).await.items.len() < 30 {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_mins(1), reindexed).await.expect("the last node takes over at once");
     stopping.cancel();
 }
