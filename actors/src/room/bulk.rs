@@ -117,45 +117,48 @@ impl Rooms {
         to: RoomId,
         key: MessageKey,
     ) -> Result<Option<MovedMessage>, Refusal> {
-        let place = Box::pin(self.copy_and_delete(by, (room, seq), to, key)).await?;
-        if let Some(place) = place {
-            self.record_move(MovedMessage { room, seq }, place).await?;
-        }
-        Ok(place)
-    }
-
-    async fn copy_and_delete(
-        &self,
-        by: UserId,
-        (room, seq): (RoomId, Seq),
-        to: RoomId,
-        key: MessageKey,
-    ) -> Result<Option<MovedMessage>, Refusal> {
+        let from = MovedMessage { room, seq };
         for _ in 0..ROUNDS_MAX {
             let Some(original) = self.movable(by, room, seq).await? else { return Ok(None) };
             let thread = self.thread_of(&original).await?;
             if original.moved_to.is_some() || original.deleted && thread.is_none() {
-                return self.delete_unused_copy(by, &original, to, key).await.map(|()| original.moved_to);
+                self.delete_unused_copy(by, &original, to, key).await?;
+                if let Some(place) = original.moved_to {
+                    self.record_move(from, place).await?;
+                }
+                return Ok(original.moved_to);
             }
             let place = match thread {
                 Some(thread) => Box::pin(self.copy_first(by, original.clone(), thread, to, key)).await?,
                 None => Box::pin(self.copy(by, &original, self.post_for(&original, to).await?, to, key)).await?,
             };
-            if original.deleted {
-                if self.stored(room, seq).await?.is_some() {
-                    let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: Some(place) };
-                    self.record(room, by, body, Vec::new()).await?;
-                }
-                return Ok(Some(place));
-            }
-            self.keep_tie(&original, place).await?;
-            let request = RoomRequest::MoveOut { by, seq, to: place, copied: Fingerprint::of(&original) };
-            if matches!(self.call(room, request, None).await?.changed()?, Changed::Event { .. }) {
+            if Box::pin(self.delete_original(by, &original, place)).await? {
+                self.record_move(from, place).await?;
                 return Ok(Some(place));
             }
             tokio::time::sleep(ROUND_PAUSE).await;
         }
         Err(busy())
+    }
+
+    /// Replaces `original` with a pointer to its copy. Returns false if it has changed since it was copied.
+    async fn delete_original(
+        &self,
+        by: UserId,
+        original: &MessageState,
+        to: MovedMessage,
+    ) -> Result<bool, Refusal> {
+        let MessageState { room, seq, .. } = *original;
+        if original.deleted {
+            let body = EventBody::MessageDeleted { target: seq, reason: None, moved_to: Some(to) };
+            if self.stored(room, seq).await?.is_some() {
+                self.record(room, by, body, Vec::new()).await?;
+            }
+            return Ok(true);
+        }
+        self.keep_tie(original, to).await?;
+        let request = RoomRequest::MoveOut { by, seq, to, copied: Fingerprint::of(original) };
+        Ok(matches!(self.call(room, request, None).await?.changed()?, Changed::Event { .. }))
     }
 
     /// Creates the copy of `original`, or brings it up to date.

@@ -45,6 +45,8 @@ impl Rooms {
         let (by, body) = if reply.deleted {
             (by, EventBody::MessageDeleted { target, reason: None, moved_to: None })
         } else {
+            // For the title of the copy's thread.
+            self.metadata_cache().read_names(&reply.text).await;
             (reply.by, EventBody::MessageEdited { target, text: reply.text, mentions: Mentions::default() })
         };
         self.record(room, by, body, Vec::new()).await.map(drop)

@@ -93,7 +93,7 @@ impl Rooms {
         key: MessageKey,
         from: ForwardMessage,
     ) -> Result<(Message, bool), Refusal> {
-        let original = self.message(caller, from.room, from.seq).await?;
+        let original = self.message_after_moves(caller, from.room, from.seq).await?;
         if original.deleted {
             return Err(Refusal::not_found("message"));
         }
@@ -101,8 +101,8 @@ impl Rooms {
             return Err(Refusal::field("seq", "a poll cannot be forwarded: send a link to it instead"));
         }
         let first = Forwarded {
-            room: from.room,
-            seq: from.seq,
+            room: original.room,
+            seq: original.seq,
             by: original.by,
             ts: original.written_at(),
             from_thread: false,

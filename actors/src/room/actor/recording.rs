@@ -30,8 +30,7 @@ impl RoomState {
         let opened = match request {
             RoomRequest::Record { record, effects } => match open(record, effects) {
                 Ok((record, _)) if record.as_of != Seq(0) && record.as_of < rooms_changed => Err(busy()),
-                Ok((record, effects)) => match answer_set_by(&record.body)
-                    .flatten()
+                Ok((record, effects)) => match needed_message(&record.body)
                     .map(|seq| (seq, self.messages.get(&seq)))
                 {
                     Some((seq, None)) => {
@@ -41,7 +40,9 @@ impl RoomState {
                             .about_message(seq, (permit, Box::new(PendingRequest { request, access, answer })));
                     }
                     // Deleted since the request was validated.
-                    Some((_, Some(message))) if message.deleted => Err(Refusal::not_found("message")),
+                    Some((_, Some(message))) if message.deleted && answer_set_by(&record.body).is_some() => {
+                        Err(Refusal::not_found("message"))
+                    }
                     _ => return self.record_one(record, effects, answer),
                 },
                 Err(refusal) => Err(refusal),
@@ -104,6 +105,14 @@ impl RoomState {
 
     fn rooms_may_have_changed(&mut self) {
         self.rooms_changed = self.core.as_ref().map(RoomCore::head);
+    }
+}
+
+/// The message whose state an event needs: an accepted answer, or one whose thread's title may change with it.
+fn needed_message(body: &EventBody) -> Option<Seq> {
+    match body {
+        EventBody::MessageEdited { target, .. } | EventBody::MessageDeleted { target, .. } => Some(*target),
+        _ => answer_set_by(body).flatten(),
     }
 }
 

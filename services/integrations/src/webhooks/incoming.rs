@@ -16,6 +16,7 @@ use hubbub_storage::{
     OrUnavailable as _,
     effect::ImportKind,
     integrations::{Integration, IntegrationKind},
+    moves::start_of,
 };
 use serde_json::Value;
 
@@ -138,11 +139,25 @@ impl Webhooks {
         key: MessageKey,
         posted: &Posted,
     ) -> Result<Message, Refusal> {
-        if let Some(thread) = thread {
-            let parent = self.hub.metadata_cache().room(thread).await?.and_then(|thread| thread.parent);
-            parent.filter(|parent| parent.room == room).ok_or_else(|| Refusal::not_found("thread"))?;
-        }
+        let room = match thread {
+            Some(thread) => Box::pin(self.thread_in(room, thread)).await?,
+            None => room,
+        };
         let text = self.text_of(webhook.community, posted).await?;
-        self.send_as(webhook.user(), (webhook.community, thread.unwrap_or(room)), key, &text).await
+        self.send_as(webhook.user(), (webhook.community, room), key, &text).await
+    }
+
+    /// The thread of `room` that `thread` is now, after any moves and merges. A webhook follows none out of its room.
+    async fn thread_in(&self, room: RoomId, thread: RoomId) -> Result<RoomId, Refusal> {
+        let (first, _) = self.hub.rooms().locate(thread, start_of(thread).seq).await?;
+        let now = self.hub.store().thread_at(first).await.or_unavailable()?.unwrap_or(first.room);
+        // A thread that has left the room refuses as archived.
+        for thread in [now, thread] {
+            let parent = self.hub.metadata_cache().room(thread).await?.and_then(|thread| thread.parent);
+            if parent.is_some_and(|parent| parent.room == room) {
+                return Ok(thread);
+            }
+        }
+        Err(Refusal::not_found("thread"))
     }
 }

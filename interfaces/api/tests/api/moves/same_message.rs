@@ -96,6 +96,55 @@ async fn moved_copy_follows_its_reply() {
     }
 }
 
+/// The title used to follow only while the room had the copy cached, and so kept words that their author had removed.
+#[tokio::test]
+async fn title_taken_from_a_copy_follows_the_reply() {
+    for (method, body, title) in [("PATCH", json!({"text": "call me"}), "call me"), ("DELETE", Null, "thread")] {
+        let lab = Lab::new().await;
+        let forum = room(&lab, json!({"name": "forum", "kind": "forum"})).await;
+        let thread = titled(&lab, &lab.ada, "Phone").await;
+        let reply = lab.message(&lab.bob, &thread, json!({"text": "call 555", "also_to_room": true})).await;
+        assert_eq!(messages(&lab, &lab.general).await[1]["seq"], 3);
+        moved(&lab, &lab.general, &[3], &forum).await;
+        lab.done(&lab.bob, &format!("{method} {reply}"), body).await;
+        assert_eq!(lab.column(&lab.bob, &format!("/v1/rooms/{forum}/threads"), "/room/name").await, json!([title]));
+    }
+}
+
+#[tokio::test]
+async fn former_place_is_reported_and_forwarded_only_by_readers_of_the_new_one() {
+    let lab = Lab::new().await;
+    for (seq, private) in [(1, false), (4, true)] {
+        let to = room(&lab, json!({"name": format!("to{seq}"), "private": private})).await;
+        assert_eq!(lab.say_in(&lab.ada, &lab.general, "rude").await.body["seq"], seq);
+        moved(&lab, &lab.general, &[seq], &to).await;
+        let report = json!({"room": lab.general, "seq": seq, "reason": "no"});
+        let forward = (format!("POST {}", lab.room("/forwards")), json!({"room": lab.general, "seq": seq}));
+        for (request, body) in [("POST ~/reports".to_owned(), report), forward] {
+            assert_eq!(lab.send_request(&lab.bob, &request, body).await.status.is_client_error(), private);
+        }
+    }
+    assert_eq!(texts(&lab, &lab.general).await, json!(["", "rude", ""]));
+    assert_eq!(lab.column(&lab.ada, "~/reports", "/text").await, json!(["rude"]));
+}
+
+#[tokio::test]
+async fn incoming_webhook_follows_a_thread_within_its_room() {
+    let lab = Lab::new().await;
+    let help = room(&lab, json!({"name": "help"})).await;
+    let (old, other) = (titled(&lab, &lab.ada, "Builds").await, titled(&lab, &lab.ada, "Tests").await);
+    let made = lab.done(&lab.ada, "POST ~/webhooks", json!({"name": "CI", "room": lab.general})).await;
+    let path = format!("{}?thread_id={old}", made["path"].as_str().expect("a path"));
+    let post = async || lab.world.request("POST", &path).json(&json!({"content": "passed"})).await;
+    moved(&lab, &lab.general, &[1], &help).await;
+    assert_eq!(post().await.code(), "archived");
+    let seq = moved(&lab, &help, &[1], &lab.general).await;
+    assert!(post().await.status.is_success());
+    moved(&lab, &lab.general, &[seq], &other).await;
+    assert!(post().await.status.is_success());
+    assert_eq!(texts(&lab, &other).await, json!(["Builds\n\nany ideas?", "passed", "passed"]));
+}
+
 #[tokio::test]
 async fn report_leads_to_the_moved_message() {
     let lab = Lab::new().await;

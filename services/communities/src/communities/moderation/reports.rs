@@ -40,14 +40,15 @@ impl Moderation {
         &self,
         caller: Caller,
         id: CommunityId,
-        request: rest::CreateReport,
+        mut request: rest::CreateReport,
     ) -> Result<(), Refusal> {
         let now = self.shared.require(caller, id, Permissions::NONE, "report here").await?.now;
         let reason = line("reason", request.reason, REASON_CHARS_MAX)?;
         let user = match (request.room, request.seq, request.user) {
             (Some(room), Some(seq), None) => {
-                let is_here = self.shared.room_metadata(caller, room).await?.0.community == Some(id);
-                let message = self.shared.env.store.message(room, seq).await.or_unavailable()?;
+                let (place, message) = self.shared.rooms.locate(room, seq).await?;
+                let is_here = self.shared.room_metadata(caller, place.room).await?.0.community == Some(id);
+                (request.room, request.seq) = (Some(place.room), Some(place.seq));
                 message
                     .filter(|message| is_here && !message.deleted)
                     .ok_or_else(|| Refusal::not_found("message"))?
