@@ -223,9 +223,11 @@ fn known(name: &str) -> Option<(&'static Key, Option<&'static str>)> {
 fn invalid(name: &str, key: &Key, value: &Value) -> String {
     let accepted = (key.accepts)();
     let database = value.as_str().filter(|_| matches!(key.name, "store.url" | "cluster.other_region"));
+    // What is no URL may hold the password in any form, such as a secret manager's JSON, or Base64.
+    let has_login = database.is_some() || matches!(key.name, "mail.url" | "redis.url");
     match database.and_then(urls::database_fault) {
         Some(fault) => format!("`{name}` must be {accepted}; {fault}"),
-        None if key.is_secret => format!("`{name}` must be {accepted}"),
+        None if key.is_secret || has_login => format!("`{name}` must be {accepted}"),
         None => format!("`{name}` is {}, and must be {accepted}", setting::describe(value)),
     }
 }

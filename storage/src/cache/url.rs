@@ -47,7 +47,9 @@ impl FromStr for RedisUrl {
 impl fmt::Display for RedisUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let settings = self.0.redis_settings();
-        let user = settings.username().map_or_else(String::new, |user| format!("{user}@"));
+        // To redis-cli, a lone word before the @ is the password.
+        let user = settings.username().filter(|_| settings.password().is_some());
+        let user = user.map_or_else(String::new, |user| format!("{user}@"));
         write!(f, "redis://{user}{}/{}", self.0.addr(), settings.db())
     }
 }

@@ -103,8 +103,10 @@ impl Endpoint {
             _ if port.is_empty() => defaults.get_port(),
             _ => return Err(format!("`port` is no number from 1 to 65535, so {}", syntax::unreadable())),
         };
-        let host = [host, address].into_iter().find(|name| !name.is_empty()).unwrap_or_else(|| usual_host(port));
-        let user = parameters.get("user").unwrap_or(defaults.get_username()).to_owned();
+        let host = [host, address].into_iter().find(|name| !name.is_empty());
+        let host = host.unwrap_or_else(|| usual_host(port, &parameters));
+        let user = parameters.get("user").map(str::to_owned).or_else(own_name);
+        let user = user.unwrap_or_else(|| defaults.get_username().to_owned());
         let (number, database) = (port.to_string(), parameters.get("dbname"));
         let filed = |host: &str| {
             files::password(parameters.get("passfile"), [host, &number, database.unwrap_or(&user), &user])
@@ -229,9 +231,19 @@ impl Endpoint {
 const SOCKET_FOLDERS: [&str; 3] = ["/var/run/postgresql", "/private/tmp", "/tmp"];
 
 /// The host of a URL that names none.
-fn usual_host(port: u16) -> &'static str {
+fn usual_host(port: u16, parameters: &Parameters) -> &'static str {
     let has_socket = |folder: &&str| std::path::Path::new(&format!("{folder}/.s.PGSQL.{port}")).exists();
-    SOCKET_FOLDERS.into_iter().find(has_socket).unwrap_or("localhost")
+    // Over TCP, nobody could tell who the peer is.
+    let otherwise = if parameters.get("requirepeer").is_some() { SOCKET_FOLDERS[0] } else { "localhost" };
+    SOCKET_FOLDERS.into_iter().find(has_socket).unwrap_or(otherwise)
+}
+
+/// The user of a URL that names none. The driver would say "anonymous".
+fn own_name() -> Option<String> {
+    let id = rustix::process::geteuid().as_raw().to_string();
+    let users = std::fs::read_to_string("/etc/passwd").unwrap_or_default();
+    let own = users.lines().find(|line| line.split(':').nth(2) == Some(id.as_str()));
+    own.and_then(|line| line.split(':').next()).map(str::to_owned).or_else(|| std::env::var("USER").ok())
 }
 
 /// HOST:PORT as in a URL.

@@ -119,6 +119,19 @@ mod tests {
         assert!(given["sslrootcert"].starts_with('/') && given["sslmode"] == "verify-ca");
     }
 
+    #[test]
+    fn default_user_is_that_of_the_process() {
+        let own = std::process::Command::new("id").arg("-un").output().expect("it starts").stdout;
+        let url: PostgresUrl = "postgres://db/chat?user=".parse().expect("a URL");
+        assert_eq!(url.options().first().get_username(), String::from_utf8_lossy(&own).trim());
+    }
+
+    #[test]
+    fn required_peer_is_never_sought_over_tcp() {
+        let url: PostgresUrl = "postgres:///chat?host=&port=1&requirepeer=postgres".parse().expect("a URL");
+        assert!(url.addresses().is_empty(), "{url}");
+    }
+
     proptest::proptest! {
         #[test]
         fn url_parsing_never_panics_or_leaks_password(rest in "[a-c0-9:/@,?=&%é\\[\\]]{0,24}") {

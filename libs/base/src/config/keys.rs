@@ -67,7 +67,9 @@ pub fn variable(key: &str) -> String {
 
 const ADDRESS: &str = "an address and a port, such as \"127.0.0.1:8080\"";
 const LABEL: &str = "a text of at most 64 bytes";
-const FILE: &str = "the path of a file, or empty";
+/// Messages quote a path, so it must not be the key itself.
+const FILE: Rule<String> =
+    Rule::Where("the path of a file, or empty", |path| !path.contains(super::masking::PEM_START));
 const WEB_ADDRESS: &str = "empty, or an address such as \"https://files.example\"";
 const SWITCH: &str = "true or false";
 
@@ -96,10 +98,10 @@ keys! {
             Rule::Where("empty, or an address without a path, such as \"https://chat.example\"", |url| urls::is_origin(url));
         /// File with the certificate for `listen.public` and those between it and a root, in PEM. Empty is no TLS.
         /// It is looked at every 2 s: a renewed one is used without a restart. Turns `auth.cookies_secure` on.
-        tls_cert: String = String::new(), Rule::Any(FILE);
+        tls_cert: String = String::new(), FILE;
         /// File with the private key of that certificate, in PEM and without a password.
         /// Not needed if `listen.tls_cert` names one of certbot's folders in `live`.
-        tls_key: String = String::new(), Rule::Any(FILE);
+        tls_key: String = String::new(), FILE;
         /// Where operators read health and metrics. Keep it off the internet.
         admin: SocketAddr = ([127, 0, 0, 1], 8081).into(), Rule::Any(ADDRESS);
     }
@@ -112,7 +114,7 @@ keys! {
         /// A mail address at which the authority may contact the operator.
         email: String = String::new(), Rule::Any("a mail address, or empty");
         /// File with the root certificate that the directory is served under, for an authority of your own.
-        ca_file: String = String::new(), Rule::Any(FILE);
+        ca_file: String = String::new(), FILE;
     }
 
     /// How clients' connections are treated.
@@ -192,7 +194,7 @@ keys! {
             |from| from.is_empty() || from.parse::<lettre::message::Mailbox>().is_ok()
         );
         /// File with a root certificate that the server is trusted under, beside those of the system.
-        ca_file: String = String::new(), Rule::Any(FILE);
+        ca_file: String = String::new(), FILE;
         /// How long somebody is away before they get a digest, and the least time between two.
         digest_after: Duration = days(1), Rule::Within("a time", Duration::from_secs(1), days(30), "\"1 day\"");
     }
@@ -239,7 +241,7 @@ keys! {
         /// How many are kept: the oldest are removed once a new one is whole.
         keep: u8 = 7, Rule::Within("a number", 1, 250, "7");
         /// File with a passphrase on its first line that seals them. Empty leaves them open to whoever can read them.
-        passphrase_file: String = String::new(), Rule::Any(FILE);
+        passphrase_file: String = String::new(), FILE;
         /// Whether a backup holds the bytes of uploaded files ("include") or only their hashes ("name").
         /// "auto" includes those of a folder, and names those of a bucket.
         files: BackupFiles = BackupFiles::Auto, Rule::Any("\"auto\", \"include\" or \"name\"");
@@ -276,7 +278,7 @@ keys! {
             "letters and digits, or empty", |id| id.bytes().all(|byte| byte.is_ascii_alphanumeric())
         );
         /// File with the private half of that RSA key, in PEM.
-        cloudfront_key_file: String = String::new(), Rule::Any(FILE);
+        cloudfront_key_file: String = String::new(), FILE;
         /// The largest file.
         size_max: Size = Size(2 << 30), Rule::Within("a size", Size(1), Size(5 << 30), "\"2 GiB\"");
         /// The size of all files of one person. 0 is no limit.

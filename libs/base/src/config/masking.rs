@@ -5,6 +5,9 @@
 
 use std::ops::Range;
 
+pub(super) const PEM_START: &str = "-----BEGIN";
+const REDIS: &str = "redis://";
+
 /// How the names of secret parameters, variables and flags end.
 const SECRET_ENDINGS: [&str; 12] = [
     "password",
@@ -25,6 +28,14 @@ const SECRET_ENDINGS: [&str; 12] = [
 #[must_use]
 pub fn masked(text: &str) -> String {
     let mut hidden: Vec<Range<usize>> = in_urls(text).into_iter().chain(named(text)).collect();
+    // A key may have been given in place of its file.
+    hidden.extend(
+        text.find(PEM_START).filter(|_| text.contains("PRIVATE")).map(|at| at + PEM_START.len()..text.len()),
+    );
+    // To redis-cli, a lone word before the @ is the password.
+    let login =
+        text.strip_prefix(REDIS).and_then(|rest| rest.rsplit_once('@')).filter(|(who, _)| !who.contains(':'));
+    hidden.extend(login.map(|(who, _)| REDIS.len()..REDIS.len() + who.len()));
     hidden.retain(|range| !range.is_empty());
     hidden.sort_by_key(|range| range.start);
     let (mut shown, mut done) = (String::new(), 0);
@@ -58,7 +69,8 @@ fn in_urls(text: &str) -> Vec<Range<usize>> {
 /// Where the password is in a URL without its scheme.
 fn password(url: &str) -> Option<Range<usize>> {
     let authority = url.split(['/', ' ']).next()?;
-    let colon = authority.find(':')?;
+    // A user's name may contain a space.
+    let colon = url.split('/').next()?.find(':')?;
     let hosts = authority.rsplit('@').next()?.split('?').next()?;
     let has_ports = hosts.split(',').all(|host| {
         host.ends_with(']')

@@ -109,6 +109,9 @@ impl Parameters {
             let value = checked(takes, value).map_err(|remedy| format!("`{name}` in {origin} {remedy}"))?;
             all.insert(name.to_owned(), value);
         }
+        if variable("PGREQUIRESSL").is_some_and(|value| value.starts_with('1')) {
+            all.entry("sslmode".to_owned()).or_insert_with(|| "require".to_owned());
+        }
         all.retain(|name, value| !value.is_empty() && name != "service");
         let parameters = Self(all);
         match parameters.contradiction() {

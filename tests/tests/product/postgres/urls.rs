@@ -49,16 +49,18 @@ fn heavy_url_connects_as_in_psql_or_names_its_parameter() {
             continue;
         }
         let words: Vec<&str> = line.split(' ').collect();
-        let [theirs, ours, url] = words[..] else { panic!("{line}") };
+        let [theirs, ours, url, ..] = words[..] else { panic!("{line}") };
+        let variable = words.get(3).and_then(|word| word.split_once('='));
         let start = if url.starts_with('?') { "postgres://ada:hunter22@localhost:PORT/postgres" } else { "" };
         let url = format!("{start}{url}").replace("PORT", &server.port().to_string());
         let url = url.replace("FOLDER", &folder.replace('/', "%2F"));
-        let (code, said) = run(Command::new("psql").arg(&url).args(["-Xwc", "SELECT"]));
+        let (code, said) = run(Command::new("psql").envs(variable).arg(&url).args(["-Xwc", "SELECT"]));
         if theirs != "?" && (code == Some(0)) != (theirs == "yes") {
             wrong.push(format!("{line}\n  psql: {said}"));
         }
         // This command connects, and ends with 5 on finding no tables.
-        let (code, said) = run(Command::new(program()).args(["store", "upgrade"]).env("HUBBUB__STORE__URL", &url));
+        let (code, said) =
+            run(Command::new(program()).envs(variable).args(["store", "upgrade"]).env("HUBBUB__STORE__URL", &url));
         let is_right =
             if ours == "yes" { code == Some(5) } else { matches!(code, Some(1 | 2)) && said.contains(ours) };
         if !is_right || said.contains("hunter22") {
