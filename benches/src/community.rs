@@ -14,6 +14,7 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use hubbub_actors::room::NewPost;
 use hubbub_protocol::{
+    error::ErrorCode,
     ids::MessageKey,
     op::{Mode, Op, WatchTarget},
     push::Status,
@@ -24,7 +25,7 @@ use self::world::{Person, World, name_of};
 use crate::{
     load::per,
     output,
-    procfs::own_cpu,
+    procfs::{own_cpu, status_kib},
     report::{self, Figure},
 };
 
@@ -63,7 +64,8 @@ pub(crate) async fn measure(args: CommunityArgs) -> Result<()> {
     );
     let worlds = [World::with(members / 100).await?, World::with(members).await?];
     output::note("both communities are filled");
-    let mut figures = sending(&worlds, viewers, messages).await?;
+    let mut figures = reading_names(&worlds[1]).await?;
+    figures.extend(sending(&worlds, viewers, messages).await?);
     figures.extend(lookups(&worlds[1], messages * ROUNDS).await?);
     for (world, online) in worlds.iter().zip([online / 100, online]) {
         figures.extend(presence(world, online).await?);
@@ -128,6 +130,20 @@ async fn sending(worlds: &[World; 2], viewers: usize, messages: usize) -> Result
         );
     }
     Ok(figures)
+}
+
+/// The first look-up, which reads the names of all members into memory.
+async fn reading_names(world: &World) -> Result<Vec<Figure>> {
+    let memory = || -> Result<u64> { status_kib(std::process::id(), "RssAnon")?.context("no `RssAnon`") };
+    let (before, began) = (memory()?, Instant::now());
+    while let Err(refusal) = world.communities.members().suggest_mentions(world.owner, world.room, "b").await {
+        ensure!(refusal.code == ErrorCode::Busy, "{refusal}");
+    }
+    let bytes = memory()?.saturating_sub(before) as f64 * 1024.0;
+    Ok(vec![
+        Figure::new("first suggestions for a mention", began.elapsed().as_secs_f64() * 1e3, "ms"),
+        Figure::new("memory that they add for each member", bytes / world.members as f64, "bytes"),
+    ])
 }
 
 /// Prefixes have one to six letters of some member's name.

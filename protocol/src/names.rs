@@ -69,6 +69,9 @@ pub fn beginning_of(text: &str, otherwise: &str) -> String {
 /// characters.
 #[must_use]
 pub fn folded(name: &str) -> String {
+    if name.is_ascii() {
+        return name.to_ascii_lowercase().split_whitespace().collect::<Vec<_>>().join(" ");
+    }
     let seen = COMPATIBLE.normalize(name);
     let seen = seen.chars().filter(|char| !IGNORABLE.contains(*char));
     // Upper case first: it is what `ß` and `ss`, or the two small sigmas, have in common.
@@ -80,8 +83,29 @@ pub fn folded(name: &str) -> String {
 #[must_use]
 pub fn loosely_folded(name: &str) -> String {
     let folded = folded(name).replace(['’', '‘', 'ʼ', '`'], "'");
+    if folded.is_ascii() {
+        return folded;
+    }
+    // What is left of a capital `ẞ`.
+    let folded = folded.replace('ß', "ss");
     let parts = DecomposingNormalizerBorrowed::new_nfd().normalize(&folded);
-    parts.chars().filter(|char| !matches!(char, '\u{300}'..='\u{36f}')).collect()
+    parts.chars().filter_map(unaccented).collect()
+}
+
+/// A character of a decomposed text in lower case, unless it is an accent.
+const fn unaccented(char: char) -> Option<char> {
+    match char {
+        '\u{300}'..='\u{36f}' => None,
+        // The optional vowel signs of Hebrew and Arabic, and the stroke that stretches an Arabic word.
+        '\u{591}'..='\u{5bd}' | '\u{5bf}' | '\u{5c1}' | '\u{5c2}' | '\u{5c7}' => None,
+        '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}' => None,
+        // Unicode does not decompose letters with a stroke.
+        'đ' => Some('d'),
+        'ħ' => Some('h'),
+        'ł' => Some('l'),
+        'ø' => Some('o'),
+        _ => Some(char),
+    }
 }
 
 pub(crate) fn without_invisible(text: &str) -> String {
@@ -93,7 +117,9 @@ fn breaks(char: char) -> bool {
     char.is_control() || matches!(char, '\u{2028}' | '\u{2029}')
 }
 
-pub(crate) fn is_visible(char: char) -> bool {
+/// Whether a character can be seen.
+#[must_use]
+pub fn is_visible(char: char) -> bool {
     let blank = char.is_whitespace() || breaks(char) || IGNORABLE.contains(char);
     // Invisible, though not default-ignorable in Unicode: the blank Braille pattern, annotation marks, the object
     // replacement character, hieroglyph joiners, the null notehead, a filler, and noncharacters.

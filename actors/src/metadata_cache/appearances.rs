@@ -25,8 +25,10 @@ use crate::{
 
 /// How long a search for people waits for an index that is being read, before it is `busy`.
 const SEARCH_WAIT_MAX: Duration = Duration::from_secs(20);
-/// How long others wait, counted from the start of that read. They then do without the index.
+/// How long messages wait, counted from the start of that read. They then do without the index.
 const BRIEF_WAIT_MAX: Duration = Duration::from_millis(500);
+/// The same for searches of messages and for published pages.
+const OPTIONAL_WAIT_MAX: Duration = Duration::from_secs(2);
 
 type LockedIndex = OwnedMutexGuard<Option<NameIndex>>;
 
@@ -118,6 +120,23 @@ impl MetadataCache {
         let slot = self.name_slot(community).await?;
         let index = timeout(SEARCH_WAIT_MAX, self.current_names(community, slot)).await.map_err(|_| busy())??;
         index.as_ref().map(read).ok_or_else(unavailable)
+    }
+
+    /// The same for callers who can do without: gives the default while a long first read goes on.
+    ///
+    /// # Errors
+    /// `not_found`, `unavailable`.
+    pub async fn with_names_or_default<T: Default>(
+        &self,
+        community: CommunityId,
+        read: impl FnOnce(&NameIndex) -> T + Send,
+    ) -> Result<T, Refusal> {
+        let slot = self.name_slot(community).await?;
+        let deadline = slot.reading_since().unwrap_or_else(Instant::now) + OPTIONAL_WAIT_MAX;
+        let Ok(index) = timeout_at(deadline, self.current_names(community, slot)).await else {
+            return Ok(T::default());
+        };
+        index?.as_ref().map(read).ok_or_else(unavailable)
     }
 
     /// Those of `people` who have a namesake; none while the index is not at hand, since messages must not wait for it.

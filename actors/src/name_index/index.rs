@@ -1,17 +1,21 @@
-//! The names of one community's members, in about 120 bytes each. Pure.
+//! The names of one community's members, in about 150 bytes each. Pure.
 
 use std::{
     collections::HashMap,
     hash::{DefaultHasher, Hash as _, Hasher as _},
+    sync::LazyLock,
 };
 
-use hubbub_protocol::{ids::UserId, names::folded};
+use hubbub_protocol::{
+    ids::UserId,
+    names::{folded, is_visible},
+};
 use hubbub_storage::metadata::User;
 
 use super::query::{FoldedNames, NameQuery};
 use crate::appearance::Appearance;
 
-/// Matches that are ranked; a query with more is too short to mean anybody in particular.
+/// Matches that are ranked. Beyond them, only whole names match.
 const RANKED_MAX: usize = 20_000;
 
 /// Whose names count when names are compared. Those of imported people never do, since they are marked as such.
@@ -22,11 +26,29 @@ pub enum Namesakes {
     Published,
 }
 
+/// Shows the letters after it backwards, so that a name can look like any other.
+const RIGHT_TO_LEFT_OVERRIDE: char = '\u{202e}';
+
+/// The confusable skeleton. Most names are ASCII, and need neither normalisation nor a search for each letter.
+fn skeleton(name: &str) -> String {
+    static OF_ASCII: LazyLock<Vec<String>> =
+        LazyLock::new(|| ('\0'..='\x7f').map(|char| of_any(&char.to_string())).collect());
+    fn of_any(name: &str) -> String {
+        unicode_security::skeleton(name).collect()
+    }
+    if name.is_ascii() {
+        name.bytes().map(|byte| OF_ASCII[usize::from(byte)].as_str()).collect()
+    } else {
+        of_any(name)
+    }
+}
+
 /// Two names look alike if they have one of these in common. There are two, because a letter may resemble another in
 /// only one of its cases.
 fn looks_of(name: &str) -> [u64; 2] {
-    let skeleton = |name: &str| unicode_security::skeleton(name).collect::<String>();
-    [skeleton(&folded(name)), folded(&skeleton(name))].map(|look| {
+    // Spaces go too, since some are too thin to notice.
+    let name: String = name.chars().filter(|char| char.is_ascii_graphic() || is_visible(*char)).collect();
+    [skeleton(&folded(&name)), folded(&skeleton(&name))].map(|look| {
         let mut hasher = DefaultHasher::new();
         look.hash(&mut hasher);
         hasher.finish()
@@ -105,8 +127,12 @@ impl NameIndex {
     /// Whether somebody else is shown under a name that looks like this person's.
     #[must_use]
     pub fn has_namesake(&self, person: &Appearance, among: Namesakes) -> bool {
+        let name = person.name();
+        if name.contains(RIGHT_TO_LEFT_OVERRIDE) {
+            return true;
+        }
         let own = self.place_of(person.user).ok().map(|at| &self.entries[at]);
-        let looks = own.map_or_else(|| looks_of(&person.name()), |own| own.looks);
+        let looks = own.map_or_else(|| looks_of(&name), |own| own.looks);
         let own_share =
             i32::from(own.is_some_and(|own| own.counts[among as usize])) * (1 + i32::from(looks[0] == looks[1]));
         looks.iter().filter_map(|look| self.looks.get(look)).any(|totals| totals[among as usize] > own_share)
@@ -138,11 +164,16 @@ impl NameIndex {
     }
 }
 
-fn best_of<'a>(entries: impl Iterator<Item = &'a Entry>, query: &NameQuery, limit: usize) -> Vec<UserId> {
+fn best_of<'a>(mut entries: impl Iterator<Item = &'a Entry>, query: &NameQuery, limit: usize) -> Vec<UserId> {
     let mut by_rank: [Vec<UserId>; NameQuery::RANKS] = Default::default();
-    let found = entries.filter(|entry| query.is_in(&entry.names));
+    let found = entries.by_ref().filter(|entry| query.is_in(&entry.names));
     for entry in found.take(if query.is_empty() { limit } else { RANKED_MAX }) {
         by_rank[query.rank(&entry.names)].push(entry.user);
+    }
+    if !query.is_empty() {
+        for entry in entries.filter(|entry| query.is_one_of(&entry.names)).take(RANKED_MAX) {
+            by_rank[query.rank(&entry.names)].push(entry.user);
+        }
     }
     by_rank.into_iter().flatten().take(limit).collect()
 }
@@ -164,14 +195,30 @@ mod tests {
     fn namesakes_follow_renaming_and_leaving() {
         let mut index = NameIndex::default();
         let first = put(&mut index, 2, "Bill Mo");
-        for (name, is_alike) in [("bill  mo\u{200b}", true), ("Will", false), ("Вill Mо", true), ("BiII Mo", true)]
-        {
+        for (name, is_alike) in [
+            ("bill  mo\u{200b}", true),
+            ("Will", false),
+            ("Вill Mо", true),
+            ("BiII Mo", true),
+            ("Bi\u{200a}ll Mo\u{fffc}", true),
+        ] {
             let second = put(&mut index, 1, name);
             let found = [&first, &second].map(|one| index.has_namesake(one, Namesakes::Members));
             assert_eq!(found, [is_alike; 2], "{name}");
         }
         index.remove(UserId::from_raw(1));
         assert!(!index.has_namesake(&first, Namesakes::Members));
+        let backwards = put(&mut index, 1, "\u{202e}oM lliB");
+        assert!(index.has_namesake(&backwards, Namesakes::Members));
+    }
+
+    #[test]
+    fn whole_name_is_found_after_any_number_of_beginnings() {
+        let (mut index, last) = (NameIndex::default(), RANKED_MAX as u64 + 1);
+        for id in 1..=last {
+            put(&mut index, id, if id == last { "Al" } else { "Ali" });
+        }
+        assert_eq!(index.best(&NameQuery::new("al"), 1), [UserId::from_raw(last)]);
     }
 
     #[test]

@@ -1,5 +1,5 @@
 //! The name indexes in memory. Each is read once, by a task of its own, so that no caller can cancel a long read.
-//! From then on only the people who have changed are read.
+//! From then on only the people who have changed are read. A large index that must be read again answers until then.
 
 use std::{
     collections::BTreeMap,
@@ -22,7 +22,8 @@ use crate::{
     permissions::MemberContext,
 };
 
-/// Members in all indexes together: 240 MB. Beyond it, a new index replaces those that were used longest ago.
+/// Members in all indexes together: 300 MB, and as much for those that they replace. Beyond it, a new index evicts
+/// those that were used longest ago.
 const MEMBERS_MAX: usize = 2_000_000;
 /// Members read in one query. A smaller community weighs as much, which bounds the number of indexes.
 const PAGE: usize = 1_000;
@@ -56,6 +57,10 @@ impl Slot {
     /// When the first read began, if it is still running.
     pub(crate) fn reading_since(&self) -> Option<Instant> {
         (!self.is_read.load(Ordering::Acquire)).then_some(self.began)
+    }
+
+    fn is_ready(&self) -> bool {
+        self.is_read.load(Ordering::Acquire) && !self.has_failed.load(Ordering::Acquire)
     }
 
     /// The number of the last change.
@@ -133,6 +138,8 @@ impl Slot {
 #[derive(Debug)]
 struct Kept {
     slot: Arc<Slot>,
+    /// Answers until `slot` is read.
+    previous: Option<Arc<Slot>>,
     /// The rules under which its names were screened.
     policy: Arc<Policy>,
     used_at: Instant,
@@ -140,6 +147,18 @@ struct Kept {
 }
 
 impl Kept {
+    fn answering(&mut self) -> Arc<Slot> {
+        if self.slot.is_ready() {
+            self.previous = None;
+        }
+        self.previous.as_ref().unwrap_or(&self.slot).clone()
+    }
+
+    /// Returns whether the index is worth keeping.
+    fn note(&self, user: UserId, may_be_new: bool) -> bool {
+        self.previous.iter().chain([&self.slot]).all(|slot| slot.note(user, may_be_new))
+    }
+
     fn is_usable(&self) -> bool {
         let Slot { size, began, has_failed, .. } = &*self.slot;
         let is_young =
@@ -174,34 +193,65 @@ impl NameIndexes {
             && blocks_same_names(&kept.policy, &context.policy)
         {
             (kept.policy, kept.used_at) = (context.policy, used_at);
-            return kept.slot.clone();
+            return kept.answering();
         }
-        all.remove(&community);
+        let previous = all.remove(&community).map(|mut kept| kept.answering());
+        let previous = previous.filter(|slot| slot.is_ready() && slot.size.load(Ordering::Relaxed) >= PAGE);
         while all.values().map(|kept| kept.slot.size.load(Ordering::Relaxed).max(PAGE)).sum::<usize>() > MEMBERS_MAX
         {
             let oldest = all.iter().min_by_key(|(_, kept)| kept.used_at).map(|(id, _)| *id);
             all.retain(|id, _| Some(*id) != oldest);
         }
         let slot = Slot::start(store.clone(), context.clone(), policy);
-        all.insert(community, Kept { slot: slot.clone(), policy: context.policy, used_at, is_doubted: false });
-        slot
+        let kept = Kept { slot, previous, policy: context.policy, used_at, is_doubted: false };
+        all.entry(community).or_insert(kept).answering()
     }
 
     /// Records that a user has joined or left a community.
     pub(crate) fn note_member(&self, community: CommunityId, user: UserId) {
         let mut all = self.0.lock();
-        if all.get(&community).is_some_and(|kept| !kept.slot.note(user, true)) {
+        if all.get(&community).is_some_and(|kept| !kept.note(user, true)) {
             all.remove(&community);
         }
     }
 
     /// Records that a user's account, nicknames or roles have changed.
     pub(crate) fn note_user(&self, user: UserId) {
-        self.0.lock().retain(|_, kept| kept.slot.note(user, false));
+        self.0.lock().retain(|_, kept| kept.note(user, false));
     }
 
     /// Records that this node may have missed changes.
     pub(crate) fn doubt_all(&self) {
         self.0.lock().values_mut().for_each(|kept| kept.is_doubted = true);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use hubbub_protocol::time::Timestamp;
+    use hubbub_storage::{MemStore, metadata::Community};
+
+    use super::*;
+
+    /// Every change of a link between nodes made all look-ups wait for a whole read.
+    #[tokio::test(start_paused = true)]
+    async fn large_index_answers_while_it_is_read_again() {
+        let (id, user, now) = (CommunityId::from_raw(1), UserId::from_raw(2), Timestamp(0));
+        let community = Arc::new(Community::new(id, "Owls", user, now));
+        let context = MemberContext { community, policy: Arc::default(), user, member: None, now };
+        let store: Arc<dyn Store> = Arc::new(MemStore::new());
+        let indexes = NameIndexes::default();
+        let slot = || indexes.slot(&store, context.clone(), Arc::default());
+        let first = slot();
+        tokio::time::sleep(Duration::from_secs(10)).await;
+        first.size.store(PAGE, Ordering::Relaxed);
+        indexes.doubt_all();
+        assert!(Arc::ptr_eq(&slot(), &first));
+        indexes.note_member(id, user);
+        tokio::time::sleep(Duration::from_secs(10)).await;
+        assert!(!Arc::ptr_eq(&slot(), &first));
+        assert_eq!([first.noted(), slot().noted()], [1, 1]);
     }
 }

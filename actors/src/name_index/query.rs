@@ -25,13 +25,22 @@ fn word_starts(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
+fn hashed(hash: u64, char: char) -> u64 {
+    (hash ^ u64::from(char)).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+}
+
+/// The bit that a whole name sets in a filter.
+fn bit_of(name: &str) -> u64 {
+    1 << (hashed(name.chars().fold(0, hashed), '\n') >> 58)
+}
+
 /// A Bloom filter of the beginnings of words, with which a scan skips most names without reading them.
 fn filter_of<'a>(words: impl Iterator<Item = &'a str>) -> u64 {
     let mut filter = 0;
     for word in words {
         let mut hash = 0_u64;
         for char in word.chars().take(FILTERED_CHARS) {
-            hash = (hash ^ u64::from(char)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+            hash = hashed(hash, char);
             filter |= 1 << (hash >> 58);
         }
     }
@@ -49,7 +58,8 @@ pub(super) struct FoldedNames {
 impl FoldedNames {
     pub(super) fn of(names: &[String]) -> Self {
         let text = names.iter().map(|name| loosely_folded(name)).collect::<Vec<_>>().join("\n");
-        Self { filter: filter_of(word_starts(&text)), text: text.into() }
+        let filter = text.split('\n').fold(filter_of(word_starts(&text)), |filter, name| filter | bit_of(name));
+        Self { filter, text: text.into() }
     }
 }
 
@@ -59,6 +69,7 @@ pub struct NameQuery {
     whole: String,
     words: Vec<String>,
     filter: u64,
+    whole_filter: u64,
 }
 
 impl NameQuery {
@@ -69,7 +80,8 @@ impl NameQuery {
     pub fn new(typed: &str) -> Self {
         let whole = loosely_folded(typed);
         let words: Vec<String> = whole.split_whitespace().take(WORDS_MAX).map(str::to_owned).collect();
-        Self { filter: filter_of(words.iter().map(String::as_str)), whole, words }
+        let filter = filter_of(words.iter().map(String::as_str));
+        Self { filter, whole_filter: filter | bit_of(&whole), whole, words }
     }
 
     /// Whether it finds somebody with these names.
@@ -85,6 +97,11 @@ impl NameQuery {
     pub(super) fn is_in(&self, names: &FoldedNames) -> bool {
         names.filter & self.filter == self.filter
             && self.words.iter().all(|word| word_starts(&names.text).any(|rest| rest.starts_with(word.as_str())))
+    }
+
+    pub(super) fn is_one_of(&self, names: &FoldedNames) -> bool {
+        names.filter & self.whole_filter == self.whole_filter
+            && names.text.split('\n').any(|name| name == self.whole)
     }
 
     /// How well it fits names that it finds: from 0 for the whole account name, through another whole name, a whole
@@ -111,6 +128,9 @@ mod tests {
             ("Οδυσσέας", "ΟΔΥΣ|οδυσσεασ", "δυσ"),
             ("Jean-Luc Weiß", "luc|jean-l|WEISS", "ean|-"),
             ("İpek O’Neil", "ipek|o'n|neil", "pek"),
+            ("Łukasz Søren Đặng GROẞ", "lukasz|soren|dang|groß|łuk", "ukasz"),
+            ("أَحْمَد", "احمد", "حمد"),
+            ("שָׂרָה", "שרה", "רה"),
             ("山田太郎", "山田|太郎", "田山"),
             ("김민수", "김|민수", "수민"),
             ("100% a_b", "100%|a_", "%|_"),

@@ -84,3 +84,18 @@ async fn store_outage_does_not_quarantine_room() {
     assert!(!world.hub.is_quarantined(room), "the store failed, and not the room");
     world.say(ada, room, "after").await;
 }
+
+/// Searches of messages failed for as long as the names of a large community were read.
+#[tokio::test(start_paused = true)]
+async fn only_searches_for_people_wait_for_a_long_read_of_names() {
+    let world = World::new().await;
+    let (id, _) = world.community(world.user("ada").await, &[]).await;
+    let metadata_cache = world.hub.metadata_cache();
+    metadata_cache.forget_everything();
+    metadata_cache.community(id).await.expect("a read");
+    metadata_cache.policy(id).await.expect("a read");
+    world.store.faults().delay(|| Duration::from_secs(10));
+    assert!(!metadata_cache.with_names_or_default(id, |_| true).await.expect("no refusal"));
+    assert!(metadata_cache.with_names(id, |_| true).await.expect("the names"));
+    assert!(metadata_cache.with_names_or_default(id, |_| true).await.expect("the names"));
+}

@@ -42,8 +42,9 @@ pub(super) async fn published(
         None if account.bot || account.is_erased() => None,
         _ => return Ok(None),
     };
-    let has_namesake =
-        metadata_cache.with_names(community, |names| names.has_namesake(&appearance, Namesakes::Published)).await?;
+    let has_namesake = metadata_cache
+        .with_names_or_default(community, |names| names.has_namesake(&appearance, Namesakes::Published))
+        .await?;
     Ok(Some(Published { appearance, has_namesake, since }))
 }
 
