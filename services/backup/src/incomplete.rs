@@ -10,6 +10,7 @@ use std::{
 };
 
 use hubbub_base::failure::Failure;
+use hubbub_protocol::time::Timestamp;
 use hubbub_storage::transfer::backup::Damage;
 
 use crate::{files::FileReport, folder};
@@ -61,6 +62,17 @@ pub(crate) fn remove_superseded(made: &Path, missing: u64) {
         // Best effort: a leftover only wastes space.
         let _ = fs::remove_file(file);
     }
+}
+
+/// The newest incomplete backup in the folder at `path`, and its time.
+#[must_use]
+pub fn newest(path: &Path) -> Option<(Timestamp, PathBuf)> {
+    let dated = |entry: fs::DirEntry| {
+        let name = entry.file_name();
+        let (backup, _) = name.to_str().filter(|name| lacks(name).is_some())?.rsplit_once(SUFFIX)?;
+        Some((folder::moment(backup)?, entry.path()))
+    };
+    fs::read_dir(path).ok()?.flatten().filter_map(dated).max()
 }
 
 fn lacks(name: &str) -> Option<u64> {

@@ -1,7 +1,7 @@
 //! Reading a row by position, whichever database it comes from.
 
 use serde::de::DeserializeOwned;
-use sqlx::{Row, sqlite::SqliteRow};
+use sqlx::{Column as _, Row, sqlite::SqliteRow};
 
 /// A row.
 ///
@@ -45,7 +45,12 @@ impl Columns for SqliteRow {
         self.get(at)
     }
     fn maybe_text(&self, at: usize) -> Option<String> {
-        self.get(at)
+        // SQLite does not check what a column holds, and one bad byte must not prevent every backup.
+        self.try_get::<Option<String>, _>(at).unwrap_or_else(|_| {
+            let column = self.column(at).name();
+            tracing::error!(column, "a stored text is damaged: its invalid bytes are read as U+FFFD");
+            self.maybe_bytes(at).map(|bytes| String::from_utf8_lossy(bytes).into_owned())
+        })
     }
     fn maybe_bytes(&self, at: usize) -> Option<&[u8]> {
         self.get(at)

@@ -163,6 +163,24 @@ async fn heavy_drill_finds_holes_and_missing_files_of_members() {
     lab.damage(&format!("DELETE FROM message WHERE {IN_TALK} AND seq = 10"));
     lab.run("drill --duration 1s", 8, "a hole from seq 10 to 10");
     lab.run("drill --duration 1s", 8, "1 of 1 sampled files are missing");
+    lab.run("backup create", 1, ".lacks-");
+    lab.run("drill --duration 1s --restore", 8, "the newest backup is incomplete");
+}
+
+/// Regression: each of these passed for sound, and invalid text ended the backup with a panic.
+#[tokio::test(flavor = "multi_thread")]
+async fn backup_reports_rows_that_node_cannot_use() {
+    let mut lab = Lab::with(10, None).await;
+    assert_eq!(lab.node.stop(), Some(0));
+    let neighbour = format!("SELECT body FROM message WHERE {IN_TALK} AND seq = 4");
+    lab.sql(&format!("UPDATE message SET body = ({neighbour}) WHERE {IN_TALK} AND seq = 3"));
+    lab.sql(&format!("UPDATE message SET kind = 200 WHERE {IN_TALK} AND seq = 5"));
+    lab.sql(&format!("DELETE FROM shard_fence WHERE shard_id IN (SELECT shard_id FROM message WHERE {IN_TALK})"));
+    lab.sql("UPDATE secret SET bytes = x'00' WHERE name = 'refresh-key'");
+    lab.sql("INSERT INTO credential VALUES ('passkey', 'a', 7, CAST(x'ff' AS text), NULL)");
+    lab.run("backup create", 1, "5 rows are unreadable");
+    lab.run(&format!("backup verify {}", lab.backups()[0]), 7, "5 rows are unreadable");
+    lab.run("store check", 7, "`kind = 'passkey' AND user_id = 7`");
 }
 
 #[tokio::test(flavor = "multi_thread")]

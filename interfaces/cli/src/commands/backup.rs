@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use hubbub_backup::{
     folder::{self, Entry, State},
+    incomplete,
     status::{BackupStatus, Backups},
 };
 use hubbub_base::{
@@ -127,6 +128,15 @@ pub(super) async fn verify_newest(
         Err(Failure::NotFound(_)) => None,
         entries => entries?.pop(),
     };
+    if let Some((cut, file)) = incomplete::newest(&folder)
+        && newest.as_ref().is_none_or(|sound| sound.cut <= cut)
+    {
+        return Err(Failure::Damaged(format!(
+            "the newest backup is incomplete: `hubbub backup verify {}` says what it lacks; repair that, and run \
+             `hubbub backup create`",
+            file.display()
+        )));
+    }
     let newest = newest.ok_or_else(|| Failure::NotFound(format!("there is no backup in {}", folder.display())))?;
     let (restored, files) = restore::try_out(&newest.file, sealing, data_dir, config).await?;
     if let Some(missing) = restore::missing(&restored.damage, &files) {

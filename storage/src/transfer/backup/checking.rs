@@ -8,7 +8,7 @@ use std::{
 use futures_util::{TryStreamExt as _, future::BoxFuture};
 
 use super::{
-    damage::{ACCEPTED_LOSSES, Damage},
+    damage::Damage,
     inspection::{Inspection, JSON_COLUMNS, number},
     write::Snapshot,
 };
@@ -86,7 +86,9 @@ impl Check {
     }
 
     async fn sample(&mut self, time: Duration) -> Result<(), sqlx::Error> {
-        self.read("secret", &format!("WHERE name = '{ACCEPTED_LOSSES}'")).await?;
+        self.inspection.is_partial = true;
+        self.read("secret", "").await?;
+        self.read("shard_fence", "").await?;
         let columns = JSON_COLUMNS.map(|(table, _, column, _)| (table, column));
         for (table, column) in columns {
             self.read(table, &format!("WHERE {column} IS NOT NULL LIMIT {DECODED_MAX}")).await?;
@@ -113,8 +115,8 @@ impl Check {
                 below = room;
             }
         }
-        // Fences can be compared only with the heads of all logs.
-        self.read("shard_fence", "").await
+        self.inspection.is_partial = false;
+        Ok(())
     }
 
     /// The room and head of the last log in a range of ids.

@@ -5,18 +5,19 @@
 //! * The log of an existing room has every seq from its last retention cut to its head.
 //! * Every log keeps its newest event, even that of a deleted room, and a shard's fence counts all events appended. So
 //!   the heads of a shard's logs add up to its fence, which reveals a log that has lost its end or all its events.
-//! * Events and the columns in [`JSON_COLUMNS`] can be decoded.
+//! * No event lies beyond its shard's fence, or every append to that shard would fail.
+//! * Events and the columns in [`JSON_COLUMNS`] can be decoded, an event is that of its row, and keys are whole.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hubbub_protocol::{
     attachment::Voice,
-    event::{Event, EventKind},
+    event::{Event, EventError, EventKind},
     ids::RoomId,
     rest::NotificationSettings,
     roles::Overwrite,
 };
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 
 use super::damage::{ACCEPTED_LOSSES, Damage, Losses};
 use crate::{
@@ -29,10 +30,15 @@ use crate::{
 /// Unreadable rows that are named; further ones are only counted.
 const UNREADABLE_NAMED_MAX: usize = 1_000;
 
-/// A table, its key, a column with JSON, and whether a value of that column can be decoded.
+/// The secrets that are keys of [`KEY_BYTES`], by the start of their names.
+const KEYS: [&str; 7] =
+    ["jwt-key-", "jwt-lasting-key-", "refresh-key", "resume-key", "file-key", "cache-key", "command_answers"];
+const KEY_BYTES: usize = 32;
+
+/// A table, the columns that name a row, a column with JSON, and whether a value of that column can be decoded.
 type JsonColumn = (&'static str, &'static str, &'static str, fn(&str) -> bool);
 
-pub(super) const JSON_COLUMNS: [JsonColumn; 7] = [
+pub(super) const JSON_COLUMNS: [JsonColumn; 9] = [
     ("room", "id", "overwrites", decodes::<Vec<Overwrite>>),
     ("room", "id", "requests", decodes::<Requests>),
     ("policy", "community_id", "body", decodes::<Policy>),
@@ -40,6 +46,9 @@ pub(super) const JSON_COLUMNS: [JsonColumn; 7] = [
     ("file", "id", "voice", decodes::<Voice>),
     ("claim", "person", "body", decodes::<Claim>),
     ("integration", "id", "body", decodes::<Integration>),
+    ("audit_entry", "community_id id", "changes", decodes::<IgnoredAny>),
+    // The name of a credential may be private.
+    ("credential", "kind user_id", "body", decodes::<IgnoredAny>),
 ];
 
 fn decodes<T: DeserializeOwned>(json: &str) -> bool {
@@ -58,9 +67,21 @@ fn bytes(row: &[Cell], at: Option<usize>) -> &[u8] {
     if let Some(Cell::Bytes(Some(bytes))) = at.and_then(|at| row.get(at)) { bytes } else { &[] }
 }
 
+/// The SQL condition that selects `row` by the `columns`, which are separated by spaces.
+fn condition(shape: &Shape, row: &[Cell], columns: &str) -> String {
+    let term = |column: &str| match shape.position(column).and_then(|at| row.get(at)) {
+        Some(Cell::Number(Some(number))) => format!("{column} = {number}"),
+        Some(Cell::Text(Some(text))) => format!("{column} = '{}'", text.replace('\'', "''")),
+        _ => format!("{column} IS NULL"),
+    };
+    columns.split(' ').map(term).collect::<Vec<_>>().join(" AND ")
+}
+
 #[derive(Debug, Default)]
 struct Log {
     shard: i64,
+    /// The highest position in the shard among its events.
+    shard_seq: i64,
     /// The last seq that retention removes.
     cut: u64,
     /// The first and last seq of each run of consecutive events. A sound log ends up with one.
@@ -105,6 +126,8 @@ pub(super) struct Inspection {
     unreadable: u64,
     unreadable_rows: Vec<String>,
     decodes_only_cuts: bool,
+    /// Whether logs were left out, so that the heads cannot add up to the fences.
+    pub(super) is_partial: bool,
 }
 
 impl Inspection {
@@ -124,10 +147,15 @@ impl Inspection {
                 }
             }
             "secret" => {
-                for row in rows.iter().filter(|row| text(row, at("name")) == Some(ACCEPTED_LOSSES)) {
-                    match serde_json::from_slice(bytes(row, at("bytes"))) {
-                        Ok(accepted) => self.accepted = accepted,
-                        Err(_) => self.add_unreadable(format!("`secret.bytes` where `name = '{ACCEPTED_LOSSES}'`")),
+                for row in rows {
+                    let (name, value) = (text(row, at("name")).unwrap_or_default(), bytes(row, at("bytes")));
+                    let is_key = KEYS.into_iter().any(|key| name.starts_with(key));
+                    if name == ACCEPTED_LOSSES
+                        && let Ok(accepted) = serde_json::from_slice(value)
+                    {
+                        self.accepted = accepted;
+                    } else if name == ACCEPTED_LOSSES || (is_key && value.len() != KEY_BYTES) {
+                        self.add_unreadable(format!("`secret.bytes` where `{}`", condition(shape, row, "name")));
                     }
                 }
             }
@@ -136,27 +164,31 @@ impl Inspection {
         for (table, key, column, decodes) in JSON_COLUMNS.into_iter().filter(|json| json.0 == shape.name) {
             let position = at(column);
             for row in rows.iter().filter(|row| text(row, position).is_some_and(|json| !decodes(json))) {
-                self.add_unreadable(format!("`{table}.{column}` where `{key} = {}`", number(row, at(key))));
+                self.add_unreadable(format!("`{table}.{column}` where `{}`", condition(shape, row, key)));
             }
         }
     }
 
     fn add_events(&mut self, shape: &Shape, rows: &[Vec<Cell>]) {
-        let numbers = ["room_id", "seq", "shard_id", "kind"].map(|column| shape.position(column));
+        let numbers = ["room_id", "seq", "shard_id", "shard_seq", "kind"].map(|column| shape.position(column));
         let body = shape.position("body");
         for row in rows {
-            let [room, seq, shard, kind] = numbers.map(|at| number(row, at));
+            let [room, seq, shard, shard_seq, kind] = numbers.map(|at| number(row, at));
             let log = self.logs.entry(room).or_default();
             log.shard = shard;
+            log.shard_seq = log.shard_seq.max(shard_seq);
             log.add(seq.cast_unsigned(), seq.cast_unsigned());
-            // An unknown kind may come from a node of a later release.
-            let Some(kind) = u8::try_from(kind).ok().and_then(EventKind::from_number) else { continue };
-            if self.decodes_only_cuts && kind != EventKind::MessagesPurged {
+            let kind = u8::try_from(kind).ok().and_then(EventKind::from_number);
+            if self.decodes_only_cuts && kind != Some(EventKind::MessagesPurged) {
                 continue;
             }
             match Event::decode(bytes(row, body).get(1..).unwrap_or_default()) {
-                Ok(event) => log.cut = log.cut.max(event.body.cut().map_or(0, |to| to.0)),
-                Err(_) => self.add_unreadable(format!("`message.body` where `room_id = {room} AND seq = {seq}`")),
+                Ok(event) if kind.is_some() && (event.room.to_sql(), event.seq.to_sql()) == (room, seq) => {
+                    log.cut = log.cut.max(event.body.cut().map_or(0, |to| to.0));
+                }
+                // It may come from a node of a later release.
+                Err(EventError::Kind(_)) if kind.is_none() => {}
+                _ => self.add_unreadable(format!("`message.body` where `room_id = {room} AND seq = {seq}`")),
             }
         }
     }
@@ -182,7 +214,16 @@ impl Inspection {
         }
     }
 
-    pub(super) fn finish(self) -> Damage {
+    pub(super) fn finish(mut self) -> Damage {
+        let fence = |shard: i64| self.fences.get(&shard).map_or(0, |head| head.cast_signed());
+        let overtaken: BTreeSet<i64> =
+            self.logs.values().filter(|log| log.shard_seq > fence(log.shard)).map(|log| log.shard).collect();
+        for shard in overtaken {
+            self.add_unreadable(format!("`shard_fence.head` where `shard_id = {shard}`"));
+        }
+        if self.is_partial {
+            self.fences.clear();
+        }
         let mut ever_lost = Losses { holes: BTreeMap::new(), ends: self.fences };
         for (room, log) in &self.logs {
             if let Some(left) = ever_lost.ends.get_mut(&log.shard) {
