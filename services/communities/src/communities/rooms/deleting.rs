@@ -50,16 +50,13 @@ impl RoomManager {
         // `sync` lists no threads, so everybody needs the push about one.
         let viewers = GetAudience { community, who: Who::Viewers(room), without_sync: metadata.parent.is_none() };
         let saw_it = self.shared.notifier.audience(viewers).await;
-        // The community's log must not retain a message's text after the message is edited or deleted.
         let message = match metadata.parent {
             Some(parent) => self.shared.env.store.message(parent.room, parent.seq).await.or_unavailable()?,
             None => None,
         };
-        let first_title = message.as_ref().and_then(|message| message.thread.clone()).filter(|(of, _)| *of == room);
-        let is_quotation = message.is_some_and(|message| {
-            message.has_named_thread() && message.thread.is_some_and(|(_, title)| title == metadata.name)
-        });
-        let name = if is_quotation { THREAD_NAME.to_owned() } else { metadata.name.clone() };
+        let first_title = message.and_then(|message| message.thread).filter(|(of, _)| *of == room);
+        // A title is a member's words, which no erasure, purge or retention could reach in these two logs.
+        let name = if metadata.parent.is_some() { THREAD_NAME.to_owned() } else { metadata.name.clone() };
         let audit = self.shared.env.audit_entry(Some(by), "room.deleted", None).about(&room, &name);
         let body = EventBody::RoomDeleted { room, name };
         let record = Record { by, body, as_of: Seq(0), audit: Some(Box::new(audit)), job: None };
