@@ -161,7 +161,9 @@ impl<'a> Reader<'a> {
             for word in &words {
                 let id = community.id;
                 found.extend(
-                    metadata_cache.with_names(id, |names| names.best_with_nickname(word, CANDIDATES_MAX)).await?,
+                    metadata_cache
+                        .with_names_or_default(id, |names| names.best_with_nickname(word, CANDIDATES_MAX))
+                        .await?,
                 );
             }
             for person in metadata_cache.appearances(Some(community.id), &Vec::from_iter(found)).await? {
@@ -219,6 +221,9 @@ impl SearchService {
             called(&|seen| folded(seen) == needle),
             called(&|seen| folded(seen).split(' ').next() == Some(needle.as_str())),
             called(&|seen| format!(" {} ", loosely_folded(seen)).contains(&format!(" {loose} "))),
+            called(&|seen| {
+                loosely_folded(seen).split(|char: char| !char.is_alphanumeric()).any(|word| word == loose)
+            }),
         ];
         Ok(found.into_iter().find(|found| !found.is_empty()).into_iter().flatten().take(NAMESAKES_MAX).collect())
     }
