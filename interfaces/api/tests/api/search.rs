@@ -114,7 +114,7 @@ async fn search_finds_poll_answers_and_ignores_accents_and_apostrophes() {
         scene.send_request(&ada, "POST", &format!("/v1/communities/{lab}/rooms"), json!({"name": "café"})).await;
     let poll = json!({"text": "Where?", "poll": {"answers": ["Lighthouse", "Pier"]}});
     scene.send_request(&ada, "POST", &format!("/v1/rooms/{}/messages", cafe.text("id")), poll).await;
-    for q in ["lighthouse", "in:cafe", "from:zoe", "from:\"Zoé O’Neil\""] {
+    for q in ["lighthouse", "in:cafe", "from:zoe", "from:neil", "from:\"Zoé O’Neil\""] {
         assert_eq!(texts(&scene.search(&ada, &typed(q)).await), ["Where?"], "{q}");
     }
 }
