@@ -1,7 +1,7 @@
 /** Fixtures for journeys: a temporary room, held requests and frames, and access to a page's storage. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { WAIT_MS } from "./deadline.mjs";
+import { STEP_MS, WAIT_MS } from "./deadline.mjs";
 import { call, until } from "./node.mjs";
 
 /** Runs `play` in a new room, and deletes it afterwards, since other journeys rely on the room list. */
@@ -112,3 +112,7 @@ async function readStorage() {
 /** Waits until a page has stored this text, which it does up to a second after a change. */
 export const hasStored = (page, text) =>
     until(async () => (await stored(page)).includes(text), WAIT_MS, `the page stores "${text}"`);
+
+/** Waits until the service worker controls the page. Its installation caches every chunk, one after another. */
+export const isCachedForOffline = (page) =>
+    page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, { timeout: STEP_MS });

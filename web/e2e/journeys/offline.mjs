@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { article, orderOf, sees, toEnd, write } from "../room.mjs";
+import { isCachedForOffline } from "../stage.mjs";
 
 export default async function offline({ node, open, community: { rooms } }) {
     const path = `/rooms/${rooms.general}`;
     const [sol, tomas] = await Promise.all([open("sol", { path, hasServiceWorker: true }), open("tomas", { path })]);
     await Promise.all([toEnd(sol), toEnd(tomas)]);
-    // The service worker has cached the page once it controls it.
-    await sol.waitForFunction(() => navigator.serviceWorker.controller !== null);
+    await isCachedForOffline(sol);
 
     const browser = sol.context();
     const reopen = async (page) => {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { execute } from "../deadline.mjs";
 import { call, PASSWORD, PROGRAM, startNode } from "../node.mjs";
 import { article, composer, holds, orderOf, sees } from "../room.mjs";
-import { hasStored } from "../stage.mjs";
+import { hasStored, isCachedForOffline } from "../stage.mjs";
 
 const hubbub = async (data, ...args) =>
     JSON.parse((await execute(PROGRAM, ["--data-dir", data, ...args, "--json"])).stdout);
@@ -32,7 +32,7 @@ export default async function restored({ visit }) {
         for (const page of [staying, leaving]) await sees(page, "Lost two.");
         await composer(staying).fill("A draft.");
         await hasStored(leaving, "Lost two.");
-        await leaving.waitForFunction(() => navigator.serviceWorker.controller !== null);
+        await isCachedForOffline(leaving);
         await leaving.goto("about:blank");
 
         const { port } = node;
