@@ -93,6 +93,7 @@ async fn receive(
         (status = 200, description = "`ok`; with `wait`, the message"),
         (status = 204, description = "For a body in Discord's shape"),
         (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`archived`"),
     )
 )]
 async fn post_to_webhook(
@@ -114,6 +115,7 @@ async fn post_to_webhook(
         (status = 200, description = "`ok`; with `wait`, the message"),
         (status = 204, description = "For a body in Discord's shape"),
         (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`archived`"),
     )
 )]
 async fn post_to_webhook_as_slack(
@@ -135,6 +137,7 @@ async fn post_to_webhook_as_slack(
         (status = 200, description = "With `wait`, the message"),
         (status = 204, description = "The event is accepted"),
         (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`archived`"),
     )
 )]
 async fn post_to_webhook_as_github(
@@ -158,6 +161,7 @@ async fn post_to_webhook_as_github(
     responses(
         (status = 204, description = "The answer is on its way"),
         (status = 403, description = "`forbidden`"),
+        (status = 409, description = "`archived`"),
     )
 )]
 async fn answer_command(
