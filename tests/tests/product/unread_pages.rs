@@ -10,6 +10,8 @@ use hubbub_tests::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
+const HEARTBEAT_ID: u64 = 8;
+
 async fn room_of(owner: &Person) -> RoomId {
     let community = owner.rest.create_community("c", true).await.expect("allowed for any user");
     owner.rest.rooms(community.id).await.expect("visible to the owner")[0].id
@@ -24,7 +26,7 @@ fn send(raw: &mut Raw, room: RoomId, key: Uuid, text: &str) -> Value {
 fn next_response(raw: &mut Raw) -> Value {
     loop {
         match raw.hear() {
-            Received::Json(value) if value["re"].is_u64() => return value,
+            Received::Json(value) if value["re"].is_u64() && value["re"] != HEARTBEAT_ID => return value,
             Received::Json(_) => {}
             other => panic!("no answer but {other:?}"),
         }
@@ -58,5 +60,7 @@ async fn heavy_unread_history_buffers_one_page() {
     for _ in 100..132 {
         let messages = &next_response(&mut lazy)["ok"]["messages"];
         assert_eq!(messages.as_array().map(Vec::len), Some(100), "each page comes whole once it is read");
+        // On a slow machine, reading all pages takes longer than the heartbeat timeout.
+        lazy.send_request(&json!({"id": HEARTBEAT_ID, "op": "heartbeat"}));
     }
 }
